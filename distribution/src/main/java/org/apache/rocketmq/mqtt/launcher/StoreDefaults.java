@@ -36,7 +36,7 @@ final class StoreDefaults {
                     "LightQueues.firstPoint()",
                     "a session that moves reads brokers without a position from their start"),
             Map.entry("LightQueues.canDeliver()", "subscriptions are granted even if no broker can deliver"),
-Map.entry("LightQueues.hasFailed(String)", "a session waits without limit for a queue that cannot be read"),
+            Map.entry("LightQueues.hasFailed(String)", "a session waits without limit for a queue that cannot be read"),
             Map.entry(
                     "LightQueues.currentPoint(long)",
                     "messages of QoS 0 near the start of a connection can count for the wrong side of it"),

@@ -19,6 +19,7 @@ public final class LaggingRoutes implements RouteTable, RouteCopy {
     public volatile boolean haveRunsEnded;
     volatile Supplier<CompletionStage<Boolean>> catchUp = () -> CompletableFuture.completedStage(true);
 
+    final CompletableFuture<Void> metadataReturns = new CompletableFuture<>();
     private final RouteTable known;
 
     public LaggingRoutes(RouteTable known) {
@@ -43,6 +44,11 @@ public final class LaggingRoutes implements RouteTable, RouteCopy {
     @Override
     public CompletionStage<Boolean> catchUp() {
         return catchUp.get();
+    }
+
+    @Override
+    public CompletionStage<Void> requireLatest() {
+        return catchUp().thenCompose(hasAll -> hasAll ? CompletableFuture.completedStage(null) : metadataReturns);
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -30,7 +31,12 @@ final class StaleReceiptsTest {
         assertThat(receiptFor("a/b")).contains("no_receiver");
         assertThat(receiptFor("a/p2p/car")).contains("no_receiver");
         lag.cutOff();
-        assertThat(receiptFor("a/b")).contains("timeout");
+        CompletionStage<String> receipt = expect("a/b");
+        assertThat(receipt).isNotDone();
+
+        lag.metadataReturns.complete(null);
+
+        assertThat(receipt).isCompletedWithValueMatching(text -> text.contains("no_receiver"));
     }
 
     @Test
@@ -43,6 +49,10 @@ final class StaleReceiptsTest {
     }
 
     private String receiptFor(String topic) {
+        return expect(topic).toCompletableFuture().getNow("none");
+    }
+
+    private CompletionStage<String> expect(String topic) {
         List<Timetable.Entry> added = new ArrayList<>();
         Timetable timetable = (Timetable) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {Timetable.class}, (self, method, arguments) -> {
@@ -57,8 +67,7 @@ final class StaleReceiptsTest {
                 "gateway",
                 new CountingMeters(),
                 Host.system());
-        assertThat(desk.expect(DeviceMessage.of(topic, "open", Qos.AT_LEAST_ONCE), "order", "key", null))
-                .isCompleted();
-        return new String(added.get(0).message().payload().bytes(), StandardCharsets.UTF_8);
+        return desk.expect(DeviceMessage.of(topic, "open", Qos.AT_LEAST_ONCE), "order", "key", null)
+                .thenApply(asking -> new String(added.get(0).message().payload().bytes(), StandardCharsets.UTF_8));
     }
 }

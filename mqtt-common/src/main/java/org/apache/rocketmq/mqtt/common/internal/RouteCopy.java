@@ -31,6 +31,9 @@ public interface RouteCopy {
     /** Whether the copy has got all filters and clients that existed at this call. Completes soon, and never fails. */
     CompletionStage<Boolean> catchUp();
 
+    /** Like {@link #catchUp}, for work that cannot continue without metadata. Fails with RETRY. */
+    CompletionStage<Void> requireLatest();
+
     /** A run of this node: unless it has ended, the copy has all filters now. */
     long run();
 

@@ -139,18 +139,18 @@ final class BatchWriter implements SessionWriter {
 
     @Override
     public CompletionStage<Void> flush() {
-        
+
         assert timer.loop.inEventLoop();
         if (closed) {
             return CompletableFuture.failedStage(sessionEnded());
         }
         if (!next.isEmpty()) {
             boolean isFirst = !next.hasWaiters();
-CompletionStage<Void> written = next.whenWritten();
-if (isFirst) {
-PortCall.execute(timer.loop, this::writeNow);
-}
-return written;
+            CompletionStage<Void> written = next.whenWritten();
+            if (isFirst) {
+                PortCall.execute(timer.loop, this::writeNow);
+            }
+            return written;
         }
         return writing ? current.whenWritten() : CompletableFuture.completedStage(null);
     }

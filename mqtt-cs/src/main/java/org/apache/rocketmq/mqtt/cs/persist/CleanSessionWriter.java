@@ -43,8 +43,6 @@ enum CleanSessionWriter implements SessionWriter {
         onStored.run();
     }
 
-    
-
     @Override
     public CompletionStage<Void> flushAll() {
         return flush();

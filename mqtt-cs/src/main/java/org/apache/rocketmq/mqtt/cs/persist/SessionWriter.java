@@ -70,8 +70,6 @@ public interface SessionWriter {
      */
     void flush(Runnable onStored);
 
-    
-
     /** Like {@link #flush()}, for a session that sends nothing more: leaves nothing for {@link #close}. */
     CompletionStage<Void> flushAll();
 

@@ -92,27 +92,27 @@ final class SessionWriterTest {
     }
 
     @Test
-void flushesOfOneTaskShareAWrite() {
-SessionWriter writer = open(metadata);
+    void flushesOfOneTaskShareAWrite() {
+        SessionWriter writer = open(metadata);
 
-channel.eventLoop().execute(() -> {
-for (int position = 1; position <= 3; position++) {
-writer.add(new SessionChange.Moved(QUEUE, "b", position));
-writer.flush(() -> {});
-}
-});
-channel.runPendingTasks();
+        channel.eventLoop().execute(() -> {
+            for (int position = 1; position <= 3; position++) {
+                writer.add(new SessionChange.Moved(QUEUE, "b", position));
+                writer.flush(() -> {});
+            }
+        });
+        channel.runPendingTasks();
 
-assertThat(metadata.writes()).isEqualTo(1);
-assertThat(metadata.state(CLIENT).positions()).containsEntry(QUEUE, StartPoint.EARLIEST.with("b", 3));
-}
+        assertThat(metadata.writes()).isEqualTo(1);
+        assertThat(metadata.state(CLIENT).positions()).containsEntry(QUEUE, StartPoint.EARLIEST.with("b", 3));
+    }
 
-private void assertWritten(CompletionStage<Void> flushed) {
-channel.runPendingTasks();
-assertThat(flushed).isCompleted();
-}
+    private void assertWritten(CompletionStage<Void> flushed) {
+        channel.runPendingTasks();
+        assertThat(flushed).isCompleted();
+    }
 
-@Test
+    @Test
     void onlyTheEndWritesWhatWasSentAhead() {
         SessionWriter writer = committed(metadata);
         assertThat(metadata.state(CLIENT).sentAhead()).isEmpty();
@@ -175,7 +175,7 @@ assertThat(flushed).isCompleted();
     void flushDuringAWriteFollowsItAtOnce() {
         CompletableFuture<Void> answers = new CompletableFuture<>();
         CompletionStage<Void> flushed = moveDuringAWrite(answers).flush();
-channel.runPendingTasks();
+        channel.runPendingTasks();
 
         answers.complete(null);
 

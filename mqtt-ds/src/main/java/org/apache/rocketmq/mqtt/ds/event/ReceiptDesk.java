@@ -161,7 +161,7 @@ public final class ReceiptDesk implements Receipts {
                 new Quota(settings.most(), Math.max(1, settings.most() / CLIENTS_IN_LIMIT)));
     }
 
-    /** False also if the latest routes do not come: then another gateway may still deliver the message. */
+    /** Waits for the latest routes: a guess would give a wrong receipt, or one that is an hour late. */
     private CompletionStage<Boolean> lacksReceiver(TopicName topic, Set<QueueName> named) {
         RouteCopy copy = RouteCopy.of(queues.routes());
         if (copy == null || (copy.hasAllFilters() && topic.addressee() == null && named.isEmpty())) {
@@ -169,7 +169,7 @@ public final class ReceiptDesk implements Receipts {
         }
         return hasReceiver(topic, named)
                 ? CompletableFuture.completedStage(false)
-                : copy.catchUp().thenApply(hasAll -> hasAll && !hasReceiver(topic, named));
+                : copy.requireLatest().thenApply(latest -> !hasReceiver(topic, named));
     }
 
     /** Of a message to one client, subscribers give no receipts. */

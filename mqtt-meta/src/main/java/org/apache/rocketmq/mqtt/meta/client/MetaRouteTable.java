@@ -39,6 +39,7 @@ final class MetaRouteTable implements RouteTable, RouteCopy {
     private final RouteReplica replica;
     private final RouteSender sender;
     private final NodeLease lease;
+    private final String node;
     private final RouteCatchUp catchUp;
     private final long graceMillis;
     private final GraceTimer grace;
@@ -75,6 +76,7 @@ final class MetaRouteTable implements RouteTable, RouteCopy {
         this.meta = meta;
         this.replica = replica;
         this.lease = lease;
+        this.node = node;
         this.catchUp = new RouteCatchUp(() -> meta.knownUpToNow(node), meta::isClosed, scheduler);
         this.sender = new RouteSender(meta, node);
         this.graceMillis = graceMillis;
@@ -301,6 +303,12 @@ final class MetaRouteTable implements RouteTable, RouteCopy {
     @Override
     public CompletionStage<Boolean> catchUp() {
         return catchUp.request();
+    }
+
+    @Override
+    public CompletionStage<Void> requireLatest() {
+        return catchUp()
+                .thenCompose(hasAll -> hasAll ? CompletableFuture.completedStage(null) : meta.knownUpToNow(node));
     }
 
     @Override
