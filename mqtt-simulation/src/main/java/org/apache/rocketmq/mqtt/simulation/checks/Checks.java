@@ -34,6 +34,8 @@ public final class Checks {
         new LossCheck(history, excuses, verdict).run();
         new RepeatCheck(history, excuses, verdict).run();
         new OrderCheck(history, excuses, verdict).run();
+        new PacketOrderCheck(history, excuses, verdict).run();
+        new DeadLetterCheck(history, excuses, verdict).run();
         new SubscriptionCheck(history, excuses, verdict).run();
         new RetainedCheck(history, excuses, verdict).run();
         new GroupCheck(history, excuses, verdict).run();

@@ -42,23 +42,20 @@ record ConnectionCheck(History history, Excuses excuses, Verdict verdict) {
     }
 
     private void requests(Connection connection) {
-        long waitsForMetadata = 0;
         for (Request request : connection.requests) {
-            waitsForMetadata = request.needsMetadata ? Math.max(waitsForMetadata, request.answered) : waitsForMetadata;
-            boolean needsMetadata = request.sent < waitsForMetadata;
             long until = Math.min(request.answered, Math.min(connection.ended, history.now()));
-            if (connection.end == null && !request.packet.equals("PINGREQ")) {
+            if (connection.end == null && !request.isPing()) {
                 verdict.await(
                         "unanswered",
                         request.answered != NEVER,
                         Optional::empty,
                         () -> "The " + request + " has no answer");
             }
-            Supplier<Optional<Excuse>> excuse = () -> excuses.noService(connection, needsMetadata, request.sent, until);
+            Supplier<Optional<Excuse>> excuse = () -> excuses.noAnswer(request, until);
             verdict.check("refused", !request.refused, excuse, () -> "The " + request + " was refused");
             verdict.check(
                     "answer-late",
-                    until - request.sent <= Checks.PROMPT,
+                    until - request.sent <= (request.isPing() ? SECOND : Checks.PROMPT),
                     excuse,
                     () -> "The " + request + " waited until " + Times.text(until));
         }
@@ -77,18 +74,27 @@ record ConnectionCheck(History history, Excuses excuses, Verdict verdict) {
 
     private void session(Connection older, Connection newer) {
         long lifetime = newer.client.sessionSeconds() * SECOND;
-        if (lifetime == 0) {
+        if (newer.cleanStart) {
             verdict.check(
                     "session-kept",
                     !newer.sessionPresent,
                     () -> newer + " found a session although it asked for a clean one");
+        } else if (!older.isPersistent() || older.endsSession) {
+            // A failed attempt can leave a new session.
+            if (older.next == newer && !(older.endsSession && older.mayBeOvertaken())) {
+                verdict.check(
+                        "session-kept",
+                        !newer.sessionPresent,
+                        () -> older.endsSession ? excuses.endUnseen(older) : excuses.lateConnect(older),
+                        () -> newer + " found a session that had ended with its connection");
+            }
         } else if (newer.accepted < older.heard + lifetime - SECOND) {
             verdict.check(
                     "session-lost",
                     newer.sessionPresent,
                     () -> newer.client.sessionSeconds() == Profile.LASTING
                             ? Optional.empty()
-                            : excuses.endUnseen(older).or(() -> excuses.clocks(newer.accepted)),
+                            : excuses.endUnseen(older).or(() -> excuses.clocks(older.heard, newer.accepted)),
                     () -> newer + " did not find its session");
         } else if (older.next == newer
                 && newer.opened

@@ -19,15 +19,18 @@ import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.Delivery;
 import org.apache.rocketmq.mqtt.simulation.history.History;
 import org.apache.rocketmq.mqtt.simulation.history.Message;
+import org.apache.rocketmq.mqtt.simulation.history.Request;
+import org.apache.rocketmq.mqtt.simulation.history.Session;
 import org.apache.rocketmq.mqtt.simulation.history.Subscription;
 
 /** The only place in which a fault excuses a broken rule. Each method follows the manual's words for its rule. */
 record Excuses(History history, Limits limits, Disturbances faults) {
-    /** A message whose notice is lost waits for the next sweep, and routes of RocketMQ for the next refresh. */
+    /** A message whose notice is lost waits for the next sweep. */
     private static final long SWEEP = 30 * SECOND;
 
     private static final long INDEX_STALL = 4 * SECOND;
@@ -53,7 +56,7 @@ record Excuses(History history, Limits limits, Disturbances faults) {
                 .or(() -> unfinished(message))
                 .or(() -> Excuse.LEASE_LOST.when(mayBeEarlierWill(message, subscription)))
                 .or(() -> Excuse.LEASE_LOST.when(!limits.routeRequests() && mayLackRoute(message, subscription)))
-                .or(() -> Excuse.LEASE_LOST.when(!subscription.session.client.isPersistent()
+                .or(() -> Excuse.LEASE_LOST.when(!subscription.connection.isPersistent()
                         && subscription.type != Subscription.Type.SHARED
                         && subscription.session.ended != NEVER
                         && mayLoseLease(subscription.connection.gateway, from, to)));
@@ -95,12 +98,87 @@ record Excuses(History history, Limits limits, Disturbances faults) {
     }
 
     /** For a message that a client did not get in a time in which it was receiving. */
-    Optional<Excuse> delay(Message message, Connection receiver, long from, long to) {
+    Optional<Excuse> delay(Message message, Subscription subscription, Connection receiver, long from, long to) {
+        return Excuse.PATH_BROKEN
+                .when(faults.hitPath(receiver, from, to))
+                .or(() -> Excuse.PLANNED_STOP.when(faults.hit(receiver.gateway, from, to, GATEWAY_STOPPED)))
+                .or(() -> brokerAway(ANY, from, to))
+                .or(() -> addedLater(message, subscription))
+                .or(() -> message.isDirect() ? Optional.empty() : Excuse.GATEWAY_AWAY.when(faults.hitCluster(from, to)))
+                .or(() -> Excuse.GATEWAY_AWAY.when(
+                        hitPublisher(message, message.due(), from + SECOND, GATEWAY_CRASHED, GATEWAY_PAUSED)))
+                .or(() -> Excuse.PEERS_APART.when(faults.hit(receiver.gateway, from, to, PEER_CUT)))
+                .or(() -> Excuse.NO_METADATA.when(mayWaitForMetadata(subscription.session, receiver, from, to)))
+                .or(() -> message.expirySeconds > 0 ? clocks(message.sent, to) : Optional.empty());
+    }
+
+    /** A connection needs its routes, and a persistent session writes before each delivery of QoS 2. */
+    private boolean mayWaitForMetadata(Session session, Connection receiver, long from, long to) {
+        boolean getsQos2 = receiver.isPersistent()
+                && session.subscriptions.stream()
+                        .anyMatch(each -> each.type != Subscription.Type.PRIVATE
+                                && (each.qos == 2 || each.changes.stream().anyMatch(change -> change.qos == 2)));
+        return (getsQos2 && faults.hit(receiver.gateway, from, to, META_CUT))
+                || mayLoseLease(receiver.gateway, from, to)
+                || faults.during(ANY, from, to, META_CUT).anyMatch(cut -> cut.from() < receiver.accepted + SECOND);
+    }
+
+    /** The messages of a broker that has restarted or changed its master wait for the metadata too. */
+    private Optional<Excuse> brokerAway(int gateway, long from, long to) {
+        long since = faults.during(gateway, from, to, META_CUT)
+                .mapToLong(Disturbance::from)
+                .reduce(from, Math::min);
+        return Excuse.BROKER_AWAY.when(
+                faults.hitRocketMq(gateway, from, to) || faults.hit(gateway, since, to, BROKER_FAILED));
+    }
+
+    /** For a message that may have come into a light queue after its acknowledgement. */
+    Optional<Excuse> addedLater(Message message, Subscription subscription) {
+        return Excuse.ROUTE_COPY
+                .when(mayLackRoute(message, subscription))
+                .or(() -> Excuse.BROKER_LOST_ENTRY.when(message.entryDestroyed != NEVER));
+    }
+
+    /** For the message of a service that no gateway had read at a time. An empty one cannot be traced. */
+    Optional<Excuse> unread(Message message, long time) {
         return destroyed(message)
-                .or(() -> Excuse.PATH_BROKEN.when(faults.hitPath(receiver, from, to)))
-                .or(() -> Excuse.BROKER_AWAY.when(faults.hitRocketMq(ANY, from - SWEEP, to)))
-                .or(() -> Excuse.GATEWAY_AWAY.when(faults.hitCluster(from - SWEEP, to)))
-                .or(() -> Excuse.CLOCKS_DIFFER.when(message.expirySeconds > 0 && isSkewed(to)));
+                .or(() -> Excuse.BROKER_LOST_MESSAGE.when(
+                        message.empty && faults.hit(ANY, message.sent, time, BROKER_FAILED)))
+                .or(() -> noWorker(message.sent, message.acknowledged + Checks.PROMPT)
+                        .flatMap(reason -> noWorker(time - Checks.PROMPT, time)));
+    }
+
+    /** For a packet that did not wait for earlier messages. */
+    Optional<Excuse> notAwaited(Connection connection, long from, long to) {
+        return noRoom(connection, from, to)
+                .or(() -> Excuse.BROKER_AWAY.when(
+                        faults.hit(connection.gateway, from, to, BROKER_FAILED) || hasStalledIndex(from, to)));
+    }
+
+    /** The gateway may have found the client's window or socket full. */
+    Optional<Excuse> noRoom(Connection connection, long from, long to) {
+        long since = from - SECOND / 10; // acknowledgements that were on their way
+        int window = connection.client.isMqtt5()
+                ? Math.min(connection.client.window(), limits.maxInflight())
+                : limits.maxInflight();
+        return Excuse.CLIENT_STALLED
+                .when(connection.isStalled(since, to))
+                .or(() -> Excuse.PATH_BROKEN.when(faults.hitPath(connection, from, to)))
+                .or(() -> Excuse.WINDOW_FULL.when(connection.windowUses.stream()
+                                        .filter(at -> at > since && at < to)
+                                        .count()
+                                >= window
+                        || Objects.requireNonNull(connection.session).deliveries.stream()
+                                .anyMatch(large -> large.message.padding > 0 && large.at > since && large.at < to)));
+    }
+
+    /** For a message that a broker stored after a later one of its connection. */
+    Optional<Excuse> storedLater(Message message, Message later) {
+        long to = message.firstStored();
+        return Excuse.BROKER_AWAY
+                .when(hitPublisher(message, message.sent, to, BROKER_FAILED) || hasStalledIndex(message.sent, to))
+                .or(() -> Excuse.NO_METADATA.when(
+                        message.qos == 2 && later.qos < 2 && hitPublisher(message, message.sent, to, META_CUT)));
     }
 
     Optional<Excuse> storedTwice(Message message) {
@@ -166,6 +244,9 @@ record Excuses(History history, Limits limits, Disturbances faults) {
                 !faults.hit(gateway, first.at, second.at, GATEWAY_CRASHED, GATEWAY_PAUSED, META_CUT, PEER_CUT);
         return Excuse.GATEWAY_AWAY
                 .when(faults.hitLease(gateway, first.at, committed))
+                .or(() -> Excuse.EARLIER_RELEASE.when(!limits.features().contains(Feature.SENT_AHEAD)
+                        && connection != second.connection
+                        && second.qos == 1))
                 .or(() -> Excuse.PEERS_APART.when(faults.hit(gateway, first.at, committed, PEER_CUT)))
                 .or(() -> Excuse.PATH_BROKEN.when(
                         (shared || !handedOver) && faults.hitPath(connection, first.at, committed)))
@@ -188,7 +269,7 @@ record Excuses(History history, Limits limits, Disturbances faults) {
         boolean moved = !message.attempts.isEmpty()
                 && !later.message.isSentOnlyOn(message.attempts.get(0).connection());
         return Excuse.BROKER_AWAY
-                .when(faults.hit(ANY, message.sent - (limits.brokers() > 1 ? SWEEP : 0), to, BROKER_FAILED))
+                .when(faults.hit(ANY, message.sent, to, BROKER_FAILED))
                 .or(() -> Excuse.BROKER_AWAY.when(hasStalledIndex(message.sent, to)))
                 .or(() -> Excuse.BROKER_LOST_ENTRY.when(message.entryDestroyed < overtaken.at))
                 .or(() -> Excuse.ROUTE_COPY.when(mayBeCopy(overtaken)))
@@ -202,7 +283,7 @@ record Excuses(History history, Limits limits, Disturbances faults) {
     /** For a message that is older than the subscription that got it. */
     Optional<Excuse> olderMessage(Message message, Subscription subscription) {
         return Excuse.ROUTE_COPY
-                .when(hitPublisher(message, message.sent, storedBy(message), META_CUT))
+                .when(limits.routeRequests() && hitPublisher(message, message.sent, storedBy(message), META_CUT))
                 .or(() -> Excuse.BROKER_AWAY.when(faults.hit(
                         subscription.granted < subscription.connection.ended ? subscription.connection.gateway : ANY,
                         subscription.requested,
@@ -212,14 +293,42 @@ record Excuses(History history, Limits limits, Disturbances faults) {
                 .or(() -> Excuse.PUBLISHED_TWICE.when(message.qos == 1 && message.attempts.size() > 1));
     }
 
-    /** For a request that was refused or answered late. */
-    Optional<Excuse> noService(Connection connection, boolean needsMetadata, long from, long to) {
+    /** For a message of QoS 0 from the absence of a session. A broker may add it to the queue much later. */
+    Optional<Excuse> olderThanConnection(Delivery delivery, Subscription subscription) {
+        return addedLater(delivery.message, subscription)
+                .or(() -> brokerAway(ANY, delivery.connection.opened, delivery.connection.accepted))
+                .or(() -> Excuse.GATEWAY_SUSPENDED.when(hitPublisher(
+                        delivery.message, delivery.message.sent, delivery.connection.opened, GATEWAY_PAUSED)));
+    }
+
+    /** For a request that was refused or answered late. It waits behind earlier ones, unless it is a PINGREQ. */
+    Optional<Excuse> noAnswer(Request request, long to) {
+        Connection connection = request.connection;
+        if (request.isPing()) {
+            return unreachable(connection, request.sent, to);
+        }
+        List<Request> withMetadata = connection.requests.stream()
+                .filter(each -> each.needsMetadata && each.sent <= request.sent && each.answered > request.sent)
+                .toList();
+        boolean needsCluster = request.sent < connection.accepted
+                || withMetadata.stream().anyMatch(each -> !each.packet.startsWith("PUB"));
+        return noService(connection, needsCluster, request.sent, to)
+                .or(() -> Excuse.NO_METADATA.when(
+                        !withMetadata.isEmpty() && faults.hit(connection.gateway, request.sent, to, META_CUT)));
+    }
+
+    /** @param needsCluster whether the packet waits for the metadata and for other gateways, as a SUBSCRIBE does */
+    Optional<Excuse> noService(Connection connection, boolean needsCluster, long from, long to) {
+        return unreachable(connection, from, to)
+                .or(() -> brokerAway(connection.gateway, from, to))
+                .or(() -> Excuse.NO_METADATA.when(needsCluster && faults.hitCluster(from, to)));
+    }
+
+    private Optional<Excuse> unreachable(Connection connection, long from, long to) {
         return Excuse.PATH_BROKEN
                 .when(faults.hitPath(connection, from, to))
                 .or(() -> Excuse.PLANNED_STOP.when(faults.hit(connection.gateway, from, to, GATEWAY_STOPPED)))
-                .or(() -> Excuse.CLIENT_STALLED.when(!connection.reads(from, to)))
-                .or(() -> Excuse.BROKER_AWAY.when(faults.hitRocketMq(connection.gateway, from - SWEEP, to)))
-                .or(() -> Excuse.NO_METADATA.when(needsMetadata && faults.hitCluster(from - lease(), to)));
+                .or(() -> Excuse.CLIENT_STALLED.when(!connection.reads(from, to)));
     }
 
     /** For a connection that the server refused, closed or left without answers. */
@@ -242,26 +351,26 @@ record Excuses(History history, Limits limits, Disturbances faults) {
     /** A packet that cannot be finished closes its connection in the end. The will and a DISCONNECT wait behind it. */
     private Optional<Excuse> openRequest(Connection connection, long to) {
         return connection.requests.stream()
-                .filter(request -> request.answered == NEVER && !request.packet.equals("PINGREQ"))
-                .flatMap(request -> noService(connection, request.needsMetadata, request.sent, to).stream())
+                .filter(request -> request.answered == NEVER && !request.isPing())
+                .flatMap(request -> noAnswer(request, to).stream())
                 .findFirst();
     }
 
     /** With several brokers, one whose index stands still counts as failed: its topics move. */
     private boolean hasStalledIndex(long from, long to) {
         return limits.brokers() > 1
-                && faults.during(ANY, from - SWEEP, to, INDEX_LAG)
+                && faults.during(ANY, from, to, INDEX_LAG)
                         .anyMatch(lag -> Math.min(to, lag.to()) - lag.from() > INDEX_STALL);
     }
 
     private boolean cannotMove(long from, long to) {
-        return !limits.routeRequests()
-                || faults.hitRocketMq(ANY, from - lease(), to)
-                || faults.hitLease(ANY, from - lease(), to);
+        return !limits.features().contains(Feature.PLANNED_RESTARTS)
+                || faults.hitRocketMq(ANY, from, to)
+                || faults.hitLease(ANY, from, to);
     }
 
     /** A CONNECT that its client has given up can still arrive, and take the session over. */
-    private Optional<Excuse> lateConnect(Connection connection) {
+    Optional<Excuse> lateConnect(Connection connection) {
         return Excuse.LATE_CONNECT.when(history.connections.stream()
                 .anyMatch(earlier -> earlier.client.equals(connection.client)
                         && earlier.opened < connection.opened
@@ -276,7 +385,7 @@ record Excuses(History history, Limits limits, Disturbances faults) {
                 .when(faults.hit(older.gateway, older.heard, older.heard, GATEWAY_PAUSED))
                 .or(() -> Excuse.PEERS_APART.when(faults.hit(older.gateway, older.heard, older.heard, META_CUT)
                         && faults.hit(older.gateway, older.ended, older.heard, PEER_CUT)
-                        && !older.client.isPersistent()))
+                        && !older.isPersistent()))
                 .or(() -> Excuse.PATH_BROKEN.when(
                         older.gateway == ANY && faults.hit(ANY, older.ended, older.heard, GATEWAY_STOPPED, LINK_CUT)));
     }
@@ -310,7 +419,18 @@ record Excuses(History history, Limits limits, Disturbances faults) {
                         connection.gateway == ANY && faults.hit(ANY, from, due, GATEWAY_STOPPED)))
                 .or(() -> Excuse.PATH_BROKEN.when(
                         faults.hit(connection.gateway, from, due, CLIENTS_CUT, FRONT_FAILED, LINK_CUT)))
-                .or(() -> Excuse.CLOCKS_DIFFER.when(connection.client.willDelaySeconds() > 0 && isSkewed(due)));
+                .or(() -> connection.client.willDelaySeconds() > 0 ? clocks(from, due) : Optional.empty());
+    }
+
+    /** A fault only postpones the time limit. After it, the cluster must notice the end and wait for the delay. */
+    Optional<Excuse> willStillHeld(Connection connection, long stored) {
+        long from = stored - connection.client.willDelaySeconds() * SECOND - Checks.PROMPT;
+        return Excuse.NO_METADATA
+                .when(faults.hit(ANY, from - lease(), stored, META_CUT)) // a new leader extends the leases
+                .or(() -> noWorker(from, stored))
+                .or(() -> Excuse.PATH_BROKEN.when(faults.hitPath(connection, from - silence(connection), stored)))
+                .or(() ->
+                        connection.client.willDelaySeconds() > 0 ? clocks(connection.heard, stored) : Optional.empty());
     }
 
     Optional<Disturbance> crashOf(Connection connection, long until) {
@@ -321,23 +441,24 @@ record Excuses(History history, Limits limits, Disturbances faults) {
 
     /** For work that any gateway may have to do at a time of the wall clock. */
     Optional<Excuse> lateTimer(long from, long to) {
-        return clocks(to)
-                .or(() -> Excuse.BROKER_AWAY.when(faults.hitRocketMq(ANY, from - SWEEP, to)))
-                .or(() -> Excuse.GATEWAY_AWAY.when(faults.hitCluster(from - lease(), to)));
+        return clocks(from, to).or(() -> noWorker(from, to));
     }
 
-    Optional<Excuse> clocks(long until) {
-        return Excuse.CLOCKS_DIFFER.when(isSkewed(until));
+    private Optional<Excuse> noWorker(long from, long to) {
+        return brokerAway(ANY, from, to)
+                .or(() -> Excuse.GATEWAY_AWAY.when(
+                        faults.hitLease(ANY, from, to) || faults.hit(ANY, from, to, GATEWAY_STOPPED)));
     }
 
-    private boolean isSkewed(long until) {
-        return faults.hit(ANY, 0, until, CLOCK_SKEW);
+    Optional<Excuse> clocks(long from, long to) {
+        return Excuse.CLOCKS_DIFFER.when(faults.hit(ANY, from, to, CLOCK_SKEW));
     }
 
     private boolean mayBeCopy(Delivery delivery) {
-        return Objects.requireNonNull(delivery.connection.session).subscriptions.stream()
-                .anyMatch(subscription ->
-                        subscription.explains(delivery) && mayLackRoute(delivery.message, subscription));
+        return limits.routeRequests()
+                && Objects.requireNonNull(delivery.connection.session).subscriptions.stream()
+                        .anyMatch(subscription ->
+                                subscription.explains(delivery) && mayLackRoute(delivery.message, subscription));
     }
     /** Whether the publisher's gateway has been without metadata since before the subscription was granted. */
     private boolean mayLackRoute(Message message, Subscription subscription) {

@@ -47,7 +47,10 @@ record GroupCheck(History history, Excuses excuses, Verdict verdict) {
             List<Delivery> deliveries = message.deliveries.stream()
                     .filter(delivery -> members.stream().anyMatch(member -> member.explains(delivery)))
                     .toList();
-            if (consumed && message.qos > 0 && message.expirySeconds == 0 && LossCheck.follows(message, founder)) {
+            if (consumed
+                    && (message.qos > 0 || subject.equals("queue"))
+                    && message.expirySeconds == 0
+                    && LossCheck.follows(message, founder)) {
                 verdict.await(
                         subject + "-lost",
                         deliveries.stream().anyMatch(delivery -> delivery.qos == 2 || delivery.acknowledged != NEVER),
@@ -57,9 +60,10 @@ record GroupCheck(History history, Excuses excuses, Verdict verdict) {
             for (int i = 1; i < deliveries.size(); i++) {
                 repeat(subject, deliveries.get(i - 1), deliveries.get(i));
             }
-            if (founder.filter.startsWith("$oshare/") && deliveries.size() == 1 && deliveries.get(0).qos == 1) {
+            Optional<String> flow = deliveries.size() == 1 ? flowOf(founder, deliveries.get(0)) : Optional.empty();
+            if (flow.isPresent()) {
                 Delivery later = deliveries.get(0);
-                Delivery earlier = previous.put(message.publisher + " " + message.qos + " " + message.topic, later);
+                Delivery earlier = previous.put(message.publisher + " " + message.qos + " " + flow.get(), later);
                 if (earlier != null && OrderCheck.precedes(earlier.message, message)) {
                     verdict.check(
                             subject + "-out-of-order",
@@ -71,11 +75,25 @@ record GroupCheck(History history, Excuses excuses, Verdict verdict) {
         }
     }
 
+    /** The deliveries of a publisher and QoS that have the same result keep their order. */
+    private Optional<String> flowOf(Subscription group, Delivery delivery) {
+        String scope = OrderCheck.scope(delivery.message, excuses.limits());
+        return switch (group.session.client.protocol()) {
+            case AMQP -> delivery.dup ? Optional.empty() : Optional.of(delivery.connection.opened + scope);
+            case HTTP -> Optional.of(scope);
+            case MQTT3, MQTT5 ->
+                group.filter.startsWith("$oshare/") && delivery.qos == 1
+                        ? Optional.of(delivery.message.topic)
+                        : Optional.empty();
+        };
+    }
+
     private void repeat(String subject, Delivery first, Delivery second) {
         // A member that reads late can see its copy after the member that got the message in its place.
         boolean returned = first.qos < 2
                 && Stream.of(first, second)
-                        .anyMatch(delivery -> !delivery.isConfirmed() && delivery.connection.end != null);
+                        .anyMatch(delivery ->
+                                delivery.isRequeued() || (!delivery.isConfirmed() && delivery.connection.end != null));
         verdict.check(
                 subject + (first.qos == 2 ? "-qos2-twice" : "-repeated"),
                 returned,

@@ -2,11 +2,13 @@
 package org.apache.rocketmq.mqtt.simulation.checks;
 
 import java.time.Duration;
+import java.util.Set;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 
 /**
  * The settings on which the guarantees depend.
  *
- * @param routeRequests whether other gateways copy the messages of a gateway without metadata
+ * @param features those that {@code compatibleWith} allows
  * @param keepsAcknowledged whether acknowledgements wait for a slave, and no broker loses power
  */
 public record Limits(
@@ -14,5 +16,11 @@ public record Limits(
         Duration commitInterval,
         Duration retryInterval,
         int brokers,
-        boolean routeRequests,
-        boolean keepsAcknowledged) {}
+        int maxInflight,
+        Set<Feature> features,
+        boolean keepsAcknowledged) {
+    /** Whether other gateways copy the messages of a gateway without metadata. */
+    boolean routeRequests() {
+        return features.contains(Feature.FLEETS);
+    }
+}

@@ -58,10 +58,12 @@ record LossCheck(History history, Excuses excuses, Verdict verdict) {
 
     private void check(Message message, Subscription subscription) {
         long arrived = arrival(message, subscription);
-        boolean kept = Math.min(message.qos, subscription.qos) > 0;
+        boolean kept = subscription.keeps(message);
         // A message of QoS 0 is only for the connection of its time.
         List<Connection> connections = subscription.session.connections.stream()
-                .filter(connection -> kept || connection.accepted < message.sent)
+                .filter(connection -> kept
+                        || connection.accepted < message.sent
+                        || (message.isDirect() && message.isSentOnlyOn(connection)))
                 .toList();
         Supplier<Optional<Excuse>> excuse = () -> excuses.loss(message, subscription);
         if (message.expirySeconds == 0
@@ -86,7 +88,7 @@ record LossCheck(History history, Excuses excuses, Verdict verdict) {
                 verdict.check(
                         "delivery-late",
                         arrived <= to,
-                        () -> excuse.get().or(() -> excuses.delay(message, connection, from, to)),
+                        () -> excuse.get().or(() -> excuses.delay(message, subscription, connection, from, to)),
                         () -> message + " was due for " + subscription + " at " + Times.text(from) + ", and came at "
                                 + Times.text(arrived));
                 return;
@@ -119,7 +121,7 @@ record LossCheck(History history, Excuses excuses, Verdict verdict) {
                 () -> message + " never reached " + subscription + ", but " + later.orElseThrow());
     }
 
-    private static long arrival(Message message, Subscription subscription) {
+    static long arrival(Message message, Subscription subscription) {
         for (Delivery delivery : message.deliveries) {
             if (subscription.explains(delivery)) {
                 return delivery.at;

@@ -47,8 +47,11 @@ record OrderCheck(History history, Excuses excuses, Verdict verdict) {
             if (seen.add(message.number)
                     && !delivery.retained
                     && (message.isDirect() || message.origin == Message.Origin.SERVICE)) {
-                Flow flow =
-                        new Flow(message.publisher, message.qos, delivery.qos, replay ? message.topic : scope(message));
+                Flow flow = new Flow(
+                        message.publisher,
+                        message.qos,
+                        delivery.qos,
+                        replay ? message.topic : scope(message, excuses.limits()));
                 Delivery later = newest.merge(
                         flow, delivery, (one, other) -> one.message.sent > other.message.sent ? one : other);
                 // A subscription that began between two attempts gets only the second copy.
@@ -65,10 +68,11 @@ record OrderCheck(History history, Excuses excuses, Verdict verdict) {
         }
     }
 
-    private String scope(Message message) {
+    /** Messages keep their order only if this is equal. */
+    static String scope(Message message, Limits limits) {
         if (message.origin == Message.Origin.SERVICE) {
             return message.topic;
         }
-        return excuses.limits().brokers() > 1 ? message.topic.substring(0, message.topic.indexOf('/')) : "";
+        return limits.brokers() > 1 ? message.topic.substring(0, message.topic.indexOf('/')) : "";
     }
 }

@@ -35,6 +35,7 @@ record RepeatCheck(History history, Excuses excuses, Verdict verdict) {
                     && !delivery.retained
                     && delivery.acknowledged == NEVER
                     && delivery.connection.end != null
+                    && !delivery.message.hasDeadLetter
                     && delivery.message.expirySeconds == 0
                     && session.subscriptions.stream()
                             .filter(subscription -> subscription.explains(delivery))

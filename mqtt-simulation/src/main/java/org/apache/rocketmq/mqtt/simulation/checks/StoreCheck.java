@@ -42,18 +42,24 @@ record StoreCheck(History history, Excuses excuses, Verdict verdict) {
         if (message.delaySeconds > 0 && stored != NEVER) {
             Supplier<String> sentence = () -> message + " had a delay of " + message.delaySeconds
                     + " s and was published at " + Times.text(stored);
-            verdict.check("delayed-early", stored > message.due() - SECOND, () -> excuses.clocks(stored), sentence);
+            verdict.check(
+                    "delayed-early",
+                    stored > message.due() - SECOND,
+                    () -> excuses.clocks(message.sent, stored),
+                    sentence);
             verdict.check(
                     "delayed-late",
                     stored < message.acknowledged + (message.delaySeconds + 2) * SECOND,
-                    () -> excuses.lateTimer(message.due(), stored),
+                    () -> excuses.lateTimer(message.due(), stored).or(() -> excuses.clocks(message.sent, stored)),
                     sentence);
         }
     }
     /** A packet takes effect even if it gets no answer, or the connection ends right after it. */
     private void unacknowledged(Message message) {
         Connection connection = message.attempts.get(0).connection();
-        if (connection.heard > message.sent || connection.end == Connection.End.DISCONNECTED) {
+        if (connection.heard > message.sent
+                || connection.end == Connection.End.DISCONNECTED
+                || (connection.end == Connection.End.CLOSED && !connection.mayBeOvertaken())) {
             verdict.await(
                     "publish-ignored",
                     !message.stored.isEmpty(),

@@ -37,8 +37,20 @@ record SubscriptionCheck(History history, Excuses excuses, Verdict verdict) {
                 matching.stream()
                         .anyMatch(subscription -> subscription.type == Subscription.Type.PRIVATE
                                 || !session.client.isMqtt()
-                                || delivery.qos == Math.min(message.qos, subscription.qos)),
+                                || subscription
+                                        .qosSince(message, delivery.at)
+                                        .anyMatch(qos -> delivery.qos == Math.min(message.qos, qos))),
                 () -> delivery + " for " + matching.get(0));
+        if (message.qos == 0
+                && message.isDirect()
+                && message.stored.size() == 1
+                && matching.get(0).type == Subscription.Type.PLAIN) {
+            verdict.check(
+                    "qos0-kept",
+                    message.firstStored() + SECOND / 10 > delivery.connection.opened,
+                    () -> excuses.olderThanConnection(delivery, matching.get(0)),
+                    () -> delivery + ", although it is older than this connection");
+        }
         long expired = LossCheck.published(message) + message.expirySeconds * SECOND + Checks.PROMPT;
         if (message.expirySeconds > 0
                 && !delivery.dup
@@ -47,7 +59,7 @@ record SubscriptionCheck(History history, Excuses excuses, Verdict verdict) {
             verdict.check(
                     "expired",
                     delivery.at < expired,
-                    () -> excuses.clocks(delivery.at).or(() -> excuses.heldUp(delivery)),
+                    () -> excuses.clocks(message.sent, delivery.at).or(() -> excuses.heldUp(delivery)),
                     () -> delivery + ", after its lifetime of " + message.expirySeconds + " s");
         }
     }

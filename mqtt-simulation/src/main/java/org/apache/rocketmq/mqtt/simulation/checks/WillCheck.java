@@ -37,38 +37,43 @@ record WillCheck(History history, Excuses excuses, Verdict verdict) {
             return;
         }
         if (connection.end == Connection.End.DISCONNECTED) {
-            // The next CONNECT can overtake the DISCONNECT.
-            if (connection.next == null || connection.next.opened > connection.ended + SECOND / 2) {
+            if (!connection.mayBeOvertaken()) {
                 verdict.check("false-will", stored == NEVER, () -> excuses.endUnseen(connection), published);
             }
             return;
         }
         long delay = Math.min(connection.client.willDelaySeconds(), connection.client.sessionSeconds()) * SECOND;
-        long earliest = (connection.end == Connection.End.CLOSED
-                        ? connection.ended
-                        : Math.min(connection.heard, connection.ended))
-                + delay
-                - SECOND / 2;
+        long ended = connection.end == Connection.End.CLOSED
+                ? connection.ended
+                : Math.min(connection.heard, connection.ended);
+        // The end of the session ends the delay [MQTT5-3.1.2-8].
+        long earliest = Math.min(ended + delay, cleanStart(connection)) - SECOND / 2;
         long returned = returned(connection);
-        Supplier<Optional<Excuse>> early =
-                () -> excuses.endUnseen(connection).or(() -> delay > 0 ? excuses.clocks(stored) : Optional.empty());
+        boolean isSessionEnded =
+                connection.next != null && connection.next.cleanStart && connection.next.accepted != NEVER;
+        Supplier<Optional<Excuse>> early = () -> excuses.endUnseen(connection)
+                .or(() -> delay > 0 ? excuses.clocks(connection.heard, stored) : Optional.empty());
         verdict.check("will-early", stored > earliest, early, published);
-        long due = noticed(connection, returned) + delay + MARGIN;
+        long noticed = noticed(connection, returned);
+        long due = Math.min(noticed + delay, isSessionEnded ? Math.max(noticed, returned) : NEVER) + MARGIN;
         if (delay > 0 && returned < earliest) {
             verdict.check(
                     "false-will", stored == NEVER, early, () -> published.get() + ", and was back within the delay");
-        } else if (delay == 0 || connection.next == null || connection.next.opened > due) {
+        } else if (delay == 0 || isSessionEnded || connection.next == null || connection.next.opened > due) {
             // A delayed will that a fault holds up is cancelled when its client returns.
             verdict.await(
                     "will-missing",
                     stored != NEVER,
-                    () -> delay == 0 ? Optional.empty() : excuses.lateWill(connection, due),
+                    () -> (delay == 0 || isSessionEnded) && !mayBeReplaced(will)
+                            ? Optional.empty()
+                            : excuses.lateWill(connection, due),
                     published);
             if (stored != NEVER) {
                 verdict.check(
                         "will-late",
                         stored <= due,
-                        () -> excuses.lateWill(connection, due),
+                        () -> excuses.lateWill(connection, due)
+                                .flatMap(reason -> excuses.willStillHeld(connection, stored)),
                         () -> published.get() + ", so it was due at " + Times.text(due));
             }
         }
@@ -91,5 +96,23 @@ record WillCheck(History history, Excuses excuses, Verdict verdict) {
             next = next.next;
         }
         return next == null ? NEVER : next.accepted;
+    }
+
+    /** When the client asked for a new session, unless it resumed the old one first. */
+    private static long cleanStart(Connection connection) {
+        Connection next = connection.next;
+        while (next != null && next.accepted == NEVER && !next.cleanStart) {
+            next = next.next;
+        }
+        return next != null && next.cleanStart ? next.opened : NEVER;
+    }
+
+    /** A late will with RETAIN is dropped if its client has retained another one since (docs/adr/008). */
+    private boolean mayBeReplaced(Message will) {
+        return will.retain
+                && history.messages.stream()
+                        .anyMatch(later -> later.number > will.number
+                                && later.topic.equals(will.topic)
+                                && !later.stored.isEmpty());
     }
 }

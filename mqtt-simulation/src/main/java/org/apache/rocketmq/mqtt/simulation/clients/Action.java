@@ -22,15 +22,39 @@ public sealed interface Action {
             return client + " connects";
         }
     }
-    /** The client returns to the address that is {@code move} places further. */
-    record Leave(Profile client, Connection.End how, int awayMillis, int move) implements Action {
+    /**
+     * The client returns to the address that is {@code move} places further.
+     *
+     * @param eager whether its next actions do not wait for the CONNACK, if it can tell which session it will get
+     */
+    record Leave(Profile client, Connection.End how, int awayMillis, int move, SessionEnd sessionEnd, boolean eager)
+            implements Action {
+        public enum SessionEnd {
+            NONE,
+            CLEAN_START,
+            /** Needs a DISCONNECT of MQTT 5.0. */
+            EXPIRY_ZERO
+        }
+
+        public Leave(Profile client, Connection.End how, int awayMillis, int move) {
+            this(client, how, awayMillis, move, SessionEnd.NONE, false);
+        }
+
+        @Override
+        public List<Action> simpler() {
+            return eager || sessionEnd != SessionEnd.NONE
+                    ? List.of(new Leave(client, how, awayMillis, move))
+                    : List.of();
+        }
+
         @Override
         public String toString() {
-            return client + " leaves (" + how + "), and connects " + move + " addresses further after " + awayMillis
-                    + " ms";
+            return client + " leaves (" + how + (sessionEnd == SessionEnd.NONE ? "" : ", " + sessionEnd)
+                    + "), and connects " + move + " addresses further after " + awayMillis + " ms"
+                    + (eager ? " without waiting for the CONNACK" : "");
         }
     }
-    /** The actions in {@code then} follow at the SUBACK. */
+    /** Adds a subscription or changes its QoS. The actions in {@code then} follow at the SUBACK. */
     record Subscribe(Profile client, String filter, int qos, List<Action> then) implements Action {
         @Override
         public List<Action> simpler() {

@@ -91,6 +91,15 @@ final class AmqpLink extends Link<ByteBuf> {
         send(CHANNEL, new AMQP.Basic.Ack.Builder().deliveryTag(tag).build());
     }
 
+    void reject(long tag, boolean requeue) {
+        send(
+                CHANNEL,
+                new AMQP.Basic.Reject.Builder()
+                        .deliveryTag(tag)
+                        .requeue(requeue)
+                        .build());
+    }
+
     void publish(String exchange, String key, byte[] body) {
         send(
                 CHANNEL,

@@ -52,7 +52,7 @@ final class AmqpService extends Client<AmqpLink> {
     }
 
     @Override
-    void ended() {
+    void ended(AmqpLink link) {
         if (session != null) {
             session.ended = environment.now();
             session = null;
@@ -152,8 +152,16 @@ final class AmqpService extends Client<AmqpLink> {
             Objects.requireNonNull(session).add(arrival);
         });
         acknowledgements.send(deliver.getDeliveryTag(), 1, () -> {
+            if (delivery.filter(Delivery::isRequeued).isPresent()) {
+                link.reject(deliver.getDeliveryTag(), true);
+                return;
+            }
             delivery.ifPresent(arrival -> arrival.acknowledged = environment.now());
-            link.acknowledge(deliver.getDeliveryTag());
+            if (delivery.filter(Delivery::isRejected).isPresent()) {
+                link.reject(deliver.getDeliveryTag(), false);
+            } else {
+                link.acknowledge(deliver.getDeliveryTag());
+            }
         });
     }
 

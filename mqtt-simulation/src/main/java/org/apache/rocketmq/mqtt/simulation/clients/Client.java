@@ -14,10 +14,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Keeps a client connected, and holds its actions while it is not. After a lost connection it tries the next address. */
 abstract class Client<L extends Link<?>> {
+    private record Waiting<L>(Consumer<L> action, boolean needsConnAck) {}
+
     final Environment environment;
     final Profile profile;
     final Acknowledgements acknowledgements = new Acknowledgements();
-    private final Queue<Consumer<L>> waiting = new ArrayDeque<>();
+    private final Queue<Waiting<L>> waiting = new ArrayDeque<>();
     private @Nullable L link;
     private int address;
     private int failures;
@@ -30,7 +32,10 @@ abstract class Client<L extends Link<?>> {
 
     abstract L open(int choice);
     /** Drops the state of the connection that has ended. */
-    abstract void ended();
+    abstract void ended(L old);
+
+    /** The client is about to leave a connection. */
+    void leaving(L current, Action.Leave leave) {}
 
     abstract void publish(Content content);
 
@@ -44,13 +49,16 @@ abstract class Client<L extends Link<?>> {
     }
 
     final void whenReady(Consumer<L> action) {
-        waiting.add(action);
+        waiting.add(new Waiting<>(action, false));
         proceed();
     }
 
     final void proceed() {
-        while (link != null && link.isReady() && !waiting.isEmpty()) {
-            waiting.remove().accept(link);
+        while (link != null
+                && link.isReady()
+                && !waiting.isEmpty()
+                && (link.connection.accepted != NEVER || !waiting.element().needsConnAck())) {
+            waiting.remove().action().accept(link);
         }
     }
 
@@ -60,26 +68,35 @@ abstract class Client<L extends Link<?>> {
     }
 
     final void leave(Action.Leave leave) {
-        whenReady(current -> {
+        Consumer<L> action = current -> {
             if (environment.history().calm == NEVER) {
+                leaving(current, leave);
                 current.leave(leave.how());
                 reconnect(leave.awayMillis(), leave.move());
             }
-        });
+        };
+        // A sensor sends all packets from CONNECT to DISCONNECT at once, and then sleeps.
+        boolean isSensor =
+                !profile.isPersistent() && leave.how() == Connection.End.DISCONNECTED && leave.awayMillis() > 1_000;
+        waiting.add(new Waiting<>(action, !isSensor));
+        proceed();
     }
 
     private void reconnect(int afterMillis, int move) {
+        ended(Objects.requireNonNull(link));
         link = null;
         address += move;
         acknowledgements.clear();
-        ended();
         environment.after(afterMillis, this::connect);
     }
 
     final void stall(Action.Stall stall) {
         L current = link;
         long now = environment.now();
-        if (current == null || !current.isReady() || current.connection.isStalled(now, now)) {
+        if (current == null
+                || !current.isReady()
+                || current.connection.accepted == NEVER
+                || current.connection.isStalled(now, now)) {
             return;
         }
         boolean reads =

@@ -38,6 +38,9 @@ public final class Clients {
             Content content =
                     new Content(List.of("a/probe", "b/probe", "a/x/" + address % 2), 1, Content.Option.NONE, 0);
             perform(new Action.Subscribe(probe, "+/probe", 1, List.of(new Action.Publish(probe, content))));
+            if (address == 0 && history().messages.stream().anyMatch(message -> message.retain)) {
+                perform(new Action.Subscribe(probe, "+/+/+", 1, List.of())); // shows what is retained in the end
+            }
         }
     }
 

@@ -13,6 +13,10 @@ public record Content(List<String> topics, int qos, Option option, int amount) {
         RETAIN,
         CLEAR_RETAINED,
         RECEIPT,
+        /** AMQP consumers reject it for good. */
+        REJECT,
+        /** AMQP consumers give it back once. */
+        REQUEUE,
         /** The amount is in seconds. */
         EXPIRY,
         /** The amount is in seconds. */
@@ -30,6 +34,8 @@ public record Content(List<String> topics, int qos, Option option, int amount) {
         message.empty = option == Option.CLEAR_RETAINED;
         message.retain = option == Option.RETAIN || message.empty;
         message.wantsReceipt = option == Option.RECEIPT;
+        message.rejected = option == Option.REJECT;
+        message.requeued = option == Option.REQUEUE;
         message.expirySeconds = option == Option.EXPIRY ? amount : 0;
         message.delaySeconds = option == Option.DELAY ? amount : 0;
         message.padding = option == Option.PADDING ? amount : 0;

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.clients;
 
+import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
+import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
+
 import io.netty.handler.codec.mqtt.MqttConnAckMessage;
 import io.netty.handler.codec.mqtt.MqttDecoder;
 import io.netty.handler.codec.mqtt.MqttEncoder;
@@ -10,6 +13,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import org.apache.rocketmq.mqtt.simulation.history.Change;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.Message;
 import org.apache.rocketmq.mqtt.simulation.history.Profile;
@@ -28,6 +32,11 @@ final class Device extends Client<MqttLink> {
     private final Map<String, Integer> wanted = new LinkedHashMap<>();
     private @Nullable State state;
     private @Nullable MqttLink lastAccepted;
+    private boolean eager;
+    /** Until a CONNACK accepts it. */
+    private boolean wantsCleanStart;
+    /** A CONNECT without an answer can arrive at any later time. If it changes the session, the client resumes none again. */
+    private boolean distrustsSessions;
 
     Device(Environment environment, Profile profile) {
         super(environment, profile);
@@ -38,22 +47,43 @@ final class Device extends Client<MqttLink> {
         Connection connection = environment
                 .history()
                 .newConnection(profile, environment.endpoints().gateway(choice));
+        connection.cleanStart |= wantsCleanStart || distrustsSessions;
+        if (connection.cleanStart) {
+            endSession();
+        }
         if (profile.willQos() > 0) {
             connection.will = environment
                     .history()
                     .newMessage(Message.Origin.WILL, profile.name(), "a/will/" + profile.name(), profile.willQos());
+            connection.will.retain = profile.retainsWill();
             connection.will.attempt(connection, connection.opened);
         }
-        MqttLink link = new MqttLink(environment, connection, this::receive, this::lost);
+        MqttLink link = new MqttLink(environment, connection, this::connectSent, this::receive, this::lost);
         link.open(environment.endpoints().mqtt(choice), new MqttDecoder(MAX_PACKET_BYTES), MqttEncoder.INSTANCE);
         return link;
     }
 
     @Override
-    void ended() {
-        if (!profile.isPersistent()) {
+    void leaving(MqttLink link, Action.Leave leave) {
+        eager = leave.eager();
+        wantsCleanStart = leave.sessionEnd() == Action.Leave.SessionEnd.CLEAN_START;
+        link.connection.endsSession = leave.sessionEnd() == Action.Leave.SessionEnd.EXPIRY_ZERO;
+    }
+
+    @Override
+    void ended(MqttLink link) {
+        distrustsSessions |= link.awaitsConnAck && (link.eager || link.connection.cleanStart);
+        // A failed attempt can leave an empty session, which the next CONNACK would report as present.
+        wantsCleanStart |= link.connection.accepted == NEVER && mayHaveExpired();
+        if (!link.connection.isPersistent()) {
             endSession();
         }
+    }
+
+    private boolean mayHaveExpired() {
+        return lastAccepted != null
+                && (lastAccepted.connection.endsSession
+                        || environment.now() > lastAccepted.connection.heard + (profile.sessionSeconds() - 1) * SECOND);
     }
 
     @Override
@@ -69,8 +99,19 @@ final class Device extends Client<MqttLink> {
     @Override
     void subscribe(String filter, int qos, Runnable onGranted) {
         whenReady(link -> {
-            if (wanted.putIfAbsent(filter, qos) == null) {
+            Subscription existing = state().subscriptions().get(filter);
+            if (existing == null) {
+                wanted.put(filter, qos);
                 sendSubscribe(link, filter, qos, onGranted);
+            } else if (existing.type == Subscription.Type.PLAIN) {
+                wanted.put(filter, qos);
+                Change change = new Change(qos, link.connection, environment.now());
+                existing.changes.add(change);
+                environment.note(profile, "changes subscription=" + existing.id + " to qos=" + qos);
+                state().outbox().subscribe(link, existing, qos, () -> {
+                    change.granted = environment.now();
+                    onGranted.run();
+                });
             }
         });
     }
@@ -89,7 +130,10 @@ final class Device extends Client<MqttLink> {
         Subscription subscription = state().session().subscribe(filter, qos, link.connection, environment.now());
         environment.note(profile, "has subscription=" + subscription.id + " for " + filter);
         state().subscriptions().put(filter, subscription);
-        state().outbox().subscribe(link, subscription, onGranted);
+        state().outbox().subscribe(link, subscription, qos, () -> {
+            subscription.granted = environment.now();
+            onGranted.run();
+        });
     }
 
     private void receive(MqttLink link, MqttMessage packet) {
@@ -102,9 +146,20 @@ final class Device extends Client<MqttLink> {
         }
     }
 
-    private void accepted(MqttLink link, boolean sessionPresent) {
-        link.connection.accepted = environment.now();
-        link.connection.sessionPresent = sessionPresent;
+    private void connectSent(MqttLink link) {
+        boolean resumes = state != null
+                && state.outbox().isEmpty()
+                && profile.sessionSeconds() == Profile.LASTING
+                && !mayHaveExpired();
+        link.eager = eager && (resumes || link.connection.cleanStart);
+        eager = false;
+        if (link.eager) {
+            attach(link, resumes);
+            proceed();
+        }
+    }
+
+    private void attach(MqttLink link, boolean sessionPresent) {
         if (sessionPresent && state != null) {
             state.session().attach(link.connection);
             state.outbox().resend(link);
@@ -112,6 +167,17 @@ final class Device extends Client<MqttLink> {
             endSession();
             beginSession(link);
         }
+    }
+
+    private void accepted(MqttLink link, boolean sessionPresent) {
+        link.connection.accepted = environment.now();
+        link.connection.sessionPresent = sessionPresent;
+        wantsCleanStart = false;
+        if (!link.eager) {
+            attach(link, sessionPresent);
+        }
+        Subscription ofPrivateMessages = state().session().subscriptions.get(0);
+        ofPrivateMessages.granted = Math.min(ofPrivateMessages.granted, link.connection.accepted);
         if (lastAccepted != null && lastAccepted.connection.end == Connection.End.REPLACED) {
             environment.after(TAKEOVER_PROBE_MILLIS, lastAccepted::ping);
         }
@@ -123,7 +189,7 @@ final class Device extends Client<MqttLink> {
         Connection connection = link.connection;
         Session session = environment.history().newSession(profile);
         session.attach(connection);
-        session.subscribe("+/p2p/" + profile.name(), 2, connection, connection.opened).granted = connection.accepted;
+        session.subscribe("+/p2p/" + profile.name(), 2, connection, connection.opened);
         state = new State(
                 session, new Inbox(environment, session, acknowledgements), new Outbox(environment), new HashMap<>());
         wanted.forEach((filter, qos) -> sendSubscribe(link, filter, qos, () -> {}));

@@ -36,6 +36,7 @@ final class Inbox {
         }
         Optional<Delivery> delivery = earlier == null ? record(link.connection, packet, payload) : Optional.empty();
         if (qos > 0) {
+            link.connection.windowUses.add(environment.now());
             acknowledgements.send(id, qos, () -> {
                 delivery.ifPresent(arrival -> arrival.acknowledged = environment.now());
                 link.send(Packets.reply(qos == 1 ? MqttMessageType.PUBACK : MqttMessageType.PUBREC, id));
@@ -45,6 +46,7 @@ final class Inbox {
 
     void release(MqttLink link, int id) {
         unreleased.remove(id);
+        link.connection.windowUses.add(environment.now());
         link.send(Packets.reply(MqttMessageType.PUBCOMP, id));
     }
 

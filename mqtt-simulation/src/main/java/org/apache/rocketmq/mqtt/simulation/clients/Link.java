@@ -25,6 +25,8 @@ abstract class Link<P> extends SimpleChannelInboundHandler<P> {
     private @Nullable Channel channel;
     private boolean silent;
     private boolean flushing;
+    /** Whether the client sends packets before its connection is accepted. */
+    boolean eager;
 
     Link(Class<P> packets, Environment environment, Connection connection, Runnable onLost) {
         super(packets);
@@ -83,7 +85,7 @@ abstract class Link<P> extends SimpleChannelInboundHandler<P> {
     }
 
     final boolean isReady() {
-        return connection.accepted != NEVER && connection.end == null && !silent;
+        return (eager || connection.accepted != NEVER) && connection.end == null && !silent;
     }
 
     final void stopReading(boolean andWriting) {

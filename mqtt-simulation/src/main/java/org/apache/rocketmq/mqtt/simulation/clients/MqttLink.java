@@ -9,26 +9,33 @@ import io.netty.handler.codec.mqtt.MqttMessageType;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.Request;
 
 /** One MQTT connection. It sends CONNECT and PINGREQ, and passes other packets on until its client leaves it. */
 final class MqttLink extends Link<MqttMessage> {
     private final BiConsumer<MqttLink, MqttMessage> onPacket;
+    private final Consumer<MqttLink> onConnectSent;
     private final Queue<Request> pings = new ArrayDeque<>();
+    boolean awaitsConnAck;
 
     MqttLink(
             Environment environment,
             Connection connection,
+            Consumer<MqttLink> onConnectSent,
             BiConsumer<MqttLink, MqttMessage> onPacket,
             Runnable onLost) {
         super(MqttMessage.class, environment, connection, onLost);
+        this.onConnectSent = onConnectSent;
         this.onPacket = onPacket;
     }
 
     @Override
     void greet() {
-        send(Packets.connect(connection.client, connection.will));
+        send(Packets.connect(connection));
+        awaitsConnAck = true;
+        onConnectSent.accept(this);
     }
 
     @Override
@@ -51,7 +58,7 @@ final class MqttLink extends Link<MqttMessage> {
 
     @Override
     void disconnect() {
-        send(MqttMessage.DISCONNECT);
+        send(connection.endsSession ? Packets.disconnectWithExpiryZero() : MqttMessage.DISCONNECT);
     }
 
     void send(MqttMessage packet) {
@@ -65,6 +72,10 @@ final class MqttLink extends Link<MqttMessage> {
             throw new IllegalStateException("a malformed packet: " + packet.decoderResult());
         }
         MqttMessageType type = packet.fixedHeader().messageType();
+        if (awaitsConnAck != (type == MqttMessageType.CONNACK)) { // [MQTT-3.2.0-1]
+            environment.protocolError(connection, "an unexpected " + Packets.describe(packet));
+        }
+        awaitsConnAck = false;
         if (type == MqttMessageType.PINGRESP) {
             pings.remove().answer(environment.now());
         } else if (type == MqttMessageType.DISCONNECT

@@ -56,7 +56,7 @@ final class Outbox {
         boolean needsMetadata = message.retain
                 || message.wantsReceipt
                 || message.delaySeconds > 0
-                || (message.qos == 2 && link.connection.client.isPersistent());
+                || (message.qos == 2 && link.connection.isPersistent());
         BiConsumer<MqttLink, Boolean> finish =
                 (current, accepted) -> message.acknowledged = accepted ? environment.now() : NEVER;
         switch (message.qos) {
@@ -78,7 +78,7 @@ final class Outbox {
         }
     }
 
-    void subscribe(MqttLink link, Subscription subscription, Runnable onGranted) {
+    void subscribe(MqttLink link, Subscription subscription, int qos, Runnable onGranted) {
         int id = nextId(link);
         add(
                 link,
@@ -86,10 +86,9 @@ final class Outbox {
                 new Entry(
                         MqttMessageType.SUBACK,
                         true,
-                        connection -> Packets.subscribe(subscription, id),
+                        connection -> Packets.subscribe(subscription, qos, id),
                         (current, accepted) -> {
                             if (accepted) {
-                                subscription.granted = environment.now();
                                 onGranted.run();
                             }
                         }));
@@ -106,6 +105,10 @@ final class Outbox {
                         true,
                         connection -> Packets.unsubscribe(subscription, id),
                         (current, accepted) -> subscription.cancelled = environment.now()));
+    }
+
+    boolean isEmpty() {
+        return open.isEmpty();
     }
 
     void resend(MqttLink link) {

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.simulation.clients;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.mqtt.MqttConnAckMessage;
+import io.netty.handler.codec.mqtt.MqttConnectMessage;
 import io.netty.handler.codec.mqtt.MqttFixedHeader;
 import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttMessageBuilders;
@@ -18,32 +19,41 @@ import io.netty.handler.codec.mqtt.MqttReasonCodeAndPropertiesVariableHeader;
 import io.netty.handler.codec.mqtt.MqttSubAckMessage;
 import io.netty.handler.codec.mqtt.MqttVersion;
 import java.nio.charset.StandardCharsets;
+import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.Message;
 import org.apache.rocketmq.mqtt.simulation.history.Profile;
 import org.apache.rocketmq.mqtt.simulation.history.Subscription;
-import org.jspecify.annotations.Nullable;
 
 /** Builds the MQTT packets of a client for Netty's encoder, which leaves properties out for MQTT 3.1.1. */
 final class Packets {
     private Packets() {}
 
-    static MqttMessage connect(Profile client, @Nullable Message will) {
+    static MqttMessage connect(Connection connection) {
+        Profile client = connection.client;
+        Message will = connection.will;
         MqttProperties properties = number(MqttProperties.SESSION_EXPIRY_INTERVAL, client.sessionSeconds());
         properties.add(new MqttProperties.IntegerProperty(MqttProperties.RECEIVE_MAXIMUM, client.window()));
         MqttMessageBuilders.ConnectBuilder connect = MqttMessageBuilders.connect()
                 .protocolVersion(client.isMqtt5() ? MqttVersion.MQTT_5 : MqttVersion.MQTT_3_1_1)
                 .clientId(client.name())
-                .cleanSession(!client.isPersistent())
+                .cleanSession(connection.cleanStart)
                 .keepAlive(client.keepAliveSeconds())
                 .properties(properties);
         if (will != null) {
             connect.willFlag(true)
                     .willTopic(will.topic)
+                    .willRetain(will.retain)
                     .willQoS(MqttQoS.valueOf(will.qos))
                     .willMessage(will.payload())
                     .willProperties(number(MqttProperties.WILL_DELAY_INTERVAL, client.willDelaySeconds()));
         }
         return connect.build();
+    }
+
+    static MqttMessage disconnectWithExpiryZero() {
+        MqttProperties properties = new MqttProperties();
+        properties.add(new MqttProperties.IntegerProperty(MqttProperties.SESSION_EXPIRY_INTERVAL, 0));
+        return MqttMessageBuilders.disconnect().properties(properties).build();
     }
 
     static MqttMessage publish(Message message, int packetId) {
@@ -59,11 +69,11 @@ final class Packets {
                 Unpooled.wrappedBuffer(message.payload()));
     }
 
-    static MqttMessage subscribe(Subscription subscription, int packetId) {
+    static MqttMessage subscribe(Subscription subscription, int qos, int packetId) {
         return MqttMessageBuilders.subscribe()
                 .messageId(packetId)
                 .properties(number(MqttProperties.SUBSCRIPTION_IDENTIFIER, subscription.id))
-                .addSubscription(MqttQoS.valueOf(subscription.qos), subscription.filter)
+                .addSubscription(MqttQoS.valueOf(qos), subscription.filter)
                 .build();
     }
 
@@ -122,6 +132,14 @@ final class Packets {
         int code = reasonCode(packet);
         return packet.fixedHeader().messageType()
                 + (packet.variableHeader() instanceof MqttMessageIdVariableHeader ? " id=" + packetId(packet) : "")
+                + (packet instanceof MqttConnectMessage connect
+                                && connect.variableHeader().isCleanSession()
+                        ? " clean"
+                        : "")
+                + (packet instanceof MqttConnAckMessage answer
+                                && answer.variableHeader().isSessionPresent()
+                        ? " present"
+                        : "")
                 + (code == 0 ? "" : " code=0x" + Integer.toHexString(code));
     }
 

@@ -31,12 +31,19 @@ final class Service {
         Map<String, String> properties = new LinkedHashMap<>();
         properties.put("originMqttTopic", message.topic);
         properties.put("qosLevel", Integer.toString(message.qos));
+        if (message.retain) {
+            properties.put("retain", "true");
+            properties.put("IS_EMPTY_MSG", Boolean.toString(message.empty));
+        }
         if (message.wantsReceipt) {
             properties.put("mqttReceipt", Integer.toString(message.number));
         }
         message.sent = environment.now();
         environment.process().world().note("service sends m" + message.number + "; " + message.topic);
-        return backend.send(message.topic.substring(0, message.topic.indexOf('/')), properties, message.payload())
+        return backend.send(
+                        message.topic.substring(0, message.topic.indexOf('/')),
+                        properties,
+                        message.empty ? new byte[1] : message.payload())
                 .handle((result, failure) -> message.acknowledged = failure == null ? environment.now() : NEVER);
     }
 }

@@ -5,10 +5,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+import org.apache.rocketmq.mqtt.simulation.clients.Action.Leave.SessionEnd;
 import org.apache.rocketmq.mqtt.simulation.clients.Content.Option;
 import org.apache.rocketmq.mqtt.simulation.history.Connection.End;
 import org.apache.rocketmq.mqtt.simulation.history.Profile;
@@ -34,9 +37,12 @@ public final class Workload {
     private final List<Action.Subscribe> members = new ArrayList<>();
 
     private final List<Supplier<Action>> features = new ArrayList<>();
+    private final boolean hasTimetables;
     private int newNames;
 
-    public Workload(RandomGenerator random) {
+    /** @param allowed what {@code compatibleWith} leaves. Replays need a rule, which only the newest format stores */
+    public Workload(RandomGenerator random, Set<Feature> allowed) {
+        this.hasTimetables = allowed.contains(Feature.TIMETABLES);
         this.random = random;
         int count = random.nextInt(4, 7);
         for (int i = 0; i < count; i++) {
@@ -56,15 +62,17 @@ public final class Workload {
                 this::expire,
                 this::address,
                 this::send,
-                this::delay);
+                this::change,
+                this::returnWithPackets,
+                hasTimetables ? this::delay : this::publish);
         optional.stream().filter(feature -> random.nextBoolean()).forEach(features::add);
         if (oneIn(3)) {
             addGroup();
         }
-        if (oneIn(4)) {
+        if (oneIn(4) && allowed.contains(Feature.NAMED_QUEUES)) {
             addQueue();
         }
-        if (oneIn(6)) {
+        if (oneIn(6) && allowed.contains(Feature.FLEETS)) {
             members.add(new Action.Subscribe(
                     profile("r0", random.nextInt(4)),
                     "$s/earliest/" + pick(List.of("a/x/+", "a/y/#", "b/#")),
@@ -125,7 +133,8 @@ public final class Workload {
                 pick(List.of(4, 10, 30)),
                 pick(List.of(1, 4, 100)),
                 willQos,
-                mqtt5 && willQos > 0 ? pick(List.of(0, 0, 2, 10)) : 0);
+                mqtt5 && willQos > 0 ? pick(List.of(0, 0, 2, 10)) : 0,
+                willQos > 0 && oneIn(3));
     }
 
     private void addGroup() {
@@ -145,6 +154,8 @@ public final class Workload {
             features.add(() ->
                     new Action.Publish(service, new Content(topics(random.nextInt(1, 4)), 1, Option.NONE, 0)));
         }
+        features.add(() -> new Action.Publish(
+                pick(devices), new Content(List.of("a/x/0"), qos(), pick(List.of(Option.REJECT, Option.REQUEUE)), 0)));
     }
 
     private Action publish() {
@@ -167,7 +178,11 @@ public final class Workload {
     }
 
     private Action subscribe() {
-        Action.Subscribe subscribe = new Action.Subscribe(pick(devices), pick(FILTERS), qos(), List.of());
+        return subscribeOf(pick(devices));
+    }
+
+    private Action subscribeOf(Profile device) {
+        Action.Subscribe subscribe = new Action.Subscribe(device, pick(FILTERS), qos(), List.of());
         subscriptions.add(subscribe);
         return subscribe;
     }
@@ -179,6 +194,15 @@ public final class Workload {
         Action.Subscribe earlier = pick(subscriptions);
         return new Action.Unsubscribe(earlier.client(), earlier.filter());
     }
+
+    private Action change() {
+        Action.Subscribe earlier = pick(subscriptions);
+        Action change = new Action.Subscribe(earlier.client(), earlier.filter(), qos(), List.of());
+        return oneIn(3)
+                ? change
+                : new Action.Together(List.of(burstOf(oneIn(3) ? pick(devices) : earlier.client()), change));
+    }
+
     /** A filter that has no route yet, and messages from several gateways as soon as it is granted. */
     private Action newFilter() {
         String prefix = pick(List.of("a/n", "b/n")) + newNames++;
@@ -194,17 +218,40 @@ public final class Workload {
     }
 
     private Action pipeline() {
-        Profile device = pick(devices);
+        return pipelineOf(pick(devices));
+    }
+
+    private Action pipelineOf(Profile device) {
         String prefix = "a/n" + newNames++;
         String filter = prefix + pick(List.of("/+", "/0"));
-        Action publish = new Action.Publish(device, Content.of(prefix + "/0", qos()));
-        List<Action> all = List.of(
-                publish,
+        List<String> topic = List.of(prefix + "/0");
+        Supplier<Action> publish = () -> new Action.Publish(device, new Content(topic, qos(), Option.NONE, 0));
+        List<Action> all = new ArrayList<>(List.of(
+                oneIn(3) ? new Action.Publish(device, new Content(topic, 1, Option.RETAIN, 0)) : publish.get(),
                 new Action.Subscribe(device, filter, qos(), List.of()),
-                publish,
-                new Action.Unsubscribe(device, filter),
-                publish);
-        return new Action.Together(all.subList(random.nextInt(2), random.nextInt(3, 6)));
+                publish.get(),
+                oneIn(3)
+                        ? new Action.Subscribe(device, filter, qos(), List.of())
+                        : new Action.Unsubscribe(device, filter),
+                publish.get()));
+        all.removeIf(action -> oneIn(4));
+        return new Action.Together(all);
+    }
+
+    private Action returnWithPackets() {
+        Profile device = pick(devices);
+        Action packets = switch (random.nextInt(3)) {
+            case 0 -> pipelineOf(device);
+            case 1 -> burstOf(device);
+            default -> subscribeOf(device);
+        };
+        return new Action.Together(
+                oneIn(3)
+                        ? List.of(
+                                leaveOf(device),
+                                packets,
+                                new Action.Leave(device, End.DISCONNECTED, pick(List.of(1_500, 6_000)), 1))
+                        : List.of(leaveOf(device), packets));
     }
 
     private Action leave() {
@@ -213,7 +260,19 @@ public final class Workload {
 
     private Action leaveOf(Profile client) {
         End how = pick(List.of(End.DISCONNECTED, End.CLOSED, End.SILENT, client.isMqtt() ? End.REPLACED : End.CLOSED));
-        return new Action.Leave(client, how, how == End.REPLACED ? 0 : pick(MILLIS), random.nextInt(4));
+        SessionEnd sessionEnd = SessionEnd.NONE;
+        if (client.isPersistent() && client.isMqtt5() && how == End.DISCONNECTED && oneIn(3)) {
+            sessionEnd = SessionEnd.EXPIRY_ZERO;
+        } else if (client.isPersistent() && oneIn(7)) {
+            sessionEnd = SessionEnd.CLEAN_START;
+        }
+        return new Action.Leave(
+                client,
+                how,
+                how == End.REPLACED ? 0 : pick(MILLIS),
+                random.nextInt(4),
+                sessionEnd,
+                client.isMqtt() && random.nextBoolean());
     }
 
     private Action leaveDuringBurst() {
@@ -227,9 +286,9 @@ public final class Workload {
     }
 
     private Action retain() {
-        Action publish = new Action.Publish(
-                pick(devices),
-                new Content(topics(1), random.nextInt(1, 3), oneIn(5) ? Option.CLEAR_RETAINED : Option.RETAIN, 0));
+        Content content =
+                new Content(topics(1), random.nextInt(1, 3), oneIn(5) ? Option.CLEAR_RETAINED : Option.RETAIN, 0);
+        Action publish = oneIn(3) ? new Action.Send(content) : new Action.Publish(pick(devices), content);
         return oneIn(3) ? new Action.Together(List.of(publish, subscribe())) : publish;
     }
 
@@ -249,7 +308,8 @@ public final class Workload {
     private Action address() {
         Profile sender = pick(devices);
         boolean service = random.nextBoolean();
-        Option option = (service || sender.isMqtt5()) && random.nextBoolean() ? Option.RECEIPT : Option.NONE;
+        Option option =
+                (service || sender.isMqtt5()) && random.nextBoolean() && hasTimetables ? Option.RECEIPT : Option.NONE;
         Content content = new Content(List.of("a/p2p/" + pick(devices).name()), 1, option, 0);
         return service ? new Action.Send(content) : new Action.Publish(sender, content);
     }

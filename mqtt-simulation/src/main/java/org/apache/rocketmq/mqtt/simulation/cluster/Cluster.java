@@ -120,6 +120,10 @@ public final class Cluster {
             }
             world.runFor(READINESS_CHECK);
         }
+        return settings().metadata().holdsFeatures() || storeRules();
+    }
+
+    private boolean storeRules() {
         CompletableFuture<GatewayParts> inside = new CompletableFuture<>();
         gateways.get(0).tell(inside::complete);
         return world.await(

@@ -4,10 +4,12 @@ package org.apache.rocketmq.mqtt.simulation.cluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerSetup;
 import org.apache.rocketmq.mqtt.simulation.rocketmq.Flavour;
 import org.apache.rocketmq.mqtt.simulation.rocketmq.Replication;
@@ -41,7 +43,16 @@ public record Variant(List<BrokerSetup> brokers, SortedMap<String, String> keys)
         sometimes(random, 20, keys, "snapshotEntries", "100");
         sometimes(random, 15, keys, "clientEvents", "true");
         sometimes(random, 30, keys, "nettyWorkerThreadNum", "1");
+        if (keys.containsKey("retryIntervalSeconds")) {
+            sometimes(random, 50, keys, "maxRetryTime", "1");
+        }
+        sometimes(random, 10, keys, "compatibleWith", "9dc8cae3", "9dc8cae3", "d44a9946");
         return new Variant(brokers, keys);
+    }
+
+    /** The formats that the gateways may use. */
+    public Set<Feature> features() {
+        return Feature.compatibleWith(keys.getOrDefault("compatibleWith", "none"));
     }
 
     private static boolean confirmsReplication(BrokerSetup broker) {

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.simulation.history;
 
 import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
+import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +33,13 @@ public final class Connection {
     public final long opened;
     public final List<Request> requests = new ArrayList<>();
     public final List<Stall> stalls = new ArrayList<>();
+    /** When a PUBLISH or PUBREL arrived that takes a place in the client's window. */
+    public final List<Long> windowUses = new ArrayList<>();
+
+    public boolean cleanStart;
+    /** Whether its DISCONNECT set the Session Expiry Interval to 0. */
+    public boolean endsSession;
+
     public @Nullable Message will;
     public @Nullable Session session;
     /** The client's next attempt. */
@@ -52,6 +60,17 @@ public final class Connection {
         this.gateway = gateway;
         this.opened = opened;
         this.heard = opened;
+        this.cleanStart = !client.isPersistent();
+    }
+
+    /** In MQTT 3.1.1, a session that starts clean also ends with its connection [MQTT-3.1.2-6]. */
+    public boolean isPersistent() {
+        return client.isPersistent() && (client.isMqtt5() || !cleanStart);
+    }
+
+    /** Whether the client's next CONNECT may have arrived before the last packets of this connection. */
+    public boolean mayBeOvertaken() {
+        return next != null && next.opened <= ended + SECOND / 2;
     }
 
     public Request ask(String packet, boolean needsMetadata, long now) {

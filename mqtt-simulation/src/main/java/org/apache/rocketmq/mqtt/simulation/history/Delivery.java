@@ -27,6 +27,14 @@ public final class Delivery {
         return acknowledged < connection.heard;
     }
 
+    public boolean isRejected() {
+        return message.rejected && connection.client.protocol() == Profile.Protocol.AMQP;
+    }
+
+    public boolean isRequeued() {
+        return message.requeued && !dup && connection.client.protocol() == Profile.Protocol.AMQP;
+    }
+
     @Override
     public String toString() {
         return message + " reached " + connection + " at " + Times.text(at) + " with QoS " + qos;

@@ -69,6 +69,9 @@ public final class History {
 
     public void stored(String topic, Map<String, String> properties, byte[] body) {
         original(topic, body).ifPresent(message -> message.stored.add(now()));
+        if (properties.containsKey("deadReason")) {
+            find(body).ifPresent(message -> message.hasDeadLetter = true);
+        }
         if ("receipt".equals(properties.get("TAGS"))) {
             String json = new String(body, StandardCharsets.UTF_8);
             messages.get(Integer.parseInt(field(json, "reference")))

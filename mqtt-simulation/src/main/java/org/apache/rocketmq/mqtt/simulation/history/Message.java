@@ -34,6 +34,12 @@ public final class Message {
     public boolean empty;
 
     public boolean wantsReceipt;
+    /** AMQP consumers reject it for good. */
+    public boolean rejected;
+    /** AMQP consumers give it back, unless it is marked as redelivered. */
+    public boolean requeued;
+
+    public boolean hasDeadLetter;
     public int expirySeconds;
     public int delaySeconds;
     public int padding;

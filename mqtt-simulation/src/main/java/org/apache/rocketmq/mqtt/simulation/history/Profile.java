@@ -17,7 +17,8 @@ public record Profile(
         int keepAliveSeconds,
         int window,
         int willQos,
-        int willDelaySeconds) {
+        int willDelaySeconds,
+        boolean retainsWill) {
     /** Longer than any run. */
     public static final int LASTING = 86_400;
 
@@ -26,6 +27,18 @@ public record Profile(
         MQTT5,
         AMQP,
         HTTP
+    }
+
+    public Profile(
+            String name,
+            Protocol protocol,
+            int home,
+            int sessionSeconds,
+            int keepAliveSeconds,
+            int window,
+            int willQos,
+            int willDelaySeconds) {
+        this(name, protocol, home, sessionSeconds, keepAliveSeconds, window, willQos, willDelaySeconds, false);
     }
 
     public static Profile of(String name, Protocol protocol, int home, int sessionSeconds) {
@@ -48,7 +61,8 @@ public record Profile(
     public String toString() {
         String session = sessionSeconds == LASTING ? "persistent" : "session " + sessionSeconds + " s";
         return name + "(" + protocol + ", " + (isPersistent() ? session : "clean") + ", address " + home
-                + (willQos > 0 ? ", will" : "") + (willDelaySeconds > 0 ? " after " + willDelaySeconds + " s" : "")
+                + (willQos > 0 ? (retainsWill ? ", retained will" : ", will") : "")
+                + (willDelaySeconds > 0 ? " after " + willDelaySeconds + " s" : "")
                 + ")";
     }
 }

@@ -19,6 +19,10 @@ public final class Request {
         this.sent = sent;
     }
 
+    public boolean isPing() {
+        return packet.equals("PINGREQ");
+    }
+
     public void answer(long now) {
         answered = now;
         connection.heard = Math.max(connection.heard, sent);

@@ -3,9 +3,11 @@ package org.apache.rocketmq.mqtt.simulation.history;
 
 import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /** A filter of a session, from its SUBSCRIBE to its UNSUBACK. AMQP queues and forwards count as shared groups. */
 public final class Subscription {
@@ -23,11 +25,13 @@ public final class Subscription {
     public final String filter;
 
     public final Type type;
+    /** That of the first SUBSCRIBE. */
     public final int qos;
     /** The connection of the first SUBSCRIBE. */
     public final Connection connection;
 
     public final long requested;
+    public final List<Change> changes = new ArrayList<>();
     public long granted = NEVER;
     public long cancelRequested = NEVER;
     public long cancelled = NEVER;
@@ -68,12 +72,33 @@ public final class Subscription {
         }
         return levels.size() == topic.length;
     }
-    /** Whether a delivery can be for this subscription. Only MQTT 5.0 tells for certain. */
+    /** Whether a delivery can be for this subscription. Only MQTT 5.0 tells for certain, until it has ended. */
     public boolean explains(Delivery delivery) {
         return delivery.connection.session == session
                 && matches(delivery.message)
-                && (!session.client.isMqtt5() || delivery.subscriptionId == id);
+                && (!session.client.isMqtt5()
+                        || delivery.subscriptionId == id
+                        || (delivery.dup && delivery.subscriptionId == 0 && cancelRequested < delivery.at));
     }
+    /** Each QoS that it may have had between the publication of a message and a time. */
+    public IntStream qosSince(Message message, long until) {
+        List<Integer> all = new ArrayList<>(List.of(qos));
+        for (Change change : changes) {
+            if (change.requested < until) {
+                if (change.precedes(message)) {
+                    all.clear();
+                }
+                all.add(change.qos);
+            }
+        }
+        return all.stream().mapToInt(Integer::intValue);
+    }
+
+    /** Whether the session keeps the message while its client is away. */
+    public boolean keeps(Message message) {
+        return message.qos > 0 && qosSince(message, NEVER).allMatch(each -> each > 0);
+    }
+
     /** The time until which the client wanted it. */
     public long until() {
         return Math.min(cancelRequested, session.ended);

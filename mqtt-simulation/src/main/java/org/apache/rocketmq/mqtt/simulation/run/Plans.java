@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.simulation.clients.ClientStep;
 import org.apache.rocketmq.mqtt.simulation.clients.Workload;
 import org.apache.rocketmq.mqtt.simulation.cluster.Variant;
@@ -41,7 +42,7 @@ public final class Plans {
         FaultChoice choice = new FaultChoice(
                 new SeededRandom(seed, "faults"), variant.brokers().size());
         List<Fault> faults = choice.faults(families == null ? choice.families() : families, BEGIN, millis);
-        Workload workload = new Workload(new SeededRandom(seed, "workload"));
+        Workload workload = new Workload(new SeededRandom(seed, "workload"), variant.features());
         List<ClientStep> load = new ArrayList<>(workload.steps(Duration.ofMillis(millis)));
         for (Fault fault : faults) {
             Duration from = fault.at().minus(BEGIN);
@@ -54,7 +55,7 @@ public final class Plans {
         List<Step> steps = new ArrayList<>(faults);
         load.forEach(step -> steps.add(new ClientStep(BEGIN.plus(step.at()), step.action())));
         RandomGenerator operator = new SeededRandom(seed, "operator");
-        if (operator.nextInt(4) == 0) {
+        if (operator.nextInt(4) == 0 && variant.features().contains(Feature.TIMETABLES)) {
             steps.add(new AddForward(BEGIN.plusMillis(operator.nextLong(millis / 3))));
         }
         return new Plan<>(seed, variant, steps);

@@ -140,7 +140,8 @@ public final class Run {
                 settings.connect().commitInterval(),
                 settings.connect().retryAfter(),
                 plan.variant().brokers().size(),
-                !settings.metadata().holdsFeatures(),
+                settings.connect().maxInflight(),
+                plan.variant().features(),
                 plan.variant().keys().containsKey("waitForSlave")
                         && plan.steps().stream()
                                 .noneMatch(step ->

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.Delivery;
 import org.apache.rocketmq.mqtt.simulation.history.History;
@@ -24,7 +25,14 @@ final class Story {
     final History history = new History(() -> now += SECOND / 1000);
     final Checks checks = new Checks(
             history,
-            new Limits(Duration.ofSeconds(10), Duration.ofSeconds(1), Duration.ofSeconds(30), 1, true, false),
+            new Limits(
+                    Duration.ofSeconds(10),
+                    Duration.ofSeconds(1),
+                    Duration.ofSeconds(30),
+                    1,
+                    32,
+                    Feature.compatibleWith("none"),
+                    false),
             () -> faults);
     final Connection publisher = connect(Profile.of("publisher", Profile.Protocol.MQTT3, 0, 0));
 
