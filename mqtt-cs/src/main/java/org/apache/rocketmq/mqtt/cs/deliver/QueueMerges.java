@@ -87,7 +87,7 @@ final class QueueMerges {
         return merge;
     }
 
-    /** See {@link SessionDelivery#withoutRepeats}. */
+    /** See {@link SessionDelivery#behindSent}. */
     StartPoint behindSent(StartPoint from) {
         StartPoint behind = from;
         for (QueueMerge merge : merges) {

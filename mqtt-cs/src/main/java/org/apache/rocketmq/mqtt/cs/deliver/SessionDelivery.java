@@ -58,9 +58,9 @@ public final class SessionDelivery {
         this.merges = new QueueMerges(context, window, sources, this::endWaitsSoon);
     }
 
-    /** The start of a new subscription. While its start point was on its way, others may have sent its messages. */
-    public StartPoint withoutRepeats(StartPoint from) {
-        return context.receiver.mergesOverlaps() ? merges.behindSent(from) : from;
+    /** The start of a new subscription. Since its start point, others may have sent its messages, or later ones. */
+    public StartPoint behindSent(StartPoint from) {
+        return merges.behindSent(from);
     }
 
     /** Delivers the messages of a queue from a start point on. */

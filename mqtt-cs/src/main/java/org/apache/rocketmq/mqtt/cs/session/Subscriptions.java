@@ -514,7 +514,7 @@ final class Subscriptions {
     }
 
     private void deliver(SubscriptionState subscription, StartPoint point) {
-        StartPoint from = delivery.withoutRepeats(point);
+        StartPoint from = delivery.behindSent(point);
         if (!subscription.ended) {
             subscription.failure = null;
             try {

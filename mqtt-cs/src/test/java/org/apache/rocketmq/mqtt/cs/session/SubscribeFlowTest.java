@@ -20,6 +20,7 @@ import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.cs.Bytes5;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
@@ -365,6 +366,28 @@ final class SubscribeFlowTest {
         gateway.store("a/b", "after", 0);
 
         assertThat(client.received()).containsExactly("PUBLISH q0 a/b before", "SUBACK 2 [0]", "PUBLISH q0 a/b after");
+        fakes.routes.remove(knownToPublisher);
+    }
+
+    @Test
+    void aSlowSubscriptionGetsNoMessageAfterALaterOne() {
+        TestClient device = gateway.open();
+        device.send(Bytes5.connect("device"), Bytes5.subscribe(1, "a", 0));
+        device.ignore();
+        fakes.routeAdds.shut();
+        device.send(Bytes5.subscribe(2, "b", 0));
+        TopicFilter knownToPublisher = new TopicFilter("b");
+        assertThat(fakes.routes.add(knownToPublisher)).isCompleted();
+        gateway.store("b", "1", 0);
+        gateway.store("a", "2", 0);
+
+        fakes.routeAdds.open();
+        gateway.run();
+        gateway.store("b", "3", 0);
+
+        assertThat(device.payloads())
+                .map(text -> text.substring(1)) // the length of the properties
+                .containsExactly("2", "3");
         fakes.routes.remove(knownToPublisher);
     }
 }
