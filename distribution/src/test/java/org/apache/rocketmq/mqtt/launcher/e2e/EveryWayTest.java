@@ -189,7 +189,7 @@ final class EveryWayTest extends AccessFixture {
     }
 
     @Test
-    @Way({"WillPublisher.store"})
+    @Way({"WillPublisher.storeIfDue"})
     void will() throws Throwable {
         PacketClient watcher = subscribed(connect(SERVICE), all);
         PacketClient lost = socket(gateway);

@@ -48,6 +48,12 @@ public record StoreQueues(Store store, Host host) implements LightQueues, Stored
         return true;
     }
 
+    /** It has one log, so no other queue could go on. */
+    @Override
+    public boolean hasFailed(String broker) {
+        return false;
+    }
+
     @Override
     public CompletionStage<StartPoint> startPoint(TopicFilter filter) {
         return store.end();
