@@ -112,7 +112,7 @@ record Excuses(History history, Limits limits, Disturbances faults) {
                 .or(() -> message.expirySeconds > 0 ? clocks(message.sent, to) : Optional.empty());
     }
 
-    /** A connection needs its routes, and a persistent session writes before each delivery of QoS 2. */
+    /** A resumed session waits for its routes like a SUBACK, and a persistent one writes before each delivery of QoS 2. */
     private boolean mayWaitForMetadata(Session session, Connection receiver, long from, long to) {
         boolean getsQos2 = receiver.isPersistent()
                 && session.subscriptions.stream()
@@ -120,7 +120,10 @@ record Excuses(History history, Limits limits, Disturbances faults) {
                                 && (each.qos == 2 || each.changes.stream().anyMatch(change -> change.qos == 2)));
         return (getsQos2 && faults.hit(receiver.gateway, from, to, META_CUT))
                 || mayLoseLease(receiver.gateway, from, to)
-                || faults.during(ANY, from, to, META_CUT).anyMatch(cut -> cut.from() < receiver.accepted + SECOND);
+                || (receiver.sessionPresent
+                        && faults.during(ANY, from, to, META_CUT, GATEWAY_CRASHED, GATEWAY_PAUSED)
+                                .anyMatch(fault -> fault.from() < receiver.accepted + SECOND
+                                        && (fault.kind() == META_CUT || from < fault.from() + lease())));
     }
 
     /** The messages of a broker that has restarted or changed its master wait for the metadata too. */

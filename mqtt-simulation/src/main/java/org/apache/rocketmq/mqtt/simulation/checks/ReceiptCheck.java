@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.checks;
 
+import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
+
 import org.apache.rocketmq.mqtt.simulation.history.Delivery;
 import org.apache.rocketmq.mqtt.simulation.history.History;
 import org.apache.rocketmq.mqtt.simulation.history.Message;
@@ -13,6 +15,15 @@ record ReceiptCheck(History history, Excuses excuses, Verdict verdict) {
     }
 
     private void check(Message message) {
+        if (message.isPrivate()
+                && message.acknowledged != NEVER
+                && history.connections.stream().noneMatch(each -> message.topic.endsWith("/" + each.client.name()))) {
+            verdict.await(
+                    "receipt-missing",
+                    !message.receipts.isEmpty(),
+                    () -> excuses.destroyed(message),
+                    () -> message + " has neither a receiver nor a receipt");
+        }
         for (Delivery delivery : message.deliveries) {
             if (delivery.isConfirmed()) {
                 verdict.await(

@@ -26,7 +26,7 @@ record RepeatCheck(History history, Excuses excuses, Verdict verdict) {
     private void check(Session session) {
         Map<Key, Delivery> latest = new LinkedHashMap<>();
         for (Delivery delivery : session.deliveries) {
-            if (!delivery.retained) {
+            if (!delivery.retained && !mayHaveLostItsId(session, delivery)) {
                 compare(latest.put(new Key(delivery.message.number, delivery.subscriptionId), delivery), delivery);
             }
         }
@@ -70,5 +70,15 @@ record RepeatCheck(History history, Excuses excuses, Verdict verdict) {
         } else {
             verdict.check(kind, false, excuse, () -> second + ", although " + before);
         }
+    }
+
+    /** A resend for a subscription that has ended has no Subscription Identifier, or that of a later subscription. */
+    private static boolean mayHaveLostItsId(Session session, Delivery delivery) {
+        return session.client.isMqtt5()
+                && delivery.dup
+                && session.subscriptions.stream()
+                        .anyMatch(ended -> ended.id != delivery.subscriptionId
+                                && ended.explains(delivery)
+                                && delivery.message.sent < ended.cancelled);
     }
 }

@@ -310,7 +310,8 @@ public final class Workload {
         boolean service = random.nextBoolean();
         Option option =
                 (service || sender.isMqtt5()) && random.nextBoolean() && hasTimetables ? Option.RECEIPT : Option.NONE;
-        Content content = new Content(List.of("a/p2p/" + pick(devices).name()), 1, option, 0);
+        Content content = new Content(
+                List.of("a/p2p/" + (oneIn(4) ? "unknown" : pick(devices).name())), 1, option, 0);
         return service ? new Action.Send(content) : new Action.Publish(sender, content);
     }
 

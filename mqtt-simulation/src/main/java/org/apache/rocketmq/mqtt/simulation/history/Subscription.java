@@ -78,7 +78,7 @@ public final class Subscription {
                 && matches(delivery.message)
                 && (!session.client.isMqtt5()
                         || delivery.subscriptionId == id
-                        || (delivery.dup && delivery.subscriptionId == 0 && cancelRequested < delivery.at));
+                        || (delivery.dup && cancelRequested < delivery.at));
     }
     /** Each QoS that it may have had between the publication of a message and a time. */
     public IntStream qosSince(Message message, long until) {

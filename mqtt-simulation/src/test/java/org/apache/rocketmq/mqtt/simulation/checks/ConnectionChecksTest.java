@@ -72,6 +72,48 @@ class ConnectionChecksTest {
     }
 
     @Test
+    void findsASessionAfterCleanStart() {
+        story.reconnect(story.subscriber("a/+", 1), End.CLOSED, 1).cleanStart = true;
+        assertThat(story.findings()).containsExactly("session-kept");
+    }
+
+    @Test
+    void findsASessionAfterADisconnectWithExpiryZero() {
+        Connection client = withWill(0);
+        client.endsSession = true;
+        story.reconnect(client, End.DISCONNECTED, 1);
+        assertThat(story.findings()).containsExactly("session-kept");
+    }
+
+    @Test
+    void wantsADelayedWillAtACleanStart() {
+        Connection next = story.reconnect(withWill(10), End.CLOSED, 1);
+        next.cleanStart = true;
+        next.sessionPresent = false;
+        assertThat(story.findings()).containsExactly("will-missing");
+    }
+
+    @Test
+    void wantsAWillSoonAfterTheFaultThatHeldItUp() {
+        Connection client = withWill(0);
+        story.fault(Disturbance.Kind.BROKER_FAILED, ANY, 5);
+        story.reconnect(client, End.CLOSED, 20);
+        publishWill(client);
+        assertThat(story.findings()).containsExactly("will-late");
+    }
+
+    @Test
+    void wantsAWillAfterTheMessagesOfItsConnection() {
+        Connection client = withWill(0);
+        Message message = story.history.newMessage(Message.Origin.CLIENT, client.client.name(), "a/1", 0);
+        message.attempt(client, story.history.now());
+        story.reconnect(client, End.CLOSED, 1);
+        publishWill(client);
+        story.store(message);
+        assertThat(story.findings()).containsExactly("will-overtakes");
+    }
+
+    @Test
     void wantsAWillOnce() {
         Connection client = withWill(0);
         story.reconnect(client, End.CLOSED, 0);

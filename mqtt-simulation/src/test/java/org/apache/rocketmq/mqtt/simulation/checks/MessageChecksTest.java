@@ -7,7 +7,9 @@ import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWA
 import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Map;
 import java.util.Objects;
+import org.apache.rocketmq.mqtt.simulation.history.Change;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.Connection.End;
 import org.apache.rocketmq.mqtt.simulation.history.Delivery;
@@ -245,5 +247,63 @@ class MessageChecksTest {
         story.deliver(message, client);
         message.receipts.add(new Receipt("other", "acknowledged", story.history.now()));
         assertThat(story.findings()).containsExactly("receipt-missing", "false-receipt");
+    }
+
+    @Test
+    void wantsDeliveriesToContinueWithoutMetadata() {
+        Connection client = story.subscriber("a/+", 1);
+        story.pass(2);
+        story.fault(Disturbance.Kind.META_CUT, 0, 10);
+        Message message = story.publish("a/1", 1);
+        story.pass(4);
+        story.deliver(message, client);
+        assertThat(story.findings()).containsExactly("delivery-late");
+    }
+
+    @Test
+    void wantsTheQosOfAChangedSubscription() {
+        Connection client = story.subscriber("a/+", 2);
+        Change change = new Change(1, client, story.history.now());
+        Story.session(client).subscriptions.get(0).changes.add(change);
+        story.deliver(story.publish("a/1", 2), client);
+        assertThat(story.findings()).isEmpty();
+        change.granted = story.history.now();
+        story.deliver(story.publish("a/1", 2), client);
+        assertThat(story.findings()).containsExactly("wrong-qos");
+    }
+
+    @Test
+    void findsQos0FromAnAbsence() {
+        Connection client = story.subscriber("a/+", 1);
+        story.deliver(story.publish("a/1", 0), story.reconnect(client, End.CLOSED, 1));
+        assertThat(story.findings()).containsExactly("qos0-kept");
+    }
+
+    @Test
+    void findsDisorderInAQueue() {
+        Connection client = story.subscriber(Profile.Protocol.AMQP, "$share/q/a/+", 1);
+        Message message = story.publish("a/1", 1);
+        story.deliver(story.publish("a/2", 1), client);
+        story.deliver(message, client);
+        assertThat(story.findings()).containsExactly("queue-out-of-order");
+    }
+
+    @Test
+    void wantsADeadLetterOnlyOfARejectedMessage() {
+        Connection client = story.subscriber(Profile.Protocol.AMQP, "$share/q/a/+", 1);
+        Message message = story.publish("a/1", 1);
+        message.rejected = true;
+        story.deliver(message, client);
+        assertThat(story.findings()).containsExactly("dead-letter-missing");
+        story.history.stored("MQTT_CLIENT_RETRY", Map.of("deadReason", "rejected"), message.payload());
+        assertThat(story.findings()).isEmpty();
+        message.rejected = false;
+        assertThat(story.findings()).containsExactly("false-dead-letter");
+    }
+
+    @Test
+    void wantsAReceiptForAnUnknownClient() {
+        story.publish("a/p2p/unknown", 1).wantsReceipt = true;
+        assertThat(story.findings()).containsExactly("receipt-missing");
     }
 }
