@@ -87,6 +87,8 @@ public final class FakePorts {
     /** Delays the results of storing messages with a key. */
     public final PortControl appendAnswers = new PortControl();
 
+    public final PortControl retryCopies = new PortControl();
+
     public final PortControl routeAdds = new PortControl();
     public final PortControl writes = new PortControl();
     public final PortControl releases = new PortControl();
@@ -322,7 +324,7 @@ public final class FakePorts {
     private final class ChangingRetries implements RetryStore {
         @Override
         public CompletionStage<Void> setAside(ClientId client, Message message, int attempt) {
-            return store.setAside(client, setAside.apply(message), attempt);
+            return retryCopies.pass(() -> store.setAside(client, setAside.apply(message), attempt));
         }
 
         @Override

@@ -22,6 +22,7 @@ import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
 import org.apache.rocketmq.mqtt.common.internal.ServerSubscriptions;
+import org.apache.rocketmq.mqtt.common.internal.UnwantedCopies;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
@@ -101,6 +102,7 @@ public record PositionResource(ClientResource clients, PositionMoves moves, Host
             boolean isReplay = replays.contains(queue);
             if (queue.equals(ServerSubscriptions.NEVER_CONNECTED)
                     || RetainedPosition.isName(queue)
+                    || queue.equals(UnwantedCopies.NAME)
                     || (isReplay && millis != TO_NOW)) {
                 continue;
             }

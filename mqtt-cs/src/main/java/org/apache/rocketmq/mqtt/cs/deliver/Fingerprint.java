@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.util.UUID;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.runtime.Sha256;
 
@@ -16,5 +17,14 @@ record Fingerprint(long high, long low) {
         digest.update((byte) 0); // separates topic and payload: no topic contains it
         ByteBuffer sum = ByteBuffer.wrap(digest.digest(message.payload().bytes()));
         return new Fingerprint(sum.getLong(), sum.getLong());
+    }
+
+    static Fingerprint parse(String text) {
+        UUID bits = UUID.fromString(text);
+        return new Fingerprint(bits.getMostSignificantBits(), bits.getLeastSignificantBits());
+    }
+
+    String text() {
+        return new UUID(high, low).toString();
     }
 }

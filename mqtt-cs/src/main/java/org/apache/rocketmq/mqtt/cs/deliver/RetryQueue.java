@@ -5,15 +5,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.Receipts;
+import org.apache.rocketmq.mqtt.common.internal.UnwantedCopies;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -48,10 +49,16 @@ final class RetryQueue {
     private final Map<Fingerprint, Integer> copies = new HashMap<>(0);
 
     /** Messages with copies that the client has acknowledged late. */
-    private final Set<Fingerprint> acknowledged = new HashSet<>(0);
+    private final List<Fingerprint> acknowledged = new ArrayList<>(0);
 
     /** When the client last acknowledged a moved message, on the clock of the event loop; null if it has not. */
     private @Nullable Long lateAckNanos;
+
+    /** The copies that are on their way to the retry queue. */
+    private final List<Fingerprint> moving = new ArrayList<>(0);
+
+    /** The unwanted copies of earlier connections. Some may never have been stored. */
+    private final List<Fingerprint> inherited = new ArrayList<>(0);
 
     private int storing;
     private boolean repeating;
@@ -166,12 +173,23 @@ final class RetryQueue {
         boolean last = attempt >= context.loop.settings.maxAttempts();
         beforeStore.run();
         storing++;
+        Fingerprint fingerprint = Fingerprint.of(message);
+        if (!last) {
+            moving.add(fingerprint);
+            inherited.removeIf(fingerprint::equals); // it must not hide this copy
+        }
+        Runnable finished = () -> {
+            storing--;
+            if (!last) {
+                moving.remove(fingerprint);
+            }
+        };
         context.call(
                 () -> last
                         ? store.bury(client, message, "not acknowledged, sent " + attempt + " times")
                         : store.setAside(client, message, attempt),
                 nothing -> {
-                    storing--;
+                    finished.run();
                     if (last) {
                         context.meters.deadLetters.increment();
                         context.receipts.report(message, Receipts.Outcome.DEAD_LETTER);
@@ -183,10 +201,10 @@ final class RetryQueue {
                     } else {
                         context.meters.movedToRetryQueue.increment();
                     }
-                    stored(delivery, message, !last);
+                    stored(delivery, fingerprint, !last);
                 },
                 fault -> {
-                    storing--;
+                    finished.run();
                     LOG.debug(
                             "client={} delivery={} not moved to the retry queue, tried again later",
                             client,
@@ -199,11 +217,10 @@ final class RetryQueue {
         return storing > 0;
     }
 
-    private void stored(Delivery delivery, Message message, boolean inRetryQueue) {
+    private void stored(Delivery delivery, Fingerprint fingerprint, boolean inRetryQueue) {
         if (context.isClosed()) {
             return;
         }
-        Fingerprint fingerprint = Fingerprint.of(message);
         if (inRetryQueue) {
             copies.merge(fingerprint, 1, Integer::sum);
         }
@@ -227,7 +244,7 @@ final class RetryQueue {
     /** The client has acknowledged a message that was moved to the retry queue: its copy is not delivered. */
     private void acknowledgedLate(Fingerprint fingerprint) {
         lateAckNanos = context.loop.executor.ticker().nanoTime();
-        if (copies.containsKey(fingerprint)) {
+        if (copies.getOrDefault(fingerprint, 0) > Collections.frequency(acknowledged, fingerprint)) {
             acknowledged.add(fingerprint);
             lateAckListeners.forEach(Runnable::run);
         }
@@ -240,7 +257,7 @@ final class RetryQueue {
 
     /** Like {@link #isAcknowledged}, but without an effect. */
     boolean isUnwanted(Fingerprint copy) {
-        return acknowledged.contains(copy);
+        return acknowledged.contains(copy) || inherited.contains(copy);
     }
 
     /**
@@ -248,7 +265,7 @@ final class RetryQueue {
      * queue returns.
      */
     boolean isAcknowledged(StoredMessage copy) {
-        if (copies.isEmpty()) {
+        if (copies.isEmpty() && inherited.isEmpty()) {
             return false; // the copy is from an earlier connection
         }
         return remove(Fingerprint.of(copy.message()));
@@ -256,12 +273,23 @@ final class RetryQueue {
 
     /** Forgets one copy. Returns whether the client has acknowledged its message. */
     boolean remove(Fingerprint fingerprint) {
-        boolean isLast = copies.computeIfPresent(fingerprint, (key, count) -> count == 1 ? null : count - 1) == null;
-        boolean isAcknowledged = acknowledged.contains(fingerprint);
-        if (isLast || isAcknowledged) {
-            acknowledged.remove(fingerprint);
-        }
-        return isAcknowledged;
+        copies.computeIfPresent(fingerprint, (key, count) -> count == 1 ? null : count - 1);
+        return acknowledged.remove(fingerprint) || inherited.remove(fingerprint);
+    }
+
+    /** For the next connection. The message of a copy that is still on its way is acknowledged, or stays in flight. */
+    UnwantedCopies unwanted() {
+        Map<String, Long> counts = new LinkedHashMap<>();
+        Stream.of(moving, acknowledged, inherited)
+                .flatMap(List::stream)
+                .forEach(copy -> counts.merge(copy.text(), 1L, Long::sum));
+        return new UnwantedCopies(counts);
+    }
+
+    void inherit(UnwantedCopies earlier) {
+        earlier.counts()
+                .forEach((copy, count) ->
+                        inherited.addAll(Collections.nCopies(count.intValue(), Fingerprint.parse(copy))));
     }
 
     /** How long all copies wait because the client works through their originals after a pause. */

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.Receipts;
 import org.apache.rocketmq.mqtt.common.internal.ReplayPosition;
 import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
+import org.apache.rocketmq.mqtt.common.internal.UnwantedCopies;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.MessagesExpired;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.OmittedMessages;
@@ -82,8 +83,20 @@ public final class SessionDelivery {
     }
 
     /** Continues to read the client's retry queue. Messages from before it connected again have no delay. */
-    public void resumeRetries(StartPoint from, Absence absence) {
+    public void resumeRetries(StartPoint from, Absence absence, UnwantedCopies unwanted) {
+        if (!unwanted.counts().isEmpty()) {
+            window.retries().inherit(unwanted);
+            context.writer.add(UnwantedCopies.REMOVAL);
+        }
         readRetries(from, absence);
+    }
+
+    /** Adds to the last changes of a connection what {@link #resumeRetries} needs. */
+    public List<SessionChange> withUnwantedCopies(List<SessionChange> unwritten) {
+        return readsRetries && context.writer.isStored()
+                ? Stream.concat(unwritten.stream(), window.retries().unwanted().changes())
+                        .toList()
+                : unwritten;
     }
 
     private void subscribeToRetries() {

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.ServerSubscriptions;
+import org.apache.rocketmq.mqtt.common.internal.UnwantedCopies;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -286,7 +287,7 @@ final class Session {
         subscriptions.resume(state, now, absence, routed);
         StartPoint retries = state.positions().get(node.ports().queues().retryQueueOf(client().id()));
         if (retries != null) {
-            delivery.resumeRetries(retries, absence);
+            delivery.resumeRetries(retries, absence, UnwantedCopies.in(state));
         }
         delivery.skipSent(state);
         delivery.countExpired(state, events::messagesExpired);
@@ -404,7 +405,7 @@ final class Session {
     }
 
     private void release(DisconnectReason reason, @Nullable Long newExpirySeconds) {
-        List<SessionChange> unwritten = delivery.withOffsets(writer.close());
+        List<SessionChange> unwritten = delivery.withOffsets(delivery.withUnwantedCopies(writer.close()));
         try {
             closeParts();
         } finally { // [MQTT-3.1.2-8] [MQTT-3.14.4-3]

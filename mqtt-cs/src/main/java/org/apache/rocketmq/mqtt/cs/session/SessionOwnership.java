@@ -21,6 +21,7 @@ import org.apache.rocketmq.mqtt.common.internal.OwnedSessions.Occupied;
 import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
 import org.apache.rocketmq.mqtt.common.internal.Retry;
 import org.apache.rocketmq.mqtt.common.internal.SessionParking;
+import org.apache.rocketmq.mqtt.common.internal.UnwantedCopies;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -307,7 +308,7 @@ public final class SessionOwnership {
                 .keySet()
                 .forEach(filter -> changes.add(new SessionChange.Unsubscribed(filter, queues.queueOf(filter))));
         state.positions().keySet().stream()
-                .filter(RetainedPosition::isName)
+                .filter(name -> RetainedPosition.isName(name) || name.equals(UnwantedCopies.NAME))
                 .forEach(name -> changes.add(RetainedPosition.removal(name)));
         state.inflight().forEach(sent -> changes.add(new SessionChange.Completed(sent.packetId())));
         state.received().keySet().forEach(packetId -> changes.add(new SessionChange.Forgotten(packetId)));

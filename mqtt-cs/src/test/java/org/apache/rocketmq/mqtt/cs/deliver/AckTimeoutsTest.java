@@ -263,4 +263,46 @@ final class AckTimeoutsTest {
         again.send(connect("MQTT", 4, 0, 0, text("c")));
         assertThat(again.received()).containsExactly("CONNACK 0 present", "PUBLISH q1 id=1 a m1");
     }
+
+    /** Returns the next connection of a client that has left while a skipped message was on its way to the retry queue. */
+    private TestClient reconnectDuringMove(boolean acknowledges) {
+        TestClient client = gateway.connect(connect("MQTT", 4, 0, 0, text("c")));
+        client.subscribe("a", 1);
+        gateway.store("a", "m", 1);
+        skip(client, 2);
+        fakes.retryCopies.shut();
+        intervals(client, 2);
+        if (acknowledges) {
+            client.send(pubAck(1));
+        }
+        client.drop();
+        TestClient next = gateway.open();
+        next.send(connect("MQTT", 4, 0, 0, text("c")));
+        return next;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true,0", "false,1"})
+    void theNextConnectionSkipsACopyThatWasOnItsWay(boolean acknowledges, int resent) {
+        TestClient next = reconnectDuringMove(acknowledges);
+        next.send(pubAck(1));
+
+        fakes.retryCopies.open();
+        intervals(next, 3);
+
+        assertThat(next.payloads()).hasSize(resent);
+        assertThat(gateway.count("mqtt_set_aside_not_wanted")).isOne();
+    }
+
+    @Test
+    void aCopyThatWasNeverStoredHidesNoLaterOne() {
+        TestClient next = reconnectDuringMove(false);
+        fakes.retryCopies.fail(0);
+        fakes.retryCopies.open();
+
+        skip(next, 2);
+        intervals(next, 4);
+
+        assertThat(next.payloads()).containsExactly("m");
+    }
 }
