@@ -12,6 +12,7 @@ import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWA
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.INDEX_LAG;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.LINK_CUT;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.META_CUT;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.NAME_SERVER_FAILED;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.PEER_CUT;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
@@ -19,6 +20,7 @@ import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.Delivery;
@@ -34,6 +36,8 @@ record Excuses(History history, Limits limits, Disturbances faults) {
     private static final long SWEEP = 30 * SECOND;
 
     private static final long INDEX_STALL = 4 * SECOND;
+    /** Half of {@code maxUnansweredPublishes}: below it, a gateway reads its client again. */
+    private static final int FEW_REQUESTS = 32;
 
     /** A copy that is stored again after the loss must be delivered. */
     Optional<Excuse> destroyed(Message message) {
@@ -180,6 +184,8 @@ record Excuses(History history, Limits limits, Disturbances faults) {
         long to = message.firstStored();
         return Excuse.BROKER_AWAY
                 .when(hitPublisher(message, message.sent, to, BROKER_FAILED) || hasStalledIndex(message.sent, to))
+                .or(() -> Excuse.BROKER_AWAY.when(later.origin == Message.Origin.WILL
+                        && hitPublisher(message, message.sent, to, NAME_SERVER_FAILED)))
                 .or(() -> Excuse.NO_METADATA.when(
                         message.qos == 2 && later.qos < 2 && hitPublisher(message, message.sent, to, META_CUT)));
     }
@@ -308,7 +314,20 @@ record Excuses(History history, Limits limits, Disturbances faults) {
     Optional<Excuse> noAnswer(Request request, long to) {
         Connection connection = request.connection;
         if (request.isPing()) {
-            return unreachable(connection, request.sent, to);
+            // A gateway that cannot store reads its publishers more slowly (docs/limits.md).
+            boolean publishes = history.messages.stream()
+                    .flatMap(message ->
+                            message.origin == Message.Origin.CLIENT ? message.attempts.stream() : Stream.empty())
+                    .anyMatch(attempt -> attempt.connection() == connection && attempt.at() < request.sent);
+            boolean hasTooManyOpen = connection.requests.stream()
+                            .filter(each -> each.sent < request.sent && each.answered > request.sent)
+                            .count()
+                    >= FEW_REQUESTS;
+            if (!hasTooManyOpen) {
+                return publishes
+                        ? noService(connection, false, request.sent, to)
+                        : unreachable(connection, request.sent, to);
+            }
         }
         List<Request> withMetadata = connection.requests.stream()
                 .filter(each -> each.needsMetadata && each.sent <= request.sent && each.answered > request.sent)

@@ -57,6 +57,9 @@ record StoreCheck(History history, Excuses excuses, Verdict verdict) {
     /** A packet takes effect even if it gets no answer, or the connection ends right after it. */
     private void unacknowledged(Message message) {
         Connection connection = message.attempts.get(0).connection();
+        if (message.qos == 2 && connection.isPersistent() && connection.mayBeOvertaken()) {
+            return; // the takeover withdraws it, because only the next connection may store it
+        }
         if (connection.heard > message.sent
                 || connection.end == Connection.End.DISCONNECTED
                 || (connection.end == Connection.End.CLOSED && !connection.mayBeOvertaken())) {
