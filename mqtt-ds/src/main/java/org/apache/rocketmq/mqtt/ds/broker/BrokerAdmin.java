@@ -15,6 +15,7 @@ import org.apache.rocketmq.common.TopicConfig;
 import org.apache.rocketmq.common.topic.TopicValidator;
 import org.apache.rocketmq.common.utils.CleanupPolicyUtils;
 import org.apache.rocketmq.common.utils.QueueTypeUtils;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.health.BrokerFactsCalls;
@@ -24,7 +25,6 @@ import org.apache.rocketmq.mqtt.ds.broker.remoting.AccessDenial;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.RequestHeaders;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.RuntimeInfo;
-import org.apache.rocketmq.mqtt.ds.broker.topology.Replica;
 import org.apache.rocketmq.remoting.CommandCustomHeader;
 import org.apache.rocketmq.remoting.protocol.EpochEntry;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
@@ -182,6 +182,10 @@ public final class BrokerAdmin {
 
     /** Where the log ends on the master and on the slave that is furthest. Fails if the master does not answer. */
     public CompletionStage<CommitLogEnds> ends(Broker broker) {
+        return connections.requireCheckedLog(broker, askForEnds(broker));
+    }
+
+    private CompletionStage<CommitLogEnds> askForEnds(Broker broker) {
         // The capabilities stay unknown while an overloaded broker does not tell its settings.
         if (broker.logEndRequest == LogEndRequest.REPLICATION_STATUS
                 || broker.capabilities().tellsLogEnd()) {
@@ -190,18 +194,25 @@ public final class BrokerAdmin {
                             status.getMasterCommitLogMaxOffset(),
                             slaveEnds(status).max().orElse(-1)));
         }
-        return runtimeInfo(broker).thenCompose(ofMaster -> {
-            CompletionStage<Long> furthest = CompletableFuture.completedStage(-1L);
-            for (Replica slave : broker.slaves()) {
-                CompletionStage<Long> end = connections
+        List<CompletableFuture<Long>> ofSlaves = broker.slaves().stream()
+                .map(slave -> connections
                         .pulls
                         .call(slave.address(), RequestCode.GET_BROKER_RUNTIME_INFO, null)
                         .thenApply(response -> endOf(runtimeInfo(broker, response)))
-                        .exceptionally(fault -> -1L);
-                furthest = furthest.thenCombine(end, Math::max);
-            }
-            return furthest.thenApply(ofSlave -> new CommitLogEnds(endOf(ofMaster), ofSlave));
-        });
+                        .exceptionally(fault -> -1L)
+                        .toCompletableFuture())
+                .toList();
+        // The master is asked last, so a slave that is further has another log, as a former master does.
+        return Stages.all(ofSlaves)
+                .thenCompose(asked -> runtimeInfo(broker))
+                .thenApply(BrokerAdmin::endOf)
+                .thenApply(ofMaster -> new CommitLogEnds(
+                        ofMaster,
+                        ofSlaves.stream()
+                                .mapToLong(CompletableFuture::join)
+                                .filter(end -> end <= ofMaster)
+                                .max()
+                                .orElse(-1)));
     }
 
     /** The offset up to which the master and all slaves in sync have the log; 0 while one of them is not connected. */

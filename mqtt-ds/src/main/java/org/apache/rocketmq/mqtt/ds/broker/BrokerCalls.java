@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
-import java.net.SocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -196,21 +195,10 @@ public final class BrokerCalls {
         List<MessageExt> messages =
                 outcome == PullResponse.Outcome.FOUND ? messagesIn(response, queue.broker()) : List.of();
         if (!server.isMaster() && !messages.isEmpty()) {
-            requireCopy(queue.broker(), server, messages.get(messages.size() - 1));
+            connections.requireCopy(queue.broker(), server, messages.get(messages.size() - 1));
         }
         return new PullResponse(
                 outcome, messages, header.getNextBeginOffset(), header.getMinOffset(), header.getMaxOffset());
-    }
-
-    /** A slave is promoted before the name server shows it. A new master's messages have no log position until it is checked. */
-    private void requireCopy(Broker broker, Replica slave, MessageExt message) {
-        SocketAddress address = connections.pulls.resolved(slave.address());
-        boolean mayBeOfNewMaster =
-                broker.hasController() || (address != null && address.equals(message.getStoreHost()));
-        if (mayBeOfNewMaster && broker.positionOf(message.getCommitLogOffset()) >= broker.mark()) {
-            throw new GatewayException(
-                    Category.RETRY, broker + ": slave " + slave.id() + " may have messages of a new master");
-        }
     }
 
     private static List<MessageExt> messagesIn(RemotingCommand response, Broker broker) {
@@ -343,7 +331,11 @@ public final class BrokerCalls {
                     case ResponseCode.SUCCESS ->
                         messagesIn(response, broker).stream()
                                 .filter(found -> broker.positionOf(found.getCommitLogOffset()) == position)
-                                .findFirst();
+                                .findFirst()
+                                .map(found -> {
+                                    connections.requireCopy(broker, server, found);
+                                    return found;
+                                });
                     case ResponseCode.SYSTEM_ERROR -> noMessage(broker, server, position, response);
                     default -> throw AsyncRemotingClient.refusal("message at " + position + " on " + broker, response);
                 });

@@ -5,12 +5,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.health.Streak;
+import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogState;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;
 import org.apache.rocketmq.mqtt.ds.broker.topology.Replica;
 import org.apache.rocketmq.mqtt.ds.internal.UniqueKeys;
@@ -109,9 +111,14 @@ final class BrokerConnections {
         });
     }
 
-    /** Completes with a response of the master once its log is checked. Fails with RETRY if that is not possible. */
+    /**
+     * Completes with a response of the master once its log is checked. Fails with RETRY if that is not possible, or if
+     * a log generation has begun since the request: the offsets in the response may then be those of either log.
+     */
     <T> CompletionStage<T> requireCheckedLog(Broker broker, CompletionStage<T> answer) {
+        long generation = broker.logGeneration();
         return checkLog(broker, answer, false).thenApply(value -> {
+            requireGeneration(broker, generation);
             if (broker.isSuspect()) {
                 throw new GatewayException(Category.RETRY, broker + " does not say where its commit log ends");
             }
@@ -137,14 +144,19 @@ final class BrokerConnections {
                         broker.wasAway();
                     }
                 })
-                .thenCompose(value -> checkIfInDoubt(broker, confirmsRole).thenApply(checked -> value))
-                .thenApply(value -> {
+                .thenCompose(value -> checkIfInDoubt(broker, confirmsRole).thenApply(checked -> {
                     if (!master.equals(broker.address())) {
                         throw new GatewayException(
                                 Category.RETRY, broker + ": the answer is from its former master " + master);
                     }
                     return value;
-                });
+                }));
+    }
+
+    private static void requireGeneration(Broker broker, long generation) {
+        if (broker.logGeneration() != generation) {
+            throw new GatewayException(Category.RETRY, broker + ": the answer may be from a former log");
+        }
     }
 
     /**
@@ -167,7 +179,7 @@ final class BrokerConnections {
         return read(server, broker, code, header, AsyncRemotingClient.TIMEOUT_MILLIS);
     }
 
-    /** A slave's log needs no check: its messages were stored, and callers conclude nothing from missing ones. */
+    /** Callers conclude nothing from messages that a slave lacks, and {@linkplain #requireCopy check} those it has. */
     CompletionStage<RemotingCommand> read(
             Replica server, Broker broker, int code, CommandCustomHeader header, long timeoutMillis) {
         if (server.isMaster()) {
@@ -178,9 +190,27 @@ final class BrokerConnections {
         return pulls.call(server.address(), code, header, null, timeoutMillis).whenComplete((response, fault) -> {
             if (fault != null) {
                 broker.slaveFailed(server.id());
-            } else if (broker.logGeneration() != generation) {
-                throw new GatewayException(Category.RETRY, broker + ": the answer of a slave is from a former log");
+            } else {
+                requireGeneration(broker, generation);
             }
         });
+    }
+
+    /**
+     * Throws RETRY unless a message of a slave is from the known log. A listed slave can be promoted already, or be a
+     * former master. Its own messages are then at offsets where the known master has others.
+     */
+    void requireCopy(Broker broker, Replica server, MessageExt message) {
+        if (server.isMaster()) {
+            return;
+        }
+        long position = broker.positionOf(message.getCommitLogOffset());
+        boolean isOwn = message.getStoreHost().equals(pulls.resolved(server.address()))
+                && CommitLogState.generationOf(position) == broker.logGeneration();
+        boolean isRemoved = !broker.hasMaster() && !broker.isMissing(); // then no other log is left
+        if ((isOwn && !isRemoved) || ((isOwn || broker.hasController()) && position >= broker.mark())) {
+            throw new GatewayException(
+                    Category.RETRY, broker + ": slave " + server.id() + " may have messages of another master");
+        }
     }
 }

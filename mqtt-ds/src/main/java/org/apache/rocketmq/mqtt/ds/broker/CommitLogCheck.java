@@ -159,10 +159,9 @@ final class CommitLogCheck {
 
     private CompletionStage<Result> findChange(@Nullable Map<String, String> settings, Map<String, String> info) {
         long bootMillis = RuntimeInfo.bootMillis(info);
-        // After a failover, other gateways may have read further at the former master.
-        boolean othersMayBeAhead = !isOnlyGateway && (broker.hasController() || broker.hasMoved());
+        // Other gateways may have read further in the former log.
         boolean isMarkComplete =
-                !othersMayBeAhead && (broker.progress() != null || store.isLastMark(broker.name(), known.mark()));
+                isOnlyGateway && (broker.progress() != null || store.isLastMark(broker.name(), known.mark()));
         MasterChange change = new MasterChange(
                 calls.admin().masterOf(broker),
                 nameServer,

@@ -76,7 +76,7 @@ public final class CommitLogTracker {
         this.listener = listener;
     }
 
-    /** Other gateways may have read beyond the marks of this one, so with them each failover starts a generation. */
+    /** Other gateways may have read beyond the marks of this one, so with them each new master starts a generation. */
     public void shareWith(BooleanSupplier otherGateways) {
         hasOtherGateways = otherGateways;
     }

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageExt;
@@ -48,7 +49,8 @@ public final class KeyIndex {
                 connections.callMaster(connections.sends, broker, RequestCode.QUERY_MESSAGE, query(topic, key));
         return connections
                 .requireCheckedLog(broker, answer)
-                .thenApply(response -> positionOf(broker, topic, key, response));
+                .thenApply(response -> messageIn(response, broker, topic, key)
+                        .map(found -> broker.positionOf(found.getCommitLogOffset())));
     }
 
     /** Remembers a stored message for {@link #lastIndexed}. Prefers a small one, because each answer contains it. */
@@ -85,12 +87,26 @@ public final class KeyIndex {
 
     /** Asks a slave, if any, while the master is down. If it lacks the message, the master may still have it. */
     public CompletionStage<Optional<Long>> findAtSlave(Broker broker, String topic, String key) {
+        return askSlave(broker, topic, key, (slave, found) -> {});
+    }
+
+    /** Like {@link #findAtSlave}, but fails with RETRY if the next master may lack the message. */
+    public CompletionStage<Optional<Long>> findCopy(Broker broker, String topic, String key) {
+        return askSlave(broker, topic, key, (slave, found) -> connections.requireCopy(broker, slave, found));
+    }
+
+    private CompletionStage<Optional<Long>> askSlave(
+            Broker broker, String topic, String key, BiConsumer<Replica, MessageExt> check) {
         Replica slave = broker.anySlave();
         return slave == null
                 ? CompletableFuture.completedStage(Optional.empty())
                 : connections
                         .read(slave, broker, RequestCode.QUERY_MESSAGE, query(topic, key))
-                        .thenApply(response -> positionOf(broker, topic, key, response));
+                        .thenApply(response -> messageIn(response, broker, topic, key)
+                                .map(found -> {
+                                    check.accept(slave, found);
+                                    return broker.positionOf(found.getCommitLogOffset());
+                                }));
     }
 
     /** The latest messages with a key in their property KEYS that were stored before a time; at most {@link #MAX_LATEST}. */
@@ -122,12 +138,11 @@ public final class KeyIndex {
         return header;
     }
 
-    private static Optional<Long> positionOf(Broker broker, String topic, String key, RemotingCommand response) {
+    private static Optional<MessageExt> messageIn(RemotingCommand response, Broker broker, String topic, String key) {
         return switch (response.getCode()) {
             case ResponseCode.SUCCESS ->
                 EncodedMessages.in(response.getBody()).stream()
                         .filter(found -> topic.equals(found.getTopic()) && key.equals(MessageCodec.uniqueKey(found)))
-                        .map(found -> broker.positionOf(found.getCommitLogOffset()))
                         .findFirst();
             case ResponseCode.QUERY_NOT_FOUND -> Optional.empty();
             default -> throw AsyncRemotingClient.refusal("message " + key + " on " + broker, response);

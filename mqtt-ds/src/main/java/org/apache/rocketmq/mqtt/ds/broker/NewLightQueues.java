@@ -87,7 +87,9 @@ final class NewLightQueues {
                         position,
                         broker.host().nanos(),
                         new CompletableFuture<>());
-                all = all.thenCombine(queue.exists(), Boolean::logicalAnd);
+                long generation = broker.logGeneration(); // the queue of a later log does not show this message
+                all = all.thenCombine(
+                        queue.exists(), (others, exists) -> others && exists && broker.logGeneration() == generation);
                 scheduler.after(PAUSES.firstMillis(), () -> add(queue));
             }
             from = to + 1;

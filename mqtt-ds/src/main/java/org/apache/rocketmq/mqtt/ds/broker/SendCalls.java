@@ -22,7 +22,9 @@ import org.apache.rocketmq.mqtt.ds.broker.log.LogEndRequest;
 import org.apache.rocketmq.mqtt.ds.broker.queue.IndexLag;
 import org.apache.rocketmq.mqtt.ds.broker.queue.OwnOffsets;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;
+import org.apache.rocketmq.mqtt.ds.broker.remoting.EncodedMessages;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.RequestHeaders;
+import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.remoting.CommandCustomHeader;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
@@ -136,7 +138,7 @@ public final class SendCalls {
             QueueAddress queue, Map<String, String> properties, Payload body, long timeoutMillis) {
         SendMessageRequestHeaderV2 header = RequestHeaders.send(
                 queue.topic(), queue.queueId(), QUEUES_OF_NEW_TOPIC, properties, connections.host.millis());
-        return call(queue.broker(), RequestCode.SEND_MESSAGE_V2, header, body.bytes(), timeoutMillis)
+        return call(queue.broker(), RequestCode.SEND_MESSAGE_V2, header, body.bytes(), properties, timeoutMillis)
                 .thenApply(response -> responses(queue, response, 1).get(0));
     }
 
@@ -157,17 +159,25 @@ public final class SendCalls {
         SendMessageRequestHeaderV2 header = RequestHeaders.sendBatch(
                 queue.topic(), queue.queueId(), QUEUES_OF_NEW_TOPIC, connections.host.millis());
         byte[] body = BatchBody.encode(messages, added);
-        return call(queue.broker(), RequestCode.SEND_BATCH_MESSAGE, header, body, timeoutMillis)
+        Map<String, String> last = messages.get(messages.size() - 1).properties();
+        return call(queue.broker(), RequestCode.SEND_BATCH_MESSAGE, header, body, last, timeoutMillis)
                 .thenApply(response -> responses(queue, response, messages.size()));
     }
 
+    /** @param last the properties of the last message */
     private CompletionStage<RemotingCommand> call(
-            Broker broker, int code, CommandCustomHeader header, byte[] body, long timeoutMillis) {
+            Broker broker,
+            int code,
+            CommandCustomHeader header,
+            byte[] body,
+            Map<String, String> last,
+            long timeoutMillis) {
         if (broker.mayRebuildQueues()) {
             return connections.hold(broker);
         }
         long sentNanos = connections.host.nanos();
         String master = broker.address();
+        long generation = broker.logGeneration();
         CompletionStage<RemotingCommand> answer = connections
                 .send(broker, code, header, body, timeoutMillis)
                 .whenComplete((response, fault) -> {
@@ -186,7 +196,33 @@ public final class SendCalls {
                 });
         // A master that becomes a slave confirms the sends that wait for its slaves, and then deletes them.
         boolean confirmsRole = monitor.needsSlave() && broker.logEndRequest == LogEndRequest.REPLICATION_STATUS;
-        return connections.checkLog(broker, answer, confirmsRole);
+        return connections
+                .checkLog(broker, answer, confirmsRole)
+                .thenCompose(response -> broker.logGeneration() == generation
+                                || resultOf(broker, response).stored() != IsStored.YES
+                        ? CompletableFuture.completedStage(response)
+                        : requireInLog(broker, response, last));
+    }
+
+    /** A log generation has begun during a send, so only the log shows whether the former process has answered. */
+    private CompletionStage<RemotingCommand> requireInLog(
+            Broker broker, RemotingCommand sent, Map<String, String> last) {
+        String[] ids = idsIn(sent);
+        String key = last.getOrDefault(MessageProperties.UNIQUE_KEY, "");
+        CommandCustomHeader header = RequestHeaders.messageAt(commitLogOffsetOf(ids[ids.length - 1]));
+        return connections
+                .read(broker.master(), broker, RequestCode.VIEW_MESSAGE_BY_ID, header)
+                .handle((found, fault) -> {
+                    if (fault != null
+                            || !AsyncRemotingClient.isSuccess(found)
+                            || EncodedMessages.in(found.getBody()).stream()
+                                    .noneMatch(message -> key.equals(MessageCodec.uniqueKey(message)))) {
+                        // Without a cause, so that the message does not count as not sent.
+                        throw new GatewayException(
+                                Category.RETRY, broker + " may have lost the message with its former log");
+                    }
+                    return sent;
+                });
     }
 
     private static SendResult resultOf(Broker broker, RemotingCommand response) {

@@ -61,7 +61,7 @@ final class BurstWriter {
         boolean mayBeReferencedNow() {
             return publication.original().outgoing().permit.getAsBoolean()
                     && !stored.broker().mayHaveOtherLog()
-                    && !stored.broker().isOfEarlierGeneration(stored.position());
+                    && !stored.isLost();
         }
 
         long positionToRestore() {

@@ -140,7 +140,7 @@ final class DuplicateCheck {
         // A master that a controller has replaced is listed as a slave, and shows messages until it deletes them.
         return atMaster.handle((position, fault) -> fault == null || broker.hasController()
                         ? atMaster
-                        : calls.keys().findAtSlave(broker, topic, key).thenApply(copied -> {
+                        : calls.keys().findCopy(broker, topic, key).thenApply(copied -> {
                             if (copied.isEmpty()) {
                                 throw GatewayException.of(fault); // the master may still have the message
                             }

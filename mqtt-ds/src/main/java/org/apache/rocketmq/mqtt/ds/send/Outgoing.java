@@ -42,6 +42,10 @@ final class Outgoing {
             this(broker, position, null, -1);
         }
 
+        boolean isLost() {
+            return broker.isOfEarlierGeneration(position);
+        }
+
         boolean wasFound() {
             return queue == null;
         }

@@ -71,7 +71,10 @@ final class ReplicationWaiter {
 
         /** The log of another master can have other messages at the same offsets. */
         boolean mayBeLost(Broker broker) {
-            return !broker.hasMaster() || !broker.address().equals(master) || broker.logGeneration() != logGeneration;
+            return !broker.hasMaster()
+                    || !broker.address().equals(master)
+                    || broker.logGeneration() != logGeneration
+                    || broker.isOfEarlierGeneration(position);
         }
 
         boolean isCopied(Broker broker, CommitLogEnds now) {

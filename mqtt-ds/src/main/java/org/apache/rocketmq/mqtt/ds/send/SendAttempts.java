@@ -136,6 +136,10 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
         return search.result()
                 .thenComposeAsync(
                         stored -> {
+                            if (stored.filter(Stored::isLost).isPresent()) {
+                                return retry(
+                                        "topic " + key.parent() + ": a broker has lost the message since the search");
+                            }
                             if (stored.isPresent()) {
                                 // While the master is away, only a slave can have answered.
                                 Broker at = stored.get().broker();

@@ -86,7 +86,7 @@ final class StoredReferences implements BrokerListener {
         loop.execute(() -> {
             Latest own = latestOf(stored.broker(), loop);
             own.add(new Entry(reference, positions, stored.position(), bytes));
-            if (own.broker.isOfEarlierGeneration(stored.position())) {
+            if (stored.isLost()) {
                 restoreLost(own);
             }
         });

@@ -15,9 +15,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.common.message.MessageAccessor;
 import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.message.MessageQueue;
+import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
@@ -25,6 +27,7 @@ import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogState;
 import org.apache.rocketmq.mqtt.ds.broker.log.LogEndRequest;
+import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.remoting.protocol.EpochEntry;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
@@ -36,6 +39,8 @@ import org.apache.rocketmq.remoting.protocol.body.TopicList;
 import org.apache.rocketmq.remoting.protocol.header.SearchOffsetResponseHeader;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A broker whose log ended at 9,000 gets another master, whose log has passed that mark. */
 final class MasterChangeTest {
@@ -322,24 +327,100 @@ final class MasterChangeTest {
         assertNewFrom(7_000, checked(gateway));
     }
 
-    @Test
-    void readsNoMessageThatASlaveHasStoredItself() throws Exception {
+    @ParameterizedTest
+    @ValueSource(longs = {7_000, MARK})
+    void usesNoMessageThatASlaveHasStoredItself(long offset) throws Exception {
         firstMaster("");
         Cluster gateway = gateway();
         broker(gateway).listed(Map.of(1L, server.address()), false);
-        byte[] own = message(BOOT, MARK, Integer.parseInt(server.address().replaceFirst(".*:", "")));
-        server.answers(RequestCode.PULL_MESSAGE, request -> {
-            RemotingCommand response = ScriptedServer.withFields(
-                    ResponseCode.SUCCESS,
-                    Map.of("suggestWhichBrokerId", "0", "nextBeginOffset", "1", "minOffset", "0", "maxOffset", "1"));
-            response.setBody(own);
-            return response;
-        });
+        byte[] own = message(BOOT, offset, Integer.parseInt(server.address().replaceFirst(".*:", "")));
+        shows(own, RequestCode.PULL_MESSAGE, RequestCode.QUERY_MESSAGE, RequestCode.VIEW_MESSAGE_BY_ID);
 
-        assertThat(gateway.calls().pullLatest(new QueueAddress(broker(gateway), "t", 0), 0, 1, 0))
-                .failsWithin(20, SECONDS)
-                .withThrowableThat()
-                .withMessageContaining("messages of a new master");
+        assertFails(gateway.calls().pullLatest(queueAt(gateway), 0, 1, 0), "of another master");
+        assertFails(gateway.calls().keys().findCopy(broker(gateway), "t", "key"), "of another master");
+        assertFails(gateway.calls().messageAt(broker(gateway), offset), "of another master");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theFirstOfSeveralGatewaysStartsAGenerationAfterARestart(boolean isRegistered) throws Exception {
+        firstMaster("");
+        Cluster gateway = gateway();
+        gateway.commitLogs().shareWith(() -> true);
+        newMaster("", JUST_STARTED, END - MARK);
+        queue(BOOT - 1, 8_900, BOOT + 1, MARK);
+        if (!isRegistered) {
+            server.lists(Map.of());
+        }
+
+        assertNewFrom(MARK, checked(gateway));
+    }
+
+    @Test
+    void readsAgainIfAGenerationBeginsDuringARead() throws Exception {
+        Cluster gateway = beforeCheckOfCutLog();
+        shows(message(BOOT, MARK, 1), RequestCode.QUERY_MESSAGE);
+
+        assertFails(gateway.calls().keys().find(broker(gateway), "t", "key"), "former log");
+        assertThat(done(gateway.calls().keys().find(broker(gateway), "t", "key")))
+                .contains(CommitLogState.combine(1, MARK));
+    }
+
+    @Test
+    void confirmsASendThatTheNewLogHas() throws Exception {
+        assertThat(done(sendAcrossGeneration("key")).position()).isEqualTo(CommitLogState.combine(1, MARK));
+    }
+
+    @Test
+    void confirmsNoSendThatWasLostWithTheFormerLog() throws Exception {
+        assertFails(sendAcrossGeneration("lost"), "may have lost the message");
+    }
+
+    private CompletionStage<SendResponse> sendAcrossGeneration(String key) throws Exception {
+        Cluster gateway = beforeCheckOfCutLog();
+        server.storesAt(MARK);
+        shows(message(BOOT, MARK, 1), RequestCode.VIEW_MESSAGE_BY_ID);
+        SendCalls.Content content =
+                new SendCalls.Content(Map.of(MessageProperties.UNIQUE_KEY, key), Payload.ofUtf8("x"));
+        return gateway.calls().sends().send(queueAt(gateway), content, 20_000);
+    }
+
+    private Cluster beforeCheckOfCutLog() throws Exception {
+        firstMaster(CONTROLLER);
+        Cluster gateway = gateway();
+        withoutDoubts(gateway);
+        newMaster(CONTROLLER, RUNNING, END);
+        epochs(0, 7_000);
+        broker(gateway).wasAway();
+        return gateway;
+    }
+
+    private void shows(byte[] message, int... requestCodes) {
+        for (int code : requestCodes) {
+            server.answers(code, request -> {
+                RemotingCommand response = ScriptedServer.withFields(
+                        ResponseCode.SUCCESS,
+                        Map.of(
+                                "suggestWhichBrokerId",
+                                "0",
+                                "nextBeginOffset",
+                                "1",
+                                "minOffset",
+                                "0",
+                                "maxOffset",
+                                "1"));
+                response.setBody(message);
+                return response;
+            });
+        }
+    }
+
+    private static QueueAddress queueAt(Cluster gateway) {
+        return new QueueAddress(broker(gateway), "t", 0);
+    }
+
+    private static void assertFails(CompletionStage<?> request, String text) {
+        assertThat(request).failsWithin(20, SECONDS).withThrowableThat().withMessageContaining(text);
     }
 
     @Test
@@ -423,6 +504,7 @@ final class MasterChangeTest {
     private static byte[] message(long storedMillis, long commitLogOffset, int port) throws Exception {
         MessageExt message = new MessageExt();
         message.setTopic("t");
+        MessageAccessor.putProperty(message, MessageProperties.UNIQUE_KEY, "key");
         message.setBody(new byte[1]);
         message.setBornHost(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), port));
         message.setStoreHost(message.getBornHost());

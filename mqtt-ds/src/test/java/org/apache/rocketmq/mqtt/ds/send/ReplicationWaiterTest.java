@@ -84,6 +84,16 @@ final class ReplicationWaiterTest {
     }
 
     @Test
+    void failsIfTheMessageWasLostBeforeTheWait() {
+        Brokers.endsAt(broker, 100);
+        Brokers.endsAt(broker, 70);
+        CompletableFuture<Void> message = await(80);
+        report(200, 200);
+
+        assertThatThrownBy(() -> message.getNow(null)).hasMessageContaining("may lack");
+    }
+
+    @Test
     void namesAMasterWithoutASlaveThatFollowsIt() {
         List<Broker> masters = List.of(broker);
         assertThat(replication.findings(masters)).singleElement().asString().contains("broker-a", "waitForSlave=true");

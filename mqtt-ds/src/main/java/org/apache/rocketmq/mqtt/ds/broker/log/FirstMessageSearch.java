@@ -5,6 +5,7 @@ import java.net.SocketAddress;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -59,8 +60,12 @@ final class FirstMessageSearch {
         this.first = end;
     }
 
-    /** The commit-log offset of the message. Fails with RETRY while the name server may lack the broker's topics. */
-    CompletionStage<Long> run(NameServerCalls nameServer) {
+    /**
+     * The commit-log offset of the message.
+     *
+     * @param estimate the result while the name server may lack the broker's topics; if empty, that fails with RETRY
+     */
+    CompletionStage<Long> run(NameServerCalls nameServer, OptionalLong estimate) {
         return nameServer
                 .members()
                 .thenCompose(members -> {
@@ -73,18 +78,19 @@ final class FirstMessageSearch {
                                     Category.RETRY, broker + " has not registered its topics yet"));
                     return nameServer.topics(members, master.cluster());
                 })
-                .exceptionally(
-                        fault -> { // without a cause, so that it does not count as a failure of the broker
-                            throw new GatewayException(
-                                    Category.RETRY, "the topics are not known: " + GatewayException.plainText(fault));
-                        })
-                .thenCompose(topics -> {
-                    topics.stream()
-                            .filter(FirstMessageSearch::mayHaveMqttMessages)
-                            .forEach(topic -> steps.add(() -> searchTopic(topic)));
+                .handle((topics, fault) -> {
+                    if (fault == null) {
+                        topics.stream()
+                                .filter(FirstMessageSearch::mayHaveMqttMessages)
+                                .forEach(topic -> steps.add(() -> searchTopic(topic)));
+                    } else { // without a cause, so that it does not count as a failure of the broker
+                        first = estimate.orElseThrow(() -> new GatewayException(
+                                Category.RETRY, "the topics are not known: " + GatewayException.plainText(fault)));
+                    }
                     nextStep();
                     return result;
-                });
+                })
+                .thenCompose(searched -> searched);
     }
 
     private static boolean mayHaveMqttMessages(String topic) {

@@ -73,15 +73,19 @@ public record MasterChange(
         long storedBytes = usesDLedger ? -1 : RuntimeInfo.storedBytes(runtimeInfo);
         long end = RuntimeInfo.logEnd(runtimeInfo);
         boolean isCounted = storedBytes >= 0 && !ranAtMark;
+        long counted = Math.max(0, end - storedBytes);
         if (isCounted) {
-            OptionalLong estimate = ifCut(Math.max(0, end - storedBytes));
+            OptionalLong estimate = ifCut(counted);
             if (estimate.isEmpty() || storedBytes == 0) {
                 return CompletableFuture.completedStage(estimate); // saves the search after most starts
             }
         }
         long indexedTo = usesDLedger ? end : end - RuntimeInfo.notIndexedBytes(runtimeInfo);
-        return new FirstMessageSearch(broker, term.bootMillis(), storeHost(settings, ranAtMark), end)
-                .run(nameServer)
+        FirstMessageSearch search =
+                new FirstMessageSearch(broker, term.bootMillis(), storeHost(settings, ranAtMark), end);
+        // A restart that has lost no known message must not depend on the name server.
+        boolean mayEstimate = isCounted && known.positionOf(counted) >= known.mark();
+        return search.run(nameServer, mayEstimate ? OptionalLong.of(counted) : OptionalLong.empty())
                 .thenApply(first -> {
                     if (first > indexedTo) {
                         throw new GatewayException(Category.RETRY, broker + " has not indexed its first message yet");
