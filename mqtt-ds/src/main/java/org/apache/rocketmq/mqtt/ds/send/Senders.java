@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -179,7 +180,7 @@ record Senders(
 
     private CompletionStage<Stored> storeAndAnnounce(Publication publication, Send send) {
         if (!send.queues().isEmpty()) {
-            send.outgoing().identify(publication.original().outgoing().identity());
+            send.outgoing().identify(identityOf(publication, send));
             unconfirmed.addTo(send.outgoing(), publication.message().publisher());
         }
         return submit(send.sender(), send.outgoing()).whenComplete((stored, fault) -> {
@@ -198,7 +199,14 @@ record Senders(
         });
     }
 
-    /** Announces a message of a burst, which has its number in the reference that was stored. */
+    /** The search for a copy misses an earlier one if the subscriptions have changed since, so readers look for that. */
+private static Outgoing.@Nullable Identity identityOf(Publication publication, Send send) {
+Outgoing original = publication.original().outgoing();
+Outgoing.Identity identity = original.identity();
+return identity != null && send.outgoing() != original && send.outgoing().mayBeStored() ? new Outgoing.Identity(identity.keys(), StartPoint.EARLIEST) : identity;
+}
+
+/** Announces a message of a burst, which has its number in the reference that was stored. */
     void announcePart(Publication publication, int number, Reference content, Outgoing reference, Stored stored) {
         long position =
                 stored.position() == ArrivalListener.UNKNOWN ? ArrivalListener.UNKNOWN : stored.position() + number;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
+import org.apache.rocketmq.mqtt.ds.format.OnceKeys;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -180,7 +181,18 @@ final class DroppedEntriesTest {
         assertThat(log).hasSize(1);
     }
 
-    private void repeat() throws Exception {
+    @Test
+void readersCanSkipASecondCopyAfterTheSubscriptionsHaveChanged_MQTT_4_3_3_2() throws Exception {
+add("a", original(Map.of(MessageProperties.REFERENCE, "copies.burst")));
+repeat();
+routes.add(new TopicFilter("a/#"));
+repeat();
+
+OnceKeys fromTheStart = new OnceKeys(0, List.of(MessageCodec.uniqueKeyOf(KEY)));
+assertThat(entriesOf(OLD)).map(OnceKeys::of).containsExactly(fromTheStart, fromTheStart);
+}
+
+private void repeat() throws Exception {
         done(store.appendOnce(MESSAGE, KEY, true, () -> true));
     }
 
