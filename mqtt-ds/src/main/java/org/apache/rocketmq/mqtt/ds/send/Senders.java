@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
-import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -10,6 +9,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Part;
@@ -200,13 +200,17 @@ record Senders(
     }
 
     /** The search for a copy misses an earlier one if the subscriptions have changed since, so readers look for that. */
-private static Outgoing.@Nullable Identity identityOf(Publication publication, Send send) {
-Outgoing original = publication.original().outgoing();
-Outgoing.Identity identity = original.identity();
-return identity != null && send.outgoing() != original && send.outgoing().mayBeStored() ? new Outgoing.Identity(identity.keys(), StartPoint.EARLIEST) : identity;
-}
+    private static Outgoing.@Nullable Identity identityOf(Publication publication, Send send) {
+        Outgoing original = publication.original().outgoing();
+        Outgoing.Identity identity = original.identity();
+        return identity != null
+                        && send.outgoing() != original
+                        && send.outgoing().mayBeStored()
+                ? new Outgoing.Identity(identity.keys(), StartPoint.EARLIEST)
+                : identity;
+    }
 
-/** Announces a message of a burst, which has its number in the reference that was stored. */
+    /** Announces a message of a burst, which has its number in the reference that was stored. */
     void announcePart(Publication publication, int number, Reference content, Outgoing reference, Stored stored) {
         long position =
                 stored.position() == ArrivalListener.UNKNOWN ? ArrivalListener.UNKNOWN : stored.position() + number;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
-import org.apache.rocketmq.mqtt.ds.format.OnceKeys;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -45,6 +44,7 @@ import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
+import org.apache.rocketmq.mqtt.ds.format.OnceKeys;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.apache.rocketmq.mqtt.ds.read.RecentBursts;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
@@ -182,17 +182,17 @@ final class DroppedEntriesTest {
     }
 
     @Test
-void readersCanSkipASecondCopyAfterTheSubscriptionsHaveChanged_MQTT_4_3_3_2() throws Exception {
-add("a", original(Map.of(MessageProperties.REFERENCE, "copies.burst")));
-repeat();
-routes.add(new TopicFilter("a/#"));
-repeat();
+    void readersCanSkipASecondCopyAfterTheSubscriptionsHaveChanged_MQTT_4_3_3_2() throws Exception {
+        add("a", original(Map.of(MessageProperties.REFERENCE, "copies.burst")));
+        repeat();
+        routes.add(new TopicFilter("a/#"));
+        repeat();
 
-OnceKeys fromTheStart = new OnceKeys(0, List.of(MessageCodec.uniqueKeyOf(KEY)));
-assertThat(entriesOf(OLD)).map(OnceKeys::of).containsExactly(fromTheStart, fromTheStart);
-}
+        OnceKeys fromTheStart = new OnceKeys(0, List.of(MessageCodec.uniqueKeyOf(KEY)));
+        assertThat(entriesOf(OLD)).map(OnceKeys::of).containsExactly(fromTheStart, fromTheStart);
+    }
 
-private void repeat() throws Exception {
+    private void repeat() throws Exception {
         done(store.appendOnce(MESSAGE, KEY, true, () -> true));
     }
 

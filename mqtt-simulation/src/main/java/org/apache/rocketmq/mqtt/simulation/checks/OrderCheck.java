@@ -54,11 +54,13 @@ record OrderCheck(History history, Excuses excuses, Verdict verdict) {
                         replay ? message.topic : scope(message, excuses.limits()));
                 Delivery later = newest.merge(
                         flow, delivery, (one, other) -> one.message.sent > other.message.sent ? one : other);
-                // A subscription that began between two attempts gets only the second copy.
+                // A subscription that began between two attempts gets only the second copy. At QoS 0, so does a
+                // connection.
                 boolean ordered = !precedes(message, later.message)
                         || (message.stored.size() > 1
-                                && session.subscriptions.stream()
-                                        .noneMatch(subscription -> LossCheck.isOwed(message, subscription)));
+                                && ((delivery.qos == 0 && message.firstStored() < delivery.connection.accepted)
+                                        || session.subscriptions.stream()
+                                                .noneMatch(subscription -> LossCheck.isOwed(message, subscription))));
                 verdict.check(
                         "out-of-order",
                         ordered,
