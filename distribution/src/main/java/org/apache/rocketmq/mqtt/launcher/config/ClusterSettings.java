@@ -33,7 +33,7 @@ final class ClusterSettings {
                         checked.get(ClusterKeys.PEER_PORT),
                         advertised.get(),
                         secret,
-                        tls.orElse(null)));
+                        tls.orElse(null)).withLease(checked.get(MetaKeys.NODE_LEASE)));
     }
 
     /** Where others reach this gateway: {@code host:port}, or {@code host} for the port on which it listens. */

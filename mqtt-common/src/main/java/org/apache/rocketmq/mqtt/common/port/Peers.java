@@ -16,7 +16,8 @@ public interface Peers {
      * Sends a request to a node.
      *
      * @return fails with category RETRY if there is no answer within a second or two, or too many requests wait. The
-     *     node may have received the request nevertheless. Requests for takeovers and groups wait as long as the connection lasts
+     *     node may have received the request nevertheless. Requests for takeovers and groups wait until the
+     *     connection breaks or the node's lease ends
      */
     CompletionStage<Payload> ask(String node, Service service, Payload request);
 
@@ -26,7 +27,8 @@ public interface Peers {
     /** Registers a callback for each new connection to a node. The node may have missed earlier requests. */
     void onLink(Consumer<String> linked);
 
-    boolean isLinked(String node);
+    /** Whether the node has answered in the last seconds. If not, it may still have its lease and its work. */
+boolean isLinked(String node);
 
     /** Whether the host of a node has refused the last connection, so that its process has ended. Not for plug-ins. */
     default boolean hasStopped(String node) {

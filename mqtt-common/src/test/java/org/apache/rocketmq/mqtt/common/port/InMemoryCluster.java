@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.port;
 
+import java.util.LinkedHashMap;
+import java.util.Collections;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -29,6 +31,9 @@ public final class InMemoryCluster {
 
     private final Map<String, Member> members = new TreeMap<>();
     private final Map<String, Member> withoutLease = new TreeMap<>();
+
+/** Requests, with the called node. */
+private final Map<CompletableFuture<Payload>, String> unanswered = Collections.synchronizedMap(new LinkedHashMap<>());
     private final Set<Set<String>> cuts = new HashSet<>();
     private final Map<String, Member> holders = new HashMap<>();
     private final Set<String> moving = new HashSet<>();
@@ -52,7 +57,9 @@ public final class InMemoryCluster {
 
     /** Kills a node. */
     public synchronized void kill(String name) {
-        members.remove(name);
+members.remove(name);
+List.copyOf(unanswered.keySet()).stream().filter(answer -> name.equals(unanswered.get(answer)))
+.forEach(answer -> answer.completeExceptionally(new GatewayException(Category.RETRY, "connection lost")));
         holders.values().removeIf(holder -> holder.self().equals(name));
         changed();
     }
@@ -217,6 +224,8 @@ public final class InMemoryCluster {
                         new GatewayException(Category.RETRY, "node " + to + " cannot be reached"));
             }
             CompletableFuture<Payload> answer = new CompletableFuture<>();
+unanswered.put(answer, to);
+CompletionStage<Payload> unusedRemoval = answer.whenComplete((given, fault) -> unanswered.remove(answer));
             try {
                 CompletionStage<Payload> unused = handler.answer(self(), copyOf(request))
                         .whenComplete((given, fault) -> answered(answer, given, fault));

@@ -50,7 +50,7 @@ final class GroupPeers {
         CompletableFuture<SearchResult> found = new CompletableFuture<>();
         List<CompletableFuture<Boolean>> answers = new ArrayList<>();
         for (Nodes.Node node : nodes.living()) {
-            if (!node.name().equals(nodes.self()) && peers.isLinked(node.name())) {
+            if (!node.name().equals(nodes.self()) ) {
                 answers.add(ask(node.name(), question)
                         .handle((answer, fault) -> {
                             if (fault == null && answer == GroupAnswer.YES) {
@@ -110,9 +110,7 @@ final class GroupPeers {
         return PortCall.invoke(() -> GroupProtocol.REQUESTS.ask(peers, node, request));
     }
 
-    boolean hasLease(String node) {
-        return nodes.find(node).isPresent();
-    }
+    
 
     String self() {
         return nodes.self();

@@ -247,13 +247,10 @@ final class RemoteMembers {
         long now = clock.getAsLong();
         gateways.forEach((node, gateway) -> {
             boolean isSilent = TimeUnit.NANOSECONDS.toMillis(now - gateway.heardAt) > ASK_AFTER_MILLIS;
-            if (isSilent && !peers.hasLease(node)) {
-                leave(gateway);
-            } else if (isSilent && !gateway.isAsked) {
-                ask(node, gateway);
-            }
-        });
-        removeEmptyGateways();
+            if (isSilent && !gateway.isAsked) {
+ask(node, gateway);
+}
+});
     }
 
     private void ask(String node, Gateway gateway) {

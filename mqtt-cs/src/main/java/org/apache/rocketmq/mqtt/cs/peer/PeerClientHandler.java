@@ -28,7 +28,7 @@ import org.apache.rocketmq.mqtt.cs.peer.PeerMeters.Rejection;
 final class PeerClientHandler extends PeerHandler {
 
     private static final int MAX_PENDING_BYTES = 8 << 20;
-    /** Number of checks in the time after which a silent connection is closed. */
+    /** Number of checks in the time after which a connection counts as silent. */
     private static final int CHECKS = 3;
 
     /** A failure of these requests makes messages come again, so a gateway that is only slow must not cause one. */
@@ -46,6 +46,7 @@ final class PeerClientHandler extends PeerHandler {
     private Phase phase = Phase.CHALLENGE;
     private Payload expectedProof = Payload.EMPTY;
     private boolean expiryScheduled;
+private volatile boolean isSilent;
     private long nextNumber;
 
     /** The frame that is expected next. */
@@ -87,7 +88,10 @@ final class PeerClientHandler extends PeerHandler {
                     Category.REFUSED,
                     "request of " + request.size() + " bytes (expected: at most " + PeerFrame.MAX_BYTES + ")"));
         }
-        int weight = PeerFrame.weightOf(request);
+        if (isSilent && !UNTIMED.contains(service)) {
+return PeerLink.unreachable(link.name, context.meters());
+}
+int weight = PeerFrame.weightOf(request);
         if (pendingBytes.addAndGet(weight) > MAX_PENDING_BYTES) {
             pendingBytes.addAndGet(-weight);
             return CompletableFuture.failedStage(failure(Failure.FULL, Category.RETRY, "too many pending requests"));
@@ -167,6 +171,10 @@ final class PeerClientHandler extends PeerHandler {
 
     @Override
     void read(PeerFrame frame) {
+if (isSilent) {
+isSilent = false;
+link.announce();
+}
         if (frame instanceof PeerFrame.Answer answer && phase == Phase.ANSWER) {
             onAnswer(answer);
         } else if (frame instanceof PeerFrame.Challenge challenge && phase == Phase.CHALLENGE) {
@@ -195,10 +203,16 @@ final class PeerClientHandler extends PeerHandler {
         link.connected(this);
     }
 
-    @Override
-    void checkSilence(long silentNanos) {
-        long max = context.settings().silence().toNanos();
-        if (silentNanos >= max) {
+    boolean isSilent() {
+return isSilent;
+}
+
+/** A gateway that hangs keeps its work until its lease ends. If it outlives a whole silent lease, the connection is dead. */
+@Override
+void checkSilence(long silentNanos) {
+long max = context.settings().silence().toNanos();
+isSilent = silentNanos >= max;
+if (silentNanos >= context.settings().lease().toNanos()) {
             reject(Rejection.SILENT, "");
         } else if (silentNanos >= max / CHECKS) {
             send(new PeerFrame.Ping());

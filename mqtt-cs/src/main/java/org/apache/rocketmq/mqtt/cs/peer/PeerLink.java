@@ -45,7 +45,7 @@ final class PeerLink {
     private long pauseMillis = MIN_PAUSE_MILLIS;
     private boolean closed;
 
-    /** @param onConnected called with the name of the gateway after each handshake */
+    /** @param onConnected called with the name of the gateway after each handshake and each silence */
     PeerLink(String name, PeerAddress address, LinkContext context, Bootstrap bootstrap, Consumer<String> onConnected) {
         this.name = name;
         this.address = address;
@@ -56,7 +56,8 @@ final class PeerLink {
     }
 
     boolean isConnected() {
-        return connection != null;
+        PeerClientHandler current = connection;
+return current != null && !current.isSilent();
     }
 
     CompletionStage<Payload> ask(Service service, Payload request) {
@@ -119,9 +120,15 @@ final class PeerLink {
             connection = handler;
             context.meters().links.up();
             LOG.info("peer={} address={} connected", name, address);
-            onConnected.accept(name);
-        }
-    }
+            announce();
+}
+}
+
+void announce() {
+if (!closed) {
+onConnected.accept(name);
+}
+}
 
     /** The connection has ended, before or after the handshake. */
     void disconnected(PeerClientHandler handler) {

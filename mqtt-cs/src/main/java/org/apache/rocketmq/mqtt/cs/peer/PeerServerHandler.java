@@ -107,7 +107,7 @@ final class PeerServerHandler extends PeerHandler {
     /** The caller sends at least three frames in this time. */
     @Override
     void checkSilence(long silentNanos) {
-        if (silentNanos > 2 * context.settings().silence().toNanos()) {
+        if (silentNanos > 2 * context.settings().lease().toNanos()) {
             reject(Rejection.SILENT, "");
         }
     }

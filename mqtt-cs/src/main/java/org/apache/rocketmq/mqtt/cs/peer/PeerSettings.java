@@ -13,9 +13,10 @@ import org.jspecify.annotations.Nullable;
  * @param advertised {@code host:port} that the other gateways use, or {@code host} if the port is the bound one
  * @param secret the same on all gateways of a cluster
  * @param askTimeout longest time until an answer arrives
- * @param silence time without any data after which a connection is closed
+ * @param silence time without any data after which notifications take another way
  * @param handshakeTimeout longest duration of the handshake
  * @param tls certificate of this gateway and trusted authorities; null: without TLS
+ * @param lease of a gateway; at least {@code silence}. A silent connection stays open for this time
  */
 public record PeerSettings(
         String host,
@@ -25,7 +26,15 @@ public record PeerSettings(
         Duration askTimeout,
         Duration silence,
         Duration handshakeTimeout,
-        @Nullable TlsFiles tls) {
+        @Nullable TlsFiles tls, Duration lease) {
+
+    public PeerSettings {
+        lease = lease.compareTo(silence) < 0 ? silence : lease;
+    }
+
+    public PeerSettings(String host, int port, String advertised, String secret, Duration askTimeout, Duration silence, Duration handshakeTimeout, @Nullable TlsFiles tls) {
+        this(host, port, advertised, secret, askTimeout, silence, handshakeTimeout, tls, silence);
+    }
 
     /** With the default times. */
     public PeerSettings(String host, int port, String advertised, String secret, @Nullable TlsFiles tls) {
@@ -40,7 +49,11 @@ public record PeerSettings(
                 tls);
     }
 
-    /** Omits the secret. */
+    public PeerSettings withLease(Duration time) {
+return new PeerSettings(host, port, advertised, secret, askTimeout, silence, handshakeTimeout, tls, time);
+}
+
+/** Omits the secret. */
     @Override
     public String toString() {
         return "PeerSettings[" + host + ":" + port + " as " + advertised + (tls == null ? "" : ", TLS") + "]";

@@ -38,10 +38,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Closes the old connection of a client that has moved from another node to this one [MQTT-3.1.4-2]. This node has the
- * client's claim, so the other node can write nothing more. It is asked to close the connection until it answers or dies.
- * The client is accepted after the answer. If the node cannot be reached, it is enough that its process or its lease has
- * ended, or that the metadata has told it of the claim, which closes the connection too.
+ * Ends the old connection of a client, group, queue or forward that this node claims [MQTT-3.1.4-2]; see ADR 014. The
+ * session continues when its last node has released it, or when the lease or the process of that node has ended. A node that
+ * runs but cannot be reached learns of the claim from the metadata.
  *
  * <p>The new connection also gets the changes of the session that the old one has not written, from this node or with
  * the answer of the other. Safe for any thread.
@@ -50,8 +49,7 @@ public final class Takeovers implements RouteListener {
 
     private static final Backoff PAUSES = new Backoff(200, 1_000);
 
-    /** Further requests are not repeated after their client is accepted. */
-    private static final int MAX_REPEATED = 10_000;
+    
 
     /** Fits into a frame between gateways. */
     private static final int MAX_ANSWER_BYTES = 1_000_000;
@@ -73,12 +71,9 @@ public final class Takeovers implements RouteListener {
     private final Nodes nodes;
     private final ConnectionRegistry registry;
     private final WillPublisher wills;
-    private final ClaimBarrier barrier;
     private final Counter requested;
     private final Counter unanswered;
-    private final Counter dropped;
     private final Counter changesLost;
-    private final AtomicInteger pending = new AtomicInteger();
 
     Takeovers(Host host, Ports ports, ConnectionRegistry registry, WillPublisher wills) {
         this.host = host;
@@ -87,12 +82,9 @@ public final class Takeovers implements RouteListener {
         this.nodes = ports.nodes();
         this.registry = registry;
         this.wills = wills;
-        this.barrier =
-                ports.sessions() instanceof ClaimBarrier store ? store : () -> CompletableFuture.completedStage(null);
         Meters meters = ports.meters();
         this.requested = meters.counter("mqtt_takeovers");
         this.unanswered = meters.counter("mqtt_takeovers_unanswered");
-        this.dropped = meters.discard("takeover_forgotten");
         this.changesLost = meters.discard("takeover_changes");
         this.unwritten = new UnwrittenChanges(
                 Math.min(MAX_KEPT_BYTES, Runtime.getRuntime().maxMemory() / 32));
@@ -155,12 +147,7 @@ public final class Takeovers implements RouteListener {
 
     /** The store ignores the changes unless their claim is the latest. */
     private CompletionStage<Void> releaseFor(String node, ClientId client) {
-        CompletableFuture<LastChanges> done = new CompletableFuture<>();
-        CompletionStage<Payload> unused = host.within(
-                        LONGEST_WAIT_WITHOUT_LEASE,
-                        peers.ask(node, Service.TAKEOVER, encode(new Claim(client, LEASE_ENDED))))
-                .whenComplete((answer, fault) -> complete(done, answer));
-        return done.thenCompose(last -> last.changes().isEmpty()
+        return host.within(LONGEST_WAIT_WITHOUT_LEASE, askToRelease(node, new Claim(client, LEASE_ENDED))).handle((answer, fault) -> changesIn(answer)).thenCompose(last -> last.changes().isEmpty()
                 ? CompletableFuture.completedStage(null)
                 : sessions.release(new Claim(client, last.epoch()), last.changes()));
     }
@@ -177,46 +164,30 @@ public final class Takeovers implements RouteListener {
             return CompletableFuture.completedStage(LastChanges.NONE);
         }
         requested.increment();
-        Claim claim = claimed.claim();
-        Optional<Node> asked = nodes.find(node);
-        boolean mayRepeat = pending.incrementAndGet() <= MAX_REPEATED;
-        CompletableFuture<LastChanges> done = new CompletableFuture<>();
+        Optional<Node> run = nodes.find(node);
+        CompletableFuture<@Nullable Payload> done = new CompletableFuture<>();
         Retry retry = Retry.on(loop, PAUSES)
-                .asLongAs(() -> asked.isPresent() && nodes.find(node).equals(asked));
-        CompletionStage<Payload> unused = retry.run(failures -> {
-                    if (done.isDone() && !mayRepeat) {
-                        dropped.increment();
-                        return CompletableFuture.completedStage(Payload.EMPTY);
-                    }
-                    return PortCall.invoke(() -> peers.ask(node, Service.TAKEOVER, encode(claim)))
-                            .whenComplete((answer, fault) -> {
-                                if (fault != null && peers.hasStopped(node)) {
-                                    complete(done, null);
-                                } else if (fault != null && failures == 0) {
-                                    completeWhenTold(done, retry);
-                                }
-                            });
-                })
+                .asLongAs(() -> !done.isDone() && run.isPresent() && nodes.find(node).equals(run) && !peers.hasStopped(node));
+        CompletionStage<Payload> unused = retry.run(failures -> askToRelease(node, claimed.claim())
                 .whenComplete((answer, fault) -> {
-                    pending.decrementAndGet();
-                    complete(done, answer);
-                });
-        return done;
+                    // The first failure may be a reset, after which the node can still pass its changes on.
+                    if (fault != null && failures == 1 && sessions instanceof ClaimBarrier store) {
+                        CompletionStage<Void> unusedBarrier = retry.run(again -> store.claimsKnownToAll()).thenRun(() -> done.complete(null));
+                    }
+                }))
+                .whenComplete((answer, fault) -> done.complete(answer));
+        return done.thenApply(this::changesIn);
     }
 
-    private void completeWhenTold(CompletableFuture<LastChanges> done, Retry retry) {
-        CompletionStage<Void> unused = retry.asLongAs(() -> !done.isDone())
-                .run(failures -> barrier.claimsKnownToAll())
-                .thenRun(() -> complete(done, null));
+    private CompletionStage<Payload> askToRelease(String node, Claim claim) {
+        return PortCall.invoke(() -> peers.ask(node, Service.TAKEOVER, encode(claim)));
     }
 
-    private void complete(CompletableFuture<LastChanges> done, @Nullable Payload answer) {
-        if (done.complete(answer == null ? LastChanges.NONE : changesIn(answer)) && answer == null) {
+    private LastChanges changesIn(@Nullable Payload answer) {
+        if (answer == null) {
             unanswered.increment();
+            return LastChanges.NONE;
         }
-    }
-
-    private LastChanges changesIn(Payload answer) {
         try {
             return LastChanges.decode(answer);
         } catch (IllegalArgumentException e) {

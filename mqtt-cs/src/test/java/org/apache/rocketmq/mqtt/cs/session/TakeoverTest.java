@@ -171,21 +171,25 @@ final class TakeoverTest {
     }
 
     @Test
-    void sendsConnackIfTheMetadataHasToldAnUnreachableNodeAndRepeatsTheRequest() {
+    void sendsConnackIfTheMetadataHasToldAnUnreachableNode() {
+        fakes.cluster.cut("here", "there");
+        TestClient client = connectFromThere();
+        here.pass(PATIENCE);
+        assertThat(client.received()).containsExactly("CONNACK 0");
+        assertThat(unanswered()).isOne();
+    }
+
+    @Test
+    void asksAgainAfterABrokenConnection() {
         thereAnswers();
         fakes.cluster.cut("here", "there");
         TestClient client = connectFromThere();
-        assertThat(client.received()).containsExactly("CONNACK 0");
-        assertThat(unanswered()).isOne();
-        here.pass(PATIENCE.multipliedBy(10));
-        assertThat(asked).isEmpty();
+        assertThat(client.received()).isEmpty();
 
         fakes.cluster.mend("here", "there");
-        here.pass(PATIENCE.multipliedBy(10));
-
-        assertThat(asked).extracting(Claim::client).containsExactly(C);
-        here.pass(PATIENCE.multipliedBy(10));
-        assertThat(asked).as("it has answered").hasSize(1);
+        here.pass(PATIENCE);
+        assertThat(client.received()).containsExactly("CONNACK 0");
+        assertThat(unanswered()).isZero();
     }
 
     @Test
@@ -207,6 +211,7 @@ final class TakeoverTest {
 
     @Test
     void repeatsTheRequestAfterAFailure() {
+fakes.claimBarriers.shut();
         thereAnswers();
         answer = CompletableFuture.failedFuture(new IllegalStateException("no"));
         connectFromThere();

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.client;
 
+import org.apache.rocketmq.mqtt.common.internal.Backoff;
+import org.apache.rocketmq.mqtt.common.internal.Retry;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -19,7 +21,7 @@ import org.apache.rocketmq.mqtt.meta.command.Result;
 
 /** Sends the commands that make claims, with the further ones that moving connections need. Safe for any thread. */
 final class ClaimSender {
-    private static final long ABANDON_PAUSE_MILLIS = 500;
+    private static final Backoff PAUSES = new Backoff(500, 500);
 
     private final MetaOperations meta;
     private final String node;
@@ -99,10 +101,6 @@ final class ClaimSender {
 
     /** Otherwise a claim without a connection could keep its will for as long as this node lives. */
     private void abandon(Command.AbandonUnpark command) {
-        CompletionStage<Outcome> unused = meta.send(command).whenComplete((outcome, fault) -> {
-            if (fault != null && !meta.isClosed()) {
-                scheduler.after(ABANDON_PAUSE_MILLIS, () -> abandon(command));
-            }
-        });
+        CompletionStage<Outcome> unused = new Retry(PAUSES, scheduler::after, () -> !meta.isClosed()).run(failures -> meta.send(command));
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.client;
 
+import org.apache.rocketmq.mqtt.common.internal.Backoff;
+import org.apache.rocketmq.mqtt.common.internal.Retry;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +32,7 @@ final class MetaDuties implements Duties, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MetaDuties.class);
 
     private static final long UPDATE_MILLIS = 1_000;
-    private static final long RETRY_MILLIS = 500;
+    private static final Backoff PAUSES = new Backoff(500, 500);
 
     private final MetaClient client;
     private final NodeLease lease;
@@ -62,12 +64,12 @@ final class MetaDuties implements Duties, AutoCloseable {
         if (name.isEmpty() || ClusterState.isReadiness(name) || !names.add(name)) {
             throw new IllegalArgumentException("duty: \"" + name + "\" (expected: a name, each once)");
         }
-        later(0, () -> localDuties.put(name, new LocalDuty(name, duty)));
+        later(() -> localDuties.put(name, new LocalDuty(name, duty)));
     }
 
     @Override
     public void ready() {
-        later(0, () -> localDuties.putIfAbsent(readyDuty, new LocalDuty(readyDuty, new Ready())));
+        later(() -> localDuties.putIfAbsent(readyDuty, new LocalDuty(readyDuty, new Ready())));
     }
 
     /** The special duty that marks this node as ready. It needs no work. */
@@ -83,7 +85,7 @@ final class MetaDuties implements Duties, AutoCloseable {
     }
 
     void changed(ClusterState latest) {
-        later(0, () -> clusterState = latest);
+        later(() -> clusterState = latest);
     }
 
     /** This node has lost its lease, so other nodes may take over its duties. */
@@ -93,13 +95,13 @@ final class MetaDuties implements Duties, AutoCloseable {
 
     /** Completes when this node has released all duties. It does not take any again. */
     CompletionStage<Void> endAll() {
-        later(0, () -> isLeaving = true);
+        later(() -> isLeaving = true);
         return allEnded;
     }
 
     /** Changes something on the scheduler's thread, and then updates all duties. */
-    private void later(long delayMillis, Runnable change) {
-        scheduler.after(delayMillis, () -> {
+    private void later(Runnable change) {
+scheduler.after(0, () -> {
             change.run();
             update();
         });
@@ -161,7 +163,7 @@ final class MetaDuties implements Duties, AutoCloseable {
             phase = Phase.CHANGING;
             incarnation = lease.incarnation();
             CompletionStage<Outcome> unused = client.send(new Command.TakeDuty(node, incarnation, name))
-                    .whenComplete((outcome, fault) -> later(0, () -> taken(outcome, fault)));
+                    .whenComplete((outcome, fault) -> later(() -> taken(outcome, fault)));
         }
 
         private void taken(@Nullable Outcome outcome, @Nullable Throwable fault) {
@@ -204,7 +206,7 @@ final class MetaDuties implements Duties, AutoCloseable {
             } catch (RuntimeException e) { // handled like a stage that fails
                 ended = CompletableFuture.failedStage(e);
             }
-            CompletionStage<Void> unused = ended.whenComplete((done, fault) -> later(0, () -> {
+            CompletionStage<Void> unused = ended.whenComplete((done, fault) -> later(() -> {
                 if (fault != null) {
                     LOG.error("duty failed to end duty={}", name, fault);
                 }
@@ -214,17 +216,10 @@ final class MetaDuties implements Duties, AutoCloseable {
 
         /** Releases the duty, so that another node can begin. Repeated until it succeeds or the run is over. */
         private void release() {
-            CompletionStage<Outcome> unused = client.send(new Command.ReleaseDuty(node, incarnation, name))
-                    .whenComplete((outcome, fault) -> later(0, () -> released(fault)));
-        }
-
-        private void released(@Nullable Throwable fault) {
-            if (fault != null && !closed && incarnation == lease.incarnation()) {
-                LOG.warn("duty not released, retrying in {} ms duty={}", RETRY_MILLIS, name, fault);
-                later(RETRY_MILLIS, this::release);
-            } else {
-                phase = Phase.NOT_HELD;
-            }
-        }
+            Command release = new Command.ReleaseDuty(node, incarnation, name);
+long run = incarnation;
+CompletionStage<Outcome> unused = new Retry(PAUSES, scheduler::after, () -> !closed && lease.incarnation() == run)
+.run(failures -> client.send(release)).whenComplete((outcome, fault) -> later(() -> phase = Phase.NOT_HELD));
+}
     }
 }
