@@ -63,7 +63,9 @@ boolean isLinked(String node);
         /** Asks the node that adds the figures up for the result. Older gateways do not know it. */
         CLUSTER_FIGURES(21),
         /** Asks whether another user may take over a clean session, whose subscriptions only this node knows. */
-        SUCCESSION(22);
+        SUCCESSION(22),
+/** Asks whether the caller's lease has ended. Older gateways do not know it. */
+LEASE(23);
 
         private final int number;
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.net;
 
+import org.apache.rocketmq.mqtt.cs.session.LeaseWatch;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
@@ -157,7 +158,8 @@ public final class MqttServer implements AutoCloseable {
         });
         tick(acceptor.next());
         node.overload().start(acceptor.next(), loops.keySet());
-        node.wills().listen(loops.keySet().iterator().next());
+        LeaseWatch.start(node.ports(), node.registry(), acceptor.next());
+node.wills().listen(loops.keySet().iterator().next());
         LOG.debug("MQTT on {} io={} loops={}", addresses(), network, settings.eventLoops());
     }
 

@@ -31,8 +31,8 @@ final class PeerClientHandler extends PeerHandler {
     /** Number of checks in the time after which a connection counts as silent. */
     private static final int CHECKS = 3;
 
-    /** A failure of these requests makes messages come again, so a gateway that is only slow must not cause one. */
-    private static final Set<Service> UNTIMED = EnumSet.of(Service.TAKEOVER, Service.GROUPS, Service.QUEUES);
+    /** These requests decide which gateway has a session, so a gateway that is only slow must not make them fail. */
+    private static final Set<Service> UNTIMED = EnumSet.of(Service.TAKEOVER, Service.GROUPS, Service.QUEUES, Service.LEASE);
 
     private final PeerLink link;
     private final AtomicInteger pendingBytes = new AtomicInteger();

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.run;
+
+import org.apache.rocketmq.mqtt.simulation.cluster.Variant;
+import org.apache.rocketmq.mqtt.simulation.kernel.Step;
+import org.apache.rocketmq.mqtt.simulation.kernel.Plan;
+import org.apache.rocketmq.mqtt.simulation.clients.ClientStep;
+import org.apache.rocketmq.mqtt.simulation.clients.Content;
+import org.apache.rocketmq.mqtt.simulation.clients.Action;
+import org.apache.rocketmq.mqtt.simulation.faults.Target;
+import org.apache.rocketmq.mqtt.simulation.faults.NetworkFault;
+import org.apache.rocketmq.mqtt.simulation.faults.ServerFault;
+import org.apache.rocketmq.mqtt.simulation.history.Connection;
+import org.apache.rocketmq.mqtt.simulation.history.Profile;
+import java.util.ArrayList;
+import java.util.List;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+/** A gateway keeps its work exactly as long as its lease. */
+final class HandoverTest {
+
+    private static final Duration FAULT_AT = Duration.ofSeconds(8);
+    private static final Duration THREE_LEASES = Duration.ofSeconds(30);
+    private static final Profile WRITER = Profile.of("writer", Profile.Protocol.MQTT5, 2, 0);
+
+    @Test
+    void aSuspendedGatewayPassesTheProgressOn() {
+        Profile reader = Profile.of("reader", Profile.Protocol.MQTT5, 0, Profile.LASTING);
+
+        Outcome outcome = run(reader,
+                new ServerFault(FAULT_AT, Target.gateway(0), ServerFault.How.PAUSE, Duration.ofSeconds(6)),
+                new ClientStep(FAULT_AT.plusSeconds(1), new Action.Leave(reader, Connection.End.CLOSED, 0, 1)));
+
+        assertThat(outcome.findings()).isEmpty();
+        assertThat(count(outcome, "mqtt_takeovers")).isOne();
+        assertThat(count(outcome, "mqtt_takeovers_unanswered")).isZero();
+    }
+
+    @Test
+    void aCleanSessionEndsWithTheLeaseOfItsGateway() {
+        Outcome outcome = run(Profile.of("reader", Profile.Protocol.MQTT5, 0, 0),
+                new NetworkFault(FAULT_AT, Target.gateway(0), List.of(Target.MEMBERS), NetworkFault.How.PARTITION, THREE_LEASES),
+                new ClientStep(FAULT_AT.plusSeconds(15), new Action.Publish(WRITER, Content.of("a/x", 1))));
+
+        assertThat(outcome.findings()).isEmpty();
+        assertThat(outcome.counts().keySet()).noneMatch(key -> key.startsWith("delivery-late excused"));
+    }
+
+    private static long count(Outcome outcome, String name) {
+        return outcome.counts().getOrDefault(name, 0L);
+    }
+
+    private static Outcome run(Profile reader, Step... story) {
+        List<Step> steps = new ArrayList<>();
+        steps.add(new ClientStep(Plans.BEGIN, new Action.Subscribe(reader, "a/x", 1, List.of())));
+        steps.add(new ClientStep(FAULT_AT.minusMillis(200), new Action.Publish(WRITER, Content.of("a/x", 1))));
+        steps.addAll(List.of(story));
+        return Run.of(new Plan<>(1, Variant.plain(), steps));
+    }
+}
