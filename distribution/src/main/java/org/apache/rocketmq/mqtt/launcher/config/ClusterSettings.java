@@ -29,11 +29,12 @@ final class ClusterSettings {
         return secret.isEmpty() || advertised.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new PeerSettings(
-                        checked.get(ClusterKeys.PEER_BIND_ADDRESS),
-                        checked.get(ClusterKeys.PEER_PORT),
-                        advertised.get(),
-                        secret,
-                        tls.orElse(null)).withLease(checked.get(MetaKeys.NODE_LEASE)));
+                                checked.get(ClusterKeys.PEER_BIND_ADDRESS),
+                                checked.get(ClusterKeys.PEER_PORT),
+                                advertised.get(),
+                                secret,
+                                tls.orElse(null))
+                        .withLease(checked.get(MetaKeys.NODE_LEASE)));
     }
 
     /** Where others reach this gateway: {@code host:port}, or {@code host} for the port on which it listens. */

@@ -28,7 +28,7 @@ public interface Peers {
     void onLink(Consumer<String> linked);
 
     /** Whether the node has answered in the last seconds. If not, it may still have its lease and its work. */
-boolean isLinked(String node);
+    boolean isLinked(String node);
 
     /** Whether the host of a node has refused the last connection, so that its process has ended. Not for plug-ins. */
     default boolean hasStopped(String node) {
@@ -64,8 +64,8 @@ boolean isLinked(String node);
         CLUSTER_FIGURES(21),
         /** Asks whether another user may take over a clean session, whose subscriptions only this node knows. */
         SUCCESSION(22),
-/** Asks whether the caller's lease has ended. Older gateways do not know it. */
-LEASE(23);
+        /** Asks whether the caller's lease has ended. Older gateways do not know it. */
+        LEASE(23);
 
         private final int number;
 

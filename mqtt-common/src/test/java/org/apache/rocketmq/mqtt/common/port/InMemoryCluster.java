@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.port;
 
-import java.util.LinkedHashMap;
-import java.util.Collections;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -11,10 +9,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.Nodes.Node;
@@ -32,8 +32,10 @@ public final class InMemoryCluster {
     private final Map<String, Member> members = new TreeMap<>();
     private final Map<String, Member> withoutLease = new TreeMap<>();
 
-/** Requests, with the called node. */
-private final Map<CompletableFuture<Payload>, String> unanswered = Collections.synchronizedMap(new LinkedHashMap<>());
+    private final Queue<Call> unanswered = new ConcurrentLinkedQueue<>();
+
+    private record Call(String node, CompletableFuture<Payload> answer) {}
+
     private final Set<Set<String>> cuts = new HashSet<>();
     private final Map<String, Member> holders = new HashMap<>();
     private final Set<String> moving = new HashSet<>();
@@ -57,9 +59,11 @@ private final Map<CompletableFuture<Payload>, String> unanswered = Collections.s
 
     /** Kills a node. */
     public synchronized void kill(String name) {
-members.remove(name);
-List.copyOf(unanswered.keySet()).stream().filter(answer -> name.equals(unanswered.get(answer)))
-.forEach(answer -> answer.completeExceptionally(new GatewayException(Category.RETRY, "connection lost")));
+        members.remove(name);
+        unanswered.stream()
+                .filter(call -> call.node.equals(name))
+                .forEach(call ->
+                        call.answer.completeExceptionally(new GatewayException(Category.RETRY, "connection lost")));
         holders.values().removeIf(holder -> holder.self().equals(name));
         changed();
     }
@@ -224,8 +228,9 @@ List.copyOf(unanswered.keySet()).stream().filter(answer -> name.equals(unanswere
                         new GatewayException(Category.RETRY, "node " + to + " cannot be reached"));
             }
             CompletableFuture<Payload> answer = new CompletableFuture<>();
-unanswered.put(answer, to);
-CompletionStage<Payload> unusedRemoval = answer.whenComplete((given, fault) -> unanswered.remove(answer));
+            Call call = new Call(to, answer);
+            unanswered.add(call);
+            CompletionStage<Payload> unusedRemoval = answer.whenComplete((given, fault) -> unanswered.remove(call));
             try {
                 CompletionStage<Payload> unused = handler.answer(self(), copyOf(request))
                         .whenComplete((given, fault) -> answered(answer, given, fault));

@@ -50,7 +50,7 @@ final class GroupPeers {
         CompletableFuture<SearchResult> found = new CompletableFuture<>();
         List<CompletableFuture<Boolean>> answers = new ArrayList<>();
         for (Nodes.Node node : nodes.living()) {
-            if (!node.name().equals(nodes.self()) ) {
+            if (!node.name().equals(nodes.self())) {
                 answers.add(ask(node.name(), question)
                         .handle((answer, fault) -> {
                             if (fault == null && answer == GroupAnswer.YES) {
@@ -109,8 +109,6 @@ final class GroupPeers {
     CompletionStage<QueueAnswer> ask(String node, GroupProtocol.RemoteRequest request) {
         return PortCall.invoke(() -> GroupProtocol.REQUESTS.ask(peers, node, request));
     }
-
-    
 
     String self() {
         return nodes.self();

@@ -248,9 +248,9 @@ final class RemoteMembers {
         gateways.forEach((node, gateway) -> {
             boolean isSilent = TimeUnit.NANOSECONDS.toMillis(now - gateway.heardAt) > ASK_AFTER_MILLIS;
             if (isSilent && !gateway.isAsked) {
-ask(node, gateway);
-}
-});
+                ask(node, gateway);
+            }
+        });
     }
 
     private void ask(String node, Gateway gateway) {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.net;
 
-import org.apache.rocketmq.mqtt.cs.session.LeaseWatch;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
@@ -55,6 +54,7 @@ import org.apache.rocketmq.mqtt.cs.link.LinkAcceptor;
 import org.apache.rocketmq.mqtt.cs.link.LinkSecurity;
 import org.apache.rocketmq.mqtt.cs.session.Arrival;
 import org.apache.rocketmq.mqtt.cs.session.EventLoopServices;
+import org.apache.rocketmq.mqtt.cs.session.LeaseWatch;
 import org.apache.rocketmq.mqtt.cs.session.LocalClients;
 import org.apache.rocketmq.mqtt.cs.session.NodeServices;
 import org.apache.rocketmq.mqtt.cs.session.SubscriptionEditor;
@@ -159,7 +159,7 @@ public final class MqttServer implements AutoCloseable {
         tick(acceptor.next());
         node.overload().start(acceptor.next(), loops.keySet());
         LeaseWatch.start(node.ports(), node.registry(), acceptor.next());
-node.wills().listen(loops.keySet().iterator().next());
+        node.wills().listen(loops.keySet().iterator().next());
         LOG.debug("MQTT on {} io={} loops={}", addresses(), network, settings.eventLoops());
     }
 

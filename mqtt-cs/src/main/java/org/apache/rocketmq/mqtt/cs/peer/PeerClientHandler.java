@@ -32,7 +32,8 @@ final class PeerClientHandler extends PeerHandler {
     private static final int CHECKS = 3;
 
     /** These requests decide which gateway has a session, so a gateway that is only slow must not make them fail. */
-    private static final Set<Service> UNTIMED = EnumSet.of(Service.TAKEOVER, Service.GROUPS, Service.QUEUES, Service.LEASE);
+    private static final Set<Service> UNTIMED =
+            EnumSet.of(Service.TAKEOVER, Service.GROUPS, Service.QUEUES, Service.LEASE);
 
     private final PeerLink link;
     private final AtomicInteger pendingBytes = new AtomicInteger();
@@ -46,7 +47,7 @@ final class PeerClientHandler extends PeerHandler {
     private Phase phase = Phase.CHALLENGE;
     private Payload expectedProof = Payload.EMPTY;
     private boolean expiryScheduled;
-private volatile boolean isSilent;
+    private volatile boolean isSilent;
     private long nextNumber;
 
     /** The frame that is expected next. */
@@ -89,9 +90,9 @@ private volatile boolean isSilent;
                     "request of " + request.size() + " bytes (expected: at most " + PeerFrame.MAX_BYTES + ")"));
         }
         if (isSilent && !UNTIMED.contains(service)) {
-return PeerLink.unreachable(link.name, context.meters());
-}
-int weight = PeerFrame.weightOf(request);
+            return PeerLink.unreachable(link.name, context.meters());
+        }
+        int weight = PeerFrame.weightOf(request);
         if (pendingBytes.addAndGet(weight) > MAX_PENDING_BYTES) {
             pendingBytes.addAndGet(-weight);
             return CompletableFuture.failedStage(failure(Failure.FULL, Category.RETRY, "too many pending requests"));
@@ -171,10 +172,10 @@ int weight = PeerFrame.weightOf(request);
 
     @Override
     void read(PeerFrame frame) {
-if (isSilent) {
-isSilent = false;
-link.announce();
-}
+        if (isSilent) {
+            isSilent = false;
+            link.announce();
+        }
         if (frame instanceof PeerFrame.Answer answer && phase == Phase.ANSWER) {
             onAnswer(answer);
         } else if (frame instanceof PeerFrame.Challenge challenge && phase == Phase.CHALLENGE) {
@@ -204,15 +205,15 @@ link.announce();
     }
 
     boolean isSilent() {
-return isSilent;
-}
+        return isSilent;
+    }
 
-/** A gateway that hangs keeps its work until its lease ends. If it outlives a whole silent lease, the connection is dead. */
-@Override
-void checkSilence(long silentNanos) {
-long max = context.settings().silence().toNanos();
-isSilent = silentNanos >= max;
-if (silentNanos >= context.settings().lease().toNanos()) {
+    /** A gateway that hangs keeps its work until its lease ends. If it outlives a whole silent lease, the connection is dead. */
+    @Override
+    void checkSilence(long silentNanos) {
+        long max = context.settings().silence().toNanos();
+        isSilent = silentNanos >= max;
+        if (silentNanos >= context.settings().lease().toNanos()) {
             reject(Rejection.SILENT, "");
         } else if (silentNanos >= max / CHECKS) {
             send(new PeerFrame.Ping());

@@ -57,7 +57,7 @@ final class PeerLink {
 
     boolean isConnected() {
         PeerClientHandler current = connection;
-return current != null && !current.isSilent();
+        return current != null && !current.isSilent();
     }
 
     CompletionStage<Payload> ask(Service service, Payload request) {
@@ -121,14 +121,14 @@ return current != null && !current.isSilent();
             context.meters().links.up();
             LOG.info("peer={} address={} connected", name, address);
             announce();
-}
-}
+        }
+    }
 
-void announce() {
-if (!closed) {
-onConnected.accept(name);
-}
-}
+    void announce() {
+        if (!closed) {
+            onConnected.accept(name);
+        }
+    }
 
     /** The connection has ended, before or after the handshake. */
     void disconnected(PeerClientHandler handler) {

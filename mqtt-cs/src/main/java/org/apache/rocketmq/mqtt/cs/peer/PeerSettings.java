@@ -26,13 +26,22 @@ public record PeerSettings(
         Duration askTimeout,
         Duration silence,
         Duration handshakeTimeout,
-        @Nullable TlsFiles tls, Duration lease) {
+        @Nullable TlsFiles tls,
+        Duration lease) {
 
     public PeerSettings {
         lease = lease.compareTo(silence) < 0 ? silence : lease;
     }
 
-    public PeerSettings(String host, int port, String advertised, String secret, Duration askTimeout, Duration silence, Duration handshakeTimeout, @Nullable TlsFiles tls) {
+    public PeerSettings(
+            String host,
+            int port,
+            String advertised,
+            String secret,
+            Duration askTimeout,
+            Duration silence,
+            Duration handshakeTimeout,
+            @Nullable TlsFiles tls) {
         this(host, port, advertised, secret, askTimeout, silence, handshakeTimeout, tls, silence);
     }
 
@@ -50,10 +59,10 @@ public record PeerSettings(
     }
 
     public PeerSettings withLease(Duration time) {
-return new PeerSettings(host, port, advertised, secret, askTimeout, silence, handshakeTimeout, tls, time);
-}
+        return new PeerSettings(host, port, advertised, secret, askTimeout, silence, handshakeTimeout, tls, time);
+    }
 
-/** Omits the secret. */
+    /** Omits the secret. */
     @Override
     public String toString() {
         return "PeerSettings[" + host + ":" + port + " as " + advertised + (tls == null ? "" : ", TLS") + "]";

@@ -1,19 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.Future;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CompletableFuture;
 import io.netty.util.concurrent.EventExecutor;
-import org.apache.rocketmq.mqtt.cs.Ports;
-import org.apache.rocketmq.mqtt.common.internal.RouteCopy;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.internal.Codec;
+import org.apache.rocketmq.mqtt.common.internal.PeerService;
+import org.apache.rocketmq.mqtt.common.internal.RouteCopy;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.Peers;
-import org.apache.rocketmq.mqtt.common.internal.PeerService;
+import org.apache.rocketmq.mqtt.cs.Ports;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
  * Closes the clients of a gateway that is cut off from the metadata, when another gateway confirms that its lease has
  * ended. Their routes are gone and their wills are due, and they can connect elsewhere. Silence confirms nothing: in a
@@ -25,20 +26,21 @@ public final class LeaseWatch {
     private static final long CHECK_MILLIS = 250;
 
     /** Asks whether a run of the caller has ended. */
-    private static final PeerService<Long, Boolean> HAS_ENDED = new PeerService<>(Peers.Service.LEASE, Codec.I64, Codec.FLAG);
+    private static final PeerService<Long, Boolean> HAS_ENDED =
+            new PeerService<>(Peers.Service.LEASE, Codec.I64, Codec.FLAG);
 
-private final Peers peers;
-private final Nodes nodes;
-private final RouteCopy routes;
-private final ConnectionRegistry registry;
-private volatile long closedRun = RouteCopy.NO_RUN;
+    private final Peers peers;
+    private final Nodes nodes;
+    private final RouteCopy routes;
+    private final ConnectionRegistry registry;
+    private volatile long closedRun = RouteCopy.NO_RUN;
 
-private LeaseWatch(Ports ports, RouteCopy routes, ConnectionRegistry registry) {
-this.peers = ports.peers();
-this.nodes = ports.nodes();
-this.routes = routes;
-this.registry = registry;
-}
+    private LeaseWatch(Ports ports, RouteCopy routes, ConnectionRegistry registry) {
+        this.peers = ports.peers();
+        this.nodes = ports.nodes();
+        this.routes = routes;
+        this.registry = registry;
+    }
 
     /** Runs until the loop stops. */
     public static void start(Ports ports, ConnectionRegistry registry, EventExecutor loop) {
@@ -46,19 +48,25 @@ this.registry = registry;
         if (routes != null) {
             LeaseWatch watch = new LeaseWatch(ports, routes, registry);
             HAS_ENDED.serve(ports.peers(), watch::hasEnded);
-            Future<?> unused = loop.scheduleWithFixedDelay(watch::check, CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+            Future<?> unused =
+                    loop.scheduleWithFixedDelay(watch::check, CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
     /** The list of nodes may be older than the run, so the metadata decides. */
     private CompletionStage<Boolean> hasEnded(String node, long run) {
-        return nodes.isLeaseSure() && nodes.find(node).isEmpty() ? routes.hasEnded(node, run) : CompletableFuture.completedStage(false);
+        return nodes.isLeaseSure() && nodes.find(node).isEmpty()
+                ? routes.hasEnded(node, run)
+                : CompletableFuture.completedStage(false);
     }
 
     private void check() {
         long run = routes.run();
         if (isInDoubt(run)) {
-            nodes.living().stream().map(Nodes.Node::name).filter(peers::isLinked).forEach(node -> ask(node, run));
+            nodes.living().stream()
+                    .map(Nodes.Node::name)
+                    .filter(peers::isLinked)
+                    .forEach(node -> ask(node, run));
         }
     }
 

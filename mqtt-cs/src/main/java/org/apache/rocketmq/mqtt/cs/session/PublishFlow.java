@@ -21,6 +21,7 @@ import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.TraceStep;
 import org.apache.rocketmq.mqtt.common.model.TraceStep.Kind;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
+import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.PublishHistory;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
@@ -62,6 +63,7 @@ final class PublishFlow {
     private final ConnectSettings settings;
     private final SessionMeters meters;
     private final PauseDetector pauses;
+    private final Nodes nodes;
     private final Origin.Published origin;
     private final PublishStore store;
     private final Permissions permissions;
@@ -112,6 +114,7 @@ final class PublishFlow {
         this.observer = node.observer();
         this.store = node.store();
         this.permissions = node.permissions();
+        this.nodes = node.ports().nodes();
         this.pauses = node.ports().pauses();
         this.tracer = node.ports().tracer();
         this.pubAcks = new AckQueue(connection, PacketType.PUBACK);
@@ -252,7 +255,7 @@ final class PublishFlow {
 
     private RecordQueue records() {
         if (records == null) {
-            records = new RecordQueue(task -> connection.schedule(task, settings.metadataTimeout()));
+            records = new RecordQueue(connection, settings.metadataTimeout(), nodes);
         }
         return records;
     }

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
-import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.port.Nodes;
 
 /**
  * Keeps the messages of one connection in order while one of QoS 2 waits until the session has recorded its packet id.
@@ -15,17 +16,27 @@ import java.util.function.Supplier;
  */
 final class RecordQueue {
 
+    private static final Duration LEASE_CHECK = Duration.ofMillis(100);
+
     private final ArrayDeque<Entry> waiting = new ArrayDeque<>(0);
-    private final Function<Runnable, Future<?>> timeouts;
+
+    /** Messages that are recorded. The answer may be so late that the client has sent them to another gateway since. */
+    private final ArrayDeque<CompletableFuture<Void>> awaitingLease = new ArrayDeque<>(0);
+
+    private final ClientConnection connection;
+    private final Duration patience;
+    private final Nodes nodes;
 
     private static final class Entry {
         final CompletableFuture<Void> first = new CompletableFuture<>();
         boolean letsOthersPass;
     }
 
-    /** @param timeouts runs a task when the metadata is late: messages of QoS 0 and 1 continue without it */
-    RecordQueue(Function<Runnable, Future<?>> timeouts) {
-        this.timeouts = timeouts;
+    /** @param patience after this time, messages of QoS 0 and 1 continue without the metadata */
+    RecordQueue(ClientConnection connection, Duration patience, Nodes nodes) {
+        this.connection = connection;
+        this.patience = patience;
+        this.nodes = nodes;
     }
 
     /** Stores a message that needs no record, behind the earlier ones. */
@@ -43,14 +54,34 @@ final class RecordQueue {
     CompletionStage<Void> add(CompletionStage<Void> recorded, Supplier<CompletionStage<Void>> store) {
         Entry entry = new Entry();
         waiting.add(entry);
-        CompletionStage<Void> stored =
-                entry.first.thenCompose(first -> recorded).thenCompose(done -> store.get());
-        Future<?> timeout = timeouts.apply(() -> release(entry));
-        CompletionStage<Void> unused = recorded.whenComplete((done, fault) -> {
+        CompletionStage<Void> allowed = recorded.thenCompose(done -> whenLeaseIsSure());
+        CompletionStage<Void> stored = entry.first.thenCompose(first -> allowed).thenCompose(done -> store.get());
+        Future<?> timeout = connection.schedule(() -> release(entry), patience);
+        CompletionStage<Void> unused = allowed.whenComplete((done, fault) -> {
             timeout.cancel(false);
             release(entry);
         });
         return stored;
+    }
+
+    private CompletionStage<Void> whenLeaseIsSure() {
+        CompletableFuture<Void> sure = new CompletableFuture<>();
+        awaitingLease.add(sure);
+        if (awaitingLease.size() == 1) {
+            checkLease();
+        }
+        return sure;
+    }
+
+    /** The store refuses the messages of a connection that has ended. */
+    private void checkLease() {
+        if (!nodes.isLeaseSure() && !connection.hasEnded()) {
+            Future<?> unused = connection.schedule(this::checkLease, LEASE_CHECK);
+            return;
+        }
+        while (!awaitingLease.isEmpty()) {
+            awaitingLease.remove().complete(null);
+        }
     }
 
     private void release(Entry entry) {

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.ClaimBarrier;
@@ -48,8 +47,6 @@ import org.slf4j.LoggerFactory;
 public final class Takeovers implements RouteListener {
 
     private static final Backoff PAUSES = new Backoff(200, 1_000);
-
-    
 
     /** Fits into a frame between gateways. */
     private static final int MAX_ANSWER_BYTES = 1_000_000;
@@ -147,9 +144,11 @@ public final class Takeovers implements RouteListener {
 
     /** The store ignores the changes unless their claim is the latest. */
     private CompletionStage<Void> releaseFor(String node, ClientId client) {
-        return host.within(LONGEST_WAIT_WITHOUT_LEASE, askToRelease(node, new Claim(client, LEASE_ENDED))).handle((answer, fault) -> changesIn(answer)).thenCompose(last -> last.changes().isEmpty()
-                ? CompletableFuture.completedStage(null)
-                : sessions.release(new Claim(client, last.epoch()), last.changes()));
+        return host.within(LONGEST_WAIT_WITHOUT_LEASE, askToRelease(node, new Claim(client, LEASE_ENDED)))
+                .handle((answer, fault) -> changesIn(answer))
+                .thenCompose(last -> last.changes().isEmpty()
+                        ? CompletableFuture.completedStage(null)
+                        : sessions.release(new Claim(client, last.epoch()), last.changes()));
     }
 
     /**
@@ -167,14 +166,16 @@ public final class Takeovers implements RouteListener {
         Optional<Node> run = nodes.find(node);
         CompletableFuture<@Nullable Payload> done = new CompletableFuture<>();
         Retry retry = Retry.on(loop, PAUSES)
-                .asLongAs(() -> !done.isDone() && run.isPresent() && nodes.find(node).equals(run) && !peers.hasStopped(node));
+                .asLongAs(() ->
+                        !done.isDone() && run.isPresent() && nodes.find(node).equals(run) && !peers.hasStopped(node));
         CompletionStage<Payload> unused = retry.run(failures -> askToRelease(node, claimed.claim())
-                .whenComplete((answer, fault) -> {
-                    // The first failure may be a reset, after which the node can still pass its changes on.
-                    if (fault != null && failures == 1 && sessions instanceof ClaimBarrier store) {
-                        CompletionStage<Void> unusedBarrier = retry.run(again -> store.claimsKnownToAll()).thenRun(() -> done.complete(null));
-                    }
-                }))
+                        .whenComplete((answer, fault) -> {
+                            // The first failure may be a reset, after which the node can still pass its changes on.
+                            if (fault != null && failures == 1 && sessions instanceof ClaimBarrier store) {
+                                CompletionStage<Void> unusedBarrier = retry.run(again -> store.claimsKnownToAll())
+                                        .thenRun(() -> done.complete(null));
+                            }
+                        }))
                 .whenComplete((answer, fault) -> done.complete(answer));
         return done.thenApply(this::changesIn);
     }

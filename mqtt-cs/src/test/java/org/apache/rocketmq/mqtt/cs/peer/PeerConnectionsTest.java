@@ -40,7 +40,7 @@ class PeerConnectionsTest {
     private final List<AutoCloseable> open = new ArrayList<>();
 
     private Duration patience = Duration.ofMillis(300);
-private Duration lease = Duration.ZERO;
+    private Duration lease = Duration.ZERO;
 
     private PeerConnections node(String secret, CountingMeters counting) {
         return node(secret, counting, 0);
@@ -54,7 +54,9 @@ private Duration lease = Duration.ZERO;
                 secret,
                 patience,
                 Duration.ofMillis(1_200),
-                Duration.ofMillis(1_500), null, lease);
+                Duration.ofMillis(1_500),
+                null,
+                lease);
         PeerConnections node = new PeerConnections(Host.system(), Network.system(), settings, counting);
         node.serve(Service.TAKEOVER, (caller, request) -> CompletableFuture.completedStage(request));
         open.add(node);
@@ -386,35 +388,35 @@ private Duration lease = Duration.ZERO;
         await().until(() -> one.withoutLease().isEmpty());
     }
 
-@Test
-void aTakeoverWaitsForASilentGatewayThatHasALease() throws Exception {
-lease = Duration.ofMinutes(10);
-PeerConnections one = node(SECRET, meters);
-one.bind("one");
-try (ServerSocket frozen = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-RawPeer caller = welcome(one, frozen);
-await().until(() -> !one.isLinked("two"));
-CompletionStage<Payload> takeover = one.ask("two", Service.TAKEOVER, HELLO);
-assertFails(one.ask("two", Service.ARRIVALS, HELLO), Category.RETRY, "cannot be reached");
+    @Test
+    void aTakeoverWaitsForASilentGatewayThatHasALease() throws Exception {
+        lease = Duration.ofMinutes(10);
+        PeerConnections one = node(SECRET, meters);
+        one.bind("one");
+        try (ServerSocket frozen = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            RawPeer caller = welcome(one, frozen);
+            await().until(() -> !one.isLinked("two"));
+            CompletionStage<Payload> takeover = one.ask("two", Service.TAKEOVER, HELLO);
+            assertFails(one.ask("two", Service.ARRIVALS, HELLO), Category.RETRY, "cannot be reached");
 
-PeerFrame frame = caller.receive();
-while (frame instanceof PeerFrame.Ping) {
-frame = caller.receive();
-}
-caller.send(new PeerFrame.Answer(((PeerFrame.Request) frame).number(), true, HELLO));
+            PeerFrame frame = caller.receive();
+            while (frame instanceof PeerFrame.Ping) {
+                frame = caller.receive();
+            }
+            caller.send(new PeerFrame.Answer(((PeerFrame.Request) frame).number(), true, HELLO));
 
-assertThat(takeover.toCompletableFuture().join().utf8()).isEqualTo(HELLO.utf8());
-}
-}
+            assertThat(takeover.toCompletableFuture().join().utf8()).isEqualTo(HELLO.utf8());
+        }
+    }
 
-private RawPeer welcome(PeerConnections one, ServerSocket frozen) throws IOException {
-RawPeer caller = acceptCall(one, frozen);
-            PeerFrame.Hello hello = (PeerFrame.Hello) caller.receive();
-            caller.send(new PeerFrame.Challenge(caller.nonce));
-            caller.receive();
-            PeerHandshake handshake = new PeerHandshake("one", "two", hello.nonce(), caller.nonce, Payload.EMPTY);
-            caller.send(new PeerFrame.Welcome(handshake.calledProof(SECRET)));
-            await().until(() -> one.isLinked("two"));
-return caller;
-}
+    private RawPeer welcome(PeerConnections one, ServerSocket frozen) throws IOException {
+        RawPeer caller = acceptCall(one, frozen);
+        PeerFrame.Hello hello = (PeerFrame.Hello) caller.receive();
+        caller.send(new PeerFrame.Challenge(caller.nonce));
+        caller.receive();
+        PeerHandshake handshake = new PeerHandshake("one", "two", hello.nonce(), caller.nonce, Payload.EMPTY);
+        caller.send(new PeerFrame.Welcome(handshake.calledProof(SECRET)));
+        await().until(() -> one.isLinked("two"));
+        return caller;
+    }
 }

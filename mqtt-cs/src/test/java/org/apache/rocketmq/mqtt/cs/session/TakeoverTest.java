@@ -211,7 +211,7 @@ final class TakeoverTest {
 
     @Test
     void repeatsTheRequestAfterAFailure() {
-fakes.claimBarriers.shut();
+        fakes.claimBarriers.shut();
         thereAnswers();
         answer = CompletableFuture.failedFuture(new IllegalStateException("no"));
         connectFromThere();
@@ -492,5 +492,18 @@ fakes.claimBarriers.shut();
 
         assertThat(takeOver(-1)).isCompleted();
         assertThat(client.isOpen()).isTrue();
+    }
+
+    @Test
+    void storesQos2MessagesOfAStoredSessionOnlyWithASureLease_MQTT_4_3_3_2() {
+        TestClient client = here.connect(connect("MQTT", 4, 0, 0, text("c")));
+        fakes.member.leaseIsSure(false);
+        client.send(publish("a", "first", 2, 1), publish("a", "second", 2, 2));
+        here.pass(PATIENCE.multipliedBy(5));
+        assertThat(stored()).isEmpty();
+
+        fakes.member.leaseIsSure(true);
+        here.pass(PATIENCE);
+        assertThat(stored()).containsExactly("first", "second");
     }
 }

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.client;
 
-import org.apache.rocketmq.mqtt.common.internal.Backoff;
-import org.apache.rocketmq.mqtt.common.internal.Retry;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import org.apache.rocketmq.mqtt.common.internal.Backoff;
+import org.apache.rocketmq.mqtt.common.internal.Retry;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
@@ -101,6 +101,7 @@ final class ClaimSender {
 
     /** Otherwise a claim without a connection could keep its will for as long as this node lives. */
     private void abandon(Command.AbandonUnpark command) {
-        CompletionStage<Outcome> unused = new Retry(PAUSES, scheduler::after, () -> !meta.isClosed()).run(failures -> meta.send(command));
+        CompletionStage<Outcome> unused =
+                new Retry(PAUSES, scheduler::after, () -> !meta.isClosed()).run(failures -> meta.send(command));
     }
 }

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.client;
 
-import org.apache.rocketmq.mqtt.common.internal.Backoff;
-import org.apache.rocketmq.mqtt.common.internal.Retry;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import org.apache.rocketmq.mqtt.common.internal.Backoff;
+import org.apache.rocketmq.mqtt.common.internal.Retry;
 import org.apache.rocketmq.mqtt.common.port.Duties;
 import org.apache.rocketmq.mqtt.common.port.Duties.Duty;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
@@ -101,7 +101,7 @@ final class MetaDuties implements Duties, AutoCloseable {
 
     /** Changes something on the scheduler's thread, and then updates all duties. */
     private void later(Runnable change) {
-scheduler.after(0, () -> {
+        scheduler.after(0, () -> {
             change.run();
             update();
         });
@@ -217,9 +217,11 @@ scheduler.after(0, () -> {
         /** Releases the duty, so that another node can begin. Repeated until it succeeds or the run is over. */
         private void release() {
             Command release = new Command.ReleaseDuty(node, incarnation, name);
-long run = incarnation;
-CompletionStage<Outcome> unused = new Retry(PAUSES, scheduler::after, () -> !closed && lease.incarnation() == run)
-.run(failures -> client.send(release)).whenComplete((outcome, fault) -> later(() -> phase = Phase.NOT_HELD));
-}
+            long run = incarnation;
+            CompletionStage<Outcome> unused = new Retry(
+                            PAUSES, scheduler::after, () -> !closed && lease.incarnation() == run)
+                    .run(failures -> client.send(release))
+                    .whenComplete((outcome, fault) -> later(() -> phase = Phase.NOT_HELD));
+        }
     }
 }

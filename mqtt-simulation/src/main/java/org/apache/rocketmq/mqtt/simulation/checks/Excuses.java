@@ -64,14 +64,16 @@ record Excuses(History history, Limits limits, Disturbances faults) {
                         && subscription.type != Subscription.Type.SHARED
                         && subscription.session.ended != NEVER
                         && mayLoseLease(subscription.connection.gateway, from, to)
-&& mayBeIsolated(subscription.connection.gateway, from, to)));
-}
+                        && mayBeIsolated(subscription.connection.gateway, from, to)));
+    }
 
-/** Whether a gateway may have reached neither the metadata nor a gateway that has it. */
-private boolean mayBeIsolated(int gateway, long from, long to) {
-return faults.hit(gateway, from, to, META_CUT) && (faults.hit(gateway, from, to, PEER_CUT)
-|| faults.during(ANY, from, to, META_CUT, GATEWAY_CRASHED, GATEWAY_PAUSED, GATEWAY_STOPPED).anyMatch(fault -> fault.gateway() != gateway || gateway == ANY));
-}
+    /** Whether a gateway may have reached neither the metadata nor a gateway that has it. */
+    private boolean mayBeIsolated(int gateway, long from, long to) {
+        return faults.hit(gateway, from, to, META_CUT)
+                && (faults.hit(gateway, from, to, PEER_CUT)
+                        || faults.during(ANY, from, to, META_CUT, GATEWAY_CRASHED, GATEWAY_PAUSED, GATEWAY_STOPPED)
+                                .anyMatch(fault -> fault.gateway() != gateway || gateway == ANY));
+    }
 
     /** Without an acknowledgement, only a delivery shows that the gateway has finished storing a message. */
     private Optional<Excuse> unfinished(Message message) {
@@ -413,8 +415,7 @@ return faults.hit(gateway, from, to, META_CUT) && (faults.hit(gateway, from, to,
         return Excuse.GATEWAY_SUSPENDED
                 .when(faults.hit(older.gateway, older.heard, older.heard, GATEWAY_PAUSED))
                 .or(() -> Excuse.PEERS_APART.when(faults.hit(older.gateway, older.heard, older.heard, META_CUT)
-                        && faults.hit(older.gateway, older.ended, older.heard, PEER_CUT)
-                        ))
+                        && faults.hit(older.gateway, older.ended, older.heard, PEER_CUT)))
                 .or(() -> Excuse.PATH_BROKEN.when(
                         older.gateway == ANY && faults.hit(ANY, older.ended, older.heard, GATEWAY_STOPPED, LINK_CUT)));
     }

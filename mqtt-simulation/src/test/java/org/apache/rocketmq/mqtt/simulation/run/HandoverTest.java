@@ -1,22 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.run;
 
-import org.apache.rocketmq.mqtt.simulation.cluster.Variant;
-import org.apache.rocketmq.mqtt.simulation.kernel.Step;
-import org.apache.rocketmq.mqtt.simulation.kernel.Plan;
-import org.apache.rocketmq.mqtt.simulation.clients.ClientStep;
-import org.apache.rocketmq.mqtt.simulation.clients.Content;
-import org.apache.rocketmq.mqtt.simulation.clients.Action;
-import org.apache.rocketmq.mqtt.simulation.faults.Target;
-import org.apache.rocketmq.mqtt.simulation.faults.NetworkFault;
-import org.apache.rocketmq.mqtt.simulation.faults.ServerFault;
-import org.apache.rocketmq.mqtt.simulation.history.Connection;
-import org.apache.rocketmq.mqtt.simulation.history.Profile;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.time.Duration;
+import org.apache.rocketmq.mqtt.simulation.clients.Action;
+import org.apache.rocketmq.mqtt.simulation.clients.ClientStep;
+import org.apache.rocketmq.mqtt.simulation.clients.Content;
+import org.apache.rocketmq.mqtt.simulation.cluster.Variant;
+import org.apache.rocketmq.mqtt.simulation.faults.NetworkFault;
+import org.apache.rocketmq.mqtt.simulation.faults.ServerFault;
+import org.apache.rocketmq.mqtt.simulation.faults.Target;
+import org.apache.rocketmq.mqtt.simulation.history.Connection;
+import org.apache.rocketmq.mqtt.simulation.history.Profile;
+import org.apache.rocketmq.mqtt.simulation.kernel.Plan;
+import org.apache.rocketmq.mqtt.simulation.kernel.Step;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
+
 /** A gateway keeps its work exactly as long as its lease. */
 final class HandoverTest {
 
@@ -28,7 +30,8 @@ final class HandoverTest {
     void aSuspendedGatewayPassesTheProgressOn() {
         Profile reader = Profile.of("reader", Profile.Protocol.MQTT5, 0, Profile.LASTING);
 
-        Outcome outcome = run(reader,
+        Outcome outcome = run(
+                reader,
                 new ServerFault(FAULT_AT, Target.gateway(0), ServerFault.How.PAUSE, Duration.ofSeconds(6)),
                 new ClientStep(FAULT_AT.plusSeconds(1), new Action.Leave(reader, Connection.End.CLOSED, 0, 1)));
 
@@ -39,8 +42,10 @@ final class HandoverTest {
 
     @Test
     void aCleanSessionEndsWithTheLeaseOfItsGateway() {
-        Outcome outcome = run(Profile.of("reader", Profile.Protocol.MQTT5, 0, 0),
-                new NetworkFault(FAULT_AT, Target.gateway(0), List.of(Target.MEMBERS), NetworkFault.How.PARTITION, THREE_LEASES),
+        Outcome outcome = run(
+                Profile.of("reader", Profile.Protocol.MQTT5, 0, 0),
+                new NetworkFault(
+                        FAULT_AT, Target.gateway(0), List.of(Target.MEMBERS), NetworkFault.How.PARTITION, THREE_LEASES),
                 new ClientStep(FAULT_AT.plusSeconds(15), new Action.Publish(WRITER, Content.of("a/x", 1))));
 
         assertThat(outcome.findings()).isEmpty();
