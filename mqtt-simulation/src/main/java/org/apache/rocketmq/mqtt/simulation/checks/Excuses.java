@@ -20,7 +20,6 @@ import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.Delivery;
@@ -203,9 +202,12 @@ record Excuses(History history, Limits limits, Disturbances faults) {
         return Excuse.GATEWAY_SUSPENDED.when(hitPublisher(message, message.due(), storedBy(message), GATEWAY_PAUSED));
     }
 
-    /** For a second arrival that is not the resend of an unacknowledged message. */
+    /** For a second arrival that is not the resend of an unacknowledged message. A rejection counts only with its dead letter. */
     Optional<Excuse> repeat(Delivery first, Delivery second, boolean shared) {
         return secondCopy(second)
+                .or(() -> first.isRejected()
+                        ? brokerAway(first.connection.gateway, first.at, second.at)
+                        : Optional.empty())
                 .or(() -> first.qos == 2 && second.qos == 2 ? Optional.empty() : progressLost(first, second, shared));
     }
 
@@ -322,30 +324,35 @@ record Excuses(History history, Limits limits, Disturbances faults) {
     /** For a request that was refused or answered late. It waits behind earlier ones, unless it is a PINGREQ. */
     Optional<Excuse> noAnswer(Request request, long to) {
         Connection connection = request.connection;
-        if (request.isPing()) {
-            // A gateway that cannot store reads its publishers more slowly (docs/limits.md).
-            boolean publishes = history.messages.stream()
-                    .flatMap(message ->
-                            message.origin == Message.Origin.CLIENT ? message.attempts.stream() : Stream.empty())
-                    .anyMatch(attempt -> attempt.connection() == connection && attempt.at() < request.sent);
-            boolean hasTooManyOpen = connection.requests.stream()
-                            .filter(each -> each.sent < request.sent && each.answered > request.sent)
-                            .count()
-                    >= FEW_REQUESTS;
-            if (!hasTooManyOpen) {
-                return publishes
-                        ? noService(connection, false, request.sent, to)
-                        : unreachable(connection, request.sent, to);
-            }
+        return request.isPing()
+                ? unreachable(connection, request.sent, to).or(() -> notRead(connection, request.sent, to))
+                : heldBack(connection, request.sent, to);
+    }
+
+    /** A gateway that cannot finish packets reads their clients more slowly (docs/limits.md). */
+    private Optional<Excuse> notRead(Connection connection, long sent, long to) {
+        if (connection.requests.stream()
+                        .filter(each -> each.sent < sent && each.answered > sent)
+                        .count()
+                >= FEW_REQUESTS) {
+            return heldBack(connection, sent, to);
         }
+        boolean publishes = history.messages.stream()
+                .filter(message -> message.origin == Message.Origin.CLIENT)
+                .flatMap(message -> message.attempts.stream())
+                .anyMatch(attempt -> attempt.connection() == connection && attempt.at() < sent);
+        return publishes ? brokerAway(connection.gateway, sent, to) : Optional.empty();
+    }
+
+    private Optional<Excuse> heldBack(Connection connection, long sent, long to) {
         List<Request> withMetadata = connection.requests.stream()
-                .filter(each -> each.needsMetadata && each.sent <= request.sent && each.answered > request.sent)
+                .filter(each -> each.needsMetadata && each.sent <= sent && each.answered > sent)
                 .toList();
-        boolean needsCluster = request.sent < connection.accepted
-                || withMetadata.stream().anyMatch(each -> !each.packet.startsWith("PUB"));
-        return noService(connection, needsCluster, request.sent, to)
+        boolean needsCluster =
+                sent < connection.accepted || withMetadata.stream().anyMatch(each -> !each.packet.startsWith("PUB"));
+        return noService(connection, needsCluster, sent, to)
                 .or(() -> Excuse.NO_METADATA.when(
-                        !withMetadata.isEmpty() && faults.hit(connection.gateway, request.sent, to, META_CUT)));
+                        !withMetadata.isEmpty() && faults.hit(connection.gateway, sent, to, META_CUT)));
     }
 
     /** @param needsCluster whether the packet waits for the metadata and for other gateways, as a SUBSCRIBE does */
@@ -428,7 +435,8 @@ record Excuses(History history, Limits limits, Disturbances faults) {
                 .or(() -> Excuse.NO_METADATA.when(faults.hit(connection.gateway, connection.heard, to, META_CUT)))
                 .or(() ->
                         Excuse.PLANNED_STOP.when(faults.hit(connection.gateway, connection.heard, to, GATEWAY_STOPPED)))
-                .or(() -> Excuse.CLIENT_STALLED.when(!connection.reads(connection.heard, to)));
+                .or(() -> Excuse.CLIENT_STALLED.when(!connection.reads(connection.heard, to)))
+                .or(() -> notRead(connection, connection.ended, to));
     }
 
     /** The crash of the connection's own gateway is no excuse: the time limit allows for it. */
