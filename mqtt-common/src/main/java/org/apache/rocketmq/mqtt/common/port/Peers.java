@@ -65,7 +65,9 @@ public interface Peers {
         /** Asks whether another user may take over a clean session, whose subscriptions only this node knows. */
         SUCCESSION(22),
         /** Asks whether the caller's lease has ended. Older gateways do not know it. */
-        LEASE(23);
+        LEASE(23),
+/** Is answered when a connection that was taken over has finished its messages of QoS 2. Older gateways do not know it. */
+LAST_SENDS(24);
 
         private final int number;
 

@@ -25,8 +25,8 @@ public final class ConnectionRegistry {
     private final Host host;
     private final ConcurrentHashMap<ClientId, ConnectionSlot> slots = new ConcurrentHashMap<>();
 
-    /** Ended permits of closed connections, until their last message is stored. */
-    private final ConcurrentHashMap<ClientId, PublishPermit> unsettled = new ConcurrentHashMap<>();
+    /** Closed connections with an ended permit, until their last message is stored. */
+    private final ConcurrentHashMap<ClientId, ConnectionSlot> unsettled = new ConcurrentHashMap<>();
 
     private final ConcurrentHashMap<ClientId, PendingClaims> pendingClaims = new ConcurrentHashMap<>();
 
@@ -161,9 +161,9 @@ public final class ConnectionRegistry {
         ClientId client = slot.claim.client();
         if (slot.permit.hasEnded()
                 && !slot.permit.settled().toCompletableFuture().isDone()) {
-            unsettled.put(client, slot.permit);
+            unsettled.put(client, slot);
             CompletionStage<Void> unused =
-                    slot.permit.settled().whenComplete((done, fault) -> unsettled.remove(client, slot.permit));
+                    slot.permit.settled().whenComplete((done, fault) -> unsettled.remove(client, slot));
         }
         slot.othersClosed.whenComplete((done, fault) -> { // until then, a later connection must find it
             slots.remove(client, slot);
@@ -182,18 +182,26 @@ public final class ConnectionRegistry {
      * for a claim.
      *
      * @param node to which the client is connected now; empty for this one
-     * @return completes, on any thread, when the older connection is closed and stores no message of QoS 2 any more
+     * @return completes, on any thread, when the older connection is closed 
      */
     CompletionStage<Void> disconnectOlder(Claim claim, String node) {
         refuseOlder(claim);
         ConnectionSlot slot = slots.get(claim.client());
         if (slot == null || slot.claim.epoch() >= claim.epoch()) {
-            PublishPermit permit = unsettled.get(claim.client());
-            return permit == null ? CompletableFuture.completedStage(null) : permit.settled();
-        }
-        slot.takenOver(new Successor(node, ""));
-        return slot.closed.thenCompose(done -> slot.permit.settled());
-    }
+            return CompletableFuture.completedStage(null);
+}
+slot.takenOver(new Successor(node, ""));
+return slot.closed;
+}
+
+/** The client's last connection before a claim, if it is open or still stores messages of QoS 2. */
+@Nullable ConnectionSlot before(Claim later) {
+ConnectionSlot slot = slots.get(later.client());
+if (slot == null || slot.claim.epoch() >= later.epoch()) {
+slot = unsettled.get(later.client());
+}
+return slot == null || slot.claim.epoch() >= later.epoch() ? null : slot;
+}
 
     /** Disconnects a client that is connected to another node now. */
     void disconnect(ClientId client, String node) {

@@ -76,7 +76,7 @@ public record NodeServices(
                 host, settings.clientLimits(), ports.authorizer(), devices.replies(), ports.events(), ports.meters());
         LateChecks lateChecks = new LateChecks(permissions, ports.authenticator(), ports.meters());
         WillPublisher wills = new WillPublisher(host, store, lateChecks, ports, pendingWrites, meters.willFailed);
-        Takeovers takeovers = new Takeovers(host, ports, registry, wills);
+        Takeovers takeovers = new Takeovers(host, ports, registry, wills, settings.takeoverTimeout());
         ports.routes().listen(takeovers);
         SubscribeChecks subscribeChecks = new SubscribeChecks(
                 permissions,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
+import java.util.concurrent.CompletableFuture;
 import static org.apache.rocketmq.mqtt.cs.ProtocolOptions.MAX_UNRELEASED;
 
 import java.util.BitSet;
@@ -255,7 +256,7 @@ final class PublishFlow {
 
     private RecordQueue records() {
         if (records == null) {
-            records = new RecordQueue(connection, settings.metadataTimeout(), nodes);
+            records = new RecordQueue(connection, settings.metadataTimeout(), () -> nodes.isLeaseSure() && !permit.isWaiting());
         }
         return records;
     }
@@ -327,9 +328,11 @@ final class PublishFlow {
         String key = earlierKey != null ? earlierKey : origin.claim().epoch() + "-" + keys++; // epochs are unique
         StoreAttempt attempt = permit.attempt(key, !isNew, pauses.now());
         PendingAck ack = pubRecs.add(packetId);
-        if (isNew && writer.isStored()) {
-            writer.add(new SessionChange.Received(packetId, key));
-            CompletionStage<Void> recorded = writer.flush();
+        if (writer.isStored()) {
+if (isNew) {
+writer.add(new SessionChange.Received(packetId, key));
+}
+CompletionStage<Void> recorded = isNew ? writer.flush() : CompletableFuture.completedStage(null);
             storeAndAcknowledge(
                     publish,
                     ack,

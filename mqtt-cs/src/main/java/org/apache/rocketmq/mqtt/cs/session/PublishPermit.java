@@ -15,7 +15,8 @@ final class PublishPermit {
 
     private final CompletableFuture<Void> settled = new CompletableFuture<>();
     private volatile boolean ended;
-    private int storing;
+    private volatile boolean isWaiting;
+private int storing;
 
     /** An attempt that has permission as long as the permit has not ended. */
     final class StoreAttempt implements PublishStore.Attempt {
@@ -78,7 +79,21 @@ final class PublishPermit {
         return new StoreAttempt(key, mayBeStored, receivedAt);
     }
 
-    /** May be called again. */
+    /** A search would miss what the client's earlier connection is still sending. The next permit waits for that too. */
+void follow(CompletionStage<?> earlierSends) {
+StoreAttempt earlier = attempt("", true, 0);
+isWaiting = earlier.begin();
+CompletionStage<?> unused = earlierSends.whenComplete((done, fault) -> {
+isWaiting = false;
+earlier.finished();
+});
+}
+
+boolean isWaiting() {
+return isWaiting;
+}
+
+/** May be called again. */
     void end() {
         boolean none;
         synchronized (this) {

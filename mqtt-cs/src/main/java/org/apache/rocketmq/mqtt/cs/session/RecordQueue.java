@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
+import java.util.function.BooleanSupplier;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
@@ -16,16 +17,16 @@ import org.apache.rocketmq.mqtt.common.port.Nodes;
  */
 final class RecordQueue {
 
-    private static final Duration LEASE_CHECK = Duration.ofMillis(100);
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
 
     private final ArrayDeque<Entry> waiting = new ArrayDeque<>(0);
 
-    /** Messages that are recorded. The answer may be so late that the client has sent them to another gateway since. */
-    private final ArrayDeque<CompletableFuture<Void>> awaitingLease = new ArrayDeque<>(0);
+    /** Recorded messages that an earlier connection may be storing, or a later one if the lease is in doubt. */
+    private final ArrayDeque<CompletableFuture<Void>> held = new ArrayDeque<>(0);
 
     private final ClientConnection connection;
     private final Duration patience;
-    private final Nodes nodes;
+    private final BooleanSupplier isOnlyWriter;
 
     private static final class Entry {
         final CompletableFuture<Void> first = new CompletableFuture<>();
@@ -33,10 +34,10 @@ final class RecordQueue {
     }
 
     /** @param patience after this time, messages of QoS 0 and 1 continue without the metadata */
-    RecordQueue(ClientConnection connection, Duration patience, Nodes nodes) {
+    RecordQueue(ClientConnection connection, Duration patience, BooleanSupplier isOnlyWriter) {
         this.connection = connection;
         this.patience = patience;
-        this.nodes = nodes;
+        this.isOnlyWriter = isOnlyWriter;
     }
 
     /** Stores a message that needs no record, behind the earlier ones. */
@@ -54,7 +55,7 @@ final class RecordQueue {
     CompletionStage<Void> add(CompletionStage<Void> recorded, Supplier<CompletionStage<Void>> store) {
         Entry entry = new Entry();
         waiting.add(entry);
-        CompletionStage<Void> allowed = recorded.thenCompose(done -> whenLeaseIsSure());
+        CompletionStage<Void> allowed = recorded.thenCompose(done -> whenOnlyWriter());
         CompletionStage<Void> stored = entry.first.thenCompose(first -> allowed).thenCompose(done -> store.get());
         Future<?> timeout = connection.schedule(() -> release(entry), patience);
         CompletionStage<Void> unused = allowed.whenComplete((done, fault) -> {
@@ -64,23 +65,23 @@ final class RecordQueue {
         return stored;
     }
 
-    private CompletionStage<Void> whenLeaseIsSure() {
-        CompletableFuture<Void> sure = new CompletableFuture<>();
-        awaitingLease.add(sure);
-        if (awaitingLease.size() == 1) {
-            checkLease();
+    private CompletionStage<Void> whenOnlyWriter() {
+        CompletableFuture<Void> allowed = new CompletableFuture<>();
+        held.add(allowed);
+        if (held.size() == 1) {
+            checkHeld();
         }
-        return sure;
+        return allowed;
     }
 
     /** The store refuses the messages of a connection that has ended. */
-    private void checkLease() {
-        if (!nodes.isLeaseSure() && !connection.hasEnded()) {
-            Future<?> unused = connection.schedule(this::checkLease, LEASE_CHECK);
+    private void checkHeld() {
+        if (!isOnlyWriter.getAsBoolean() && !connection.hasEnded()) {
+            Future<?> unused = connection.schedule(this::checkHeld, CHECK_INTERVAL);
             return;
         }
-        while (!awaitingLease.isEmpty()) {
-            awaitingLease.remove().complete(null);
+        while (!held.isEmpty()) {
+            held.remove().complete(null);
         }
     }
 

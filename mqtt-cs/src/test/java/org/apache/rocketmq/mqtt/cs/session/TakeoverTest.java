@@ -506,4 +506,28 @@ final class TakeoverTest {
         here.pass(PATIENCE);
         assertThat(stored()).containsExactly("first", "second");
     }
+
+@Test
+void aSlowSendHoldsUpItsRepetitionButNotTheConnack_MQTT_4_3_3_2() {
+TestGateway second = new TestGateway(fakes, fakes.ports(there), ConnectSettings.builder());
+TestClient old = here.connect(connect("MQTT", 4, 0, 0, text("c")));
+fakes.appendAnswers.shut();
+old.send(publish("a", "m", 2, 1));
+fakes.metadata.claimedElsewhere(C, "here");
+
+TestClient young = second.open();
+young.send(connect("MQTT", 4, 0, 0, text("c")), publishAgain("a", "m", 2, 1));
+here.run();
+here.pass(PATIENCE);
+second.pass(PATIENCE);
+assertThat(young.received()).containsExactly("CONNACK 0 present");
+assertThat(fakes.lookedFor).hasValue(0);
+
+fakes.appendAnswers.open();
+second.pass(PATIENCE);
+assertThat(young.received()).containsExactly("PUBREC 1");
+assertThat(stored()).containsExactly("m");
+young.drop();
+second.close();
+}
 }
