@@ -182,26 +182,27 @@ public final class ConnectionRegistry {
      * for a claim.
      *
      * @param node to which the client is connected now; empty for this one
-     * @return completes, on any thread, when the older connection is closed 
+     * @return completes, on any thread, when the older connection is closed
      */
     CompletionStage<Void> disconnectOlder(Claim claim, String node) {
         refuseOlder(claim);
         ConnectionSlot slot = slots.get(claim.client());
         if (slot == null || slot.claim.epoch() >= claim.epoch()) {
             return CompletableFuture.completedStage(null);
-}
-slot.takenOver(new Successor(node, ""));
-return slot.closed;
-}
+        }
+        slot.takenOver(new Successor(node, ""));
+        return slot.closed;
+    }
 
-/** The client's last connection before a claim, if it is open or still stores messages of QoS 2. */
-@Nullable ConnectionSlot before(Claim later) {
-ConnectionSlot slot = slots.get(later.client());
-if (slot == null || slot.claim.epoch() >= later.epoch()) {
-slot = unsettled.get(later.client());
-}
-return slot == null || slot.claim.epoch() >= later.epoch() ? null : slot;
-}
+    /** The client's last connection before a claim, if it is open or still stores messages of QoS 2. */
+    @Nullable
+    ConnectionSlot before(Claim later) {
+        ConnectionSlot slot = slots.get(later.client());
+        if (slot == null || slot.claim.epoch() >= later.epoch()) {
+            slot = unsettled.get(later.client());
+        }
+        return slot == null || slot.claim.epoch() >= later.epoch() ? null : slot;
+    }
 
     /** Disconnects a client that is connected to another node now. */
     void disconnect(ClientId client, String node) {

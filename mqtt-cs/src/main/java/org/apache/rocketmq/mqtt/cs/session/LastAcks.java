@@ -29,6 +29,7 @@ final class LastAcks {
     private final Runnable close;
     private @Nullable Future<?> timer;
     private boolean ignoresOthers;
+    private boolean awaitsDisconnect;
     private boolean isComplete;
     private boolean isCancelled;
 
@@ -53,8 +54,12 @@ final class LastAcks {
         }
     }
 
-    /** @param schedule runs a task of the session later */
-    void start(BiFunction<Runnable, Duration, Future<?>> schedule) {
+    /**
+     * @param schedule runs a task of the session later
+     * @param mayHaveUnreadEnd whether a DISCONNECT that discards a will may be unread [MQTT-3.14.4-3]
+     */
+    void start(BiFunction<Runnable, Duration, Future<?>> schedule, boolean mayHaveUnreadEnd) {
+        awaitsDisconnect = mayHaveUnreadEnd && reason == DisconnectReason.TAKEN_OVER;
         check();
         if (!isCancelled) {
             timer = schedule.apply(
@@ -68,13 +73,18 @@ final class LastAcks {
      */
     boolean admits(Object input, boolean hasRoom) {
         ignoresOthers |= !hasRoom;
-        return !ignoresOthers || (input instanceof Packet.Ack ack && ack.type() != PacketType.PUBREL);
+        return !ignoresOthers
+                || (input instanceof Packet.Disconnect && reason == DisconnectReason.TAKEN_OVER)
+                || (input instanceof Packet.Ack ack && ack.type() != PacketType.PUBREL);
     }
 
     /** To be called after each packet. */
     void check() {
         boolean mayComeAgain = writer.isStored() || DeliveryReport.hasSharedSubscriptions(delivery);
-        if (isComplete || isCancelled || (mayComeAgain && DeliveryReport.inflightCount(delivery) > 0)) {
+        if (isComplete
+                || isCancelled
+                || awaitsDisconnect
+                || (mayComeAgain && DeliveryReport.inflightCount(delivery) > 0)) {
             return;
         }
         isComplete = true;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
-import java.util.concurrent.CompletableFuture;
 import static org.apache.rocketmq.mqtt.cs.ProtocolOptions.MAX_UNRELEASED;
 
 import java.util.BitSet;
@@ -10,6 +9,7 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -256,7 +256,8 @@ final class PublishFlow {
 
     private RecordQueue records() {
         if (records == null) {
-            records = new RecordQueue(connection, settings.metadataTimeout(), () -> nodes.isLeaseSure() && !permit.isWaiting());
+            records = new RecordQueue(
+                    connection, settings.metadataTimeout(), () -> nodes.isLeaseSure() && !permit.isWaiting());
         }
         return records;
     }
@@ -329,10 +330,10 @@ final class PublishFlow {
         StoreAttempt attempt = permit.attempt(key, !isNew, pauses.now());
         PendingAck ack = pubRecs.add(packetId);
         if (writer.isStored()) {
-if (isNew) {
-writer.add(new SessionChange.Received(packetId, key));
-}
-CompletionStage<Void> recorded = isNew ? writer.flush() : CompletableFuture.completedStage(null);
+            if (isNew) {
+                writer.add(new SessionChange.Received(packetId, key));
+            }
+            CompletionStage<Void> recorded = isNew ? writer.flush() : CompletableFuture.completedStage(null);
             storeAndAcknowledge(
                     publish,
                     ack,

@@ -16,7 +16,7 @@ final class PublishPermit {
     private final CompletableFuture<Void> settled = new CompletableFuture<>();
     private volatile boolean ended;
     private volatile boolean isWaiting;
-private int storing;
+    private int storing;
 
     /** An attempt that has permission as long as the permit has not ended. */
     final class StoreAttempt implements PublishStore.Attempt {
@@ -80,20 +80,20 @@ private int storing;
     }
 
     /** A search would miss what the client's earlier connection is still sending. The next permit waits for that too. */
-void follow(CompletionStage<?> earlierSends) {
-StoreAttempt earlier = attempt("", true, 0);
-isWaiting = earlier.begin();
-CompletionStage<?> unused = earlierSends.whenComplete((done, fault) -> {
-isWaiting = false;
-earlier.finished();
-});
-}
+    void follow(CompletionStage<?> earlierSends) {
+        StoreAttempt earlier = attempt("", true, 0);
+        isWaiting = earlier.begin();
+        CompletionStage<?> unused = earlierSends.whenComplete((done, fault) -> {
+            isWaiting = false;
+            earlier.finished();
+        });
+    }
 
-boolean isWaiting() {
-return isWaiting;
-}
+    boolean isWaiting() {
+        return isWaiting;
+    }
 
-/** May be called again. */
+    /** May be called again. */
     void end() {
         boolean none;
         synchronized (this) {

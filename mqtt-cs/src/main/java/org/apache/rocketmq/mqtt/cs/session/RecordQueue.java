@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
-import java.util.function.BooleanSupplier;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.apache.rocketmq.mqtt.common.port.Nodes;
 
 /**
  * Keeps the messages of one connection in order while one of QoS 2 waits until the session has recorded its packet id.

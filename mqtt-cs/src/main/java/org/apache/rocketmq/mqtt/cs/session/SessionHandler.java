@@ -311,10 +311,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
-        if (ended
-                || (lastAcks != null
-                        && !lastAcks.admits(
-                                message, !inbound.isThrottled() && !inbound.isHeldFor(HoldReason.UNREAD)))) {
+        if (ended || (lastAcks != null && !lastAcks.admits(message, hasRoom()))) {
             return;
         }
         noticed(LinkActivity.PACKET);
@@ -326,6 +323,10 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         if (lastAcks != null) {
             lastAcks.check();
         }
+    }
+
+    private boolean hasRoom() {
+        return !inbound.isThrottled() && !inbound.isHeldFor(HoldReason.UNREAD);
     }
 
     private void noticed(LinkActivity activity) {
@@ -539,7 +540,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         } else if (lastAcks == null || (lastAcks.reason == DisconnectReason.SHUTDOWN && reason != lastAcks.reason)) {
             lastAcks = new LastAcks(reason, session.delivery, session.writer, close, lastAcks);
             stopDeliveries();
-            lastAcks.start(this::schedule);
+            lastAcks.start(this::schedule, ownership.hasWill() && !hasRoom());
             inbound.ignoreHolds();
         }
     }

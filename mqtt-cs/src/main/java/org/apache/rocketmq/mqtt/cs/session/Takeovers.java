@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.Future;
 import io.netty.util.concurrent.EventExecutor;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -11,6 +9,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.ClaimBarrier;
@@ -65,7 +65,7 @@ public final class Takeovers implements RouteListener {
 
     final UnwrittenChanges unwritten;
     private final Host host;
-private final Duration patience;
+    private final Duration patience;
     private final SessionStore sessions;
     private final Peers peers;
     private final Nodes nodes;
@@ -76,8 +76,8 @@ private final Duration patience;
     private final Counter changesLost;
 
     Takeovers(Host host, Ports ports, ConnectionRegistry registry, WillPublisher wills, Duration patience) {
-this.host = host;
-this.patience = patience;
+        this.host = host;
+        this.patience = patience;
         this.sessions = ports.sessions();
         this.peers = ports.peers();
         this.nodes = ports.nodes();
@@ -90,48 +90,56 @@ this.patience = patience;
         this.unwritten = new UnwrittenChanges(
                 Math.min(MAX_KEPT_BYTES, Runtime.getRuntime().maxMemory() / 32));
         peers.serve(Service.TAKEOVER, (node, request) -> answer(decode(request), node));
-peers.serve(Service.LAST_SENDS, (node, request) -> lastSendsHere(decode(request)));
-}
+        peers.serve(Service.LAST_SENDS, (node, request) -> lastSendsHere(decode(request)));
+    }
 
-/** Completes when the client's earlier connection has finished its messages of QoS 2. Fails if its node cannot tell. */
-CompletionStage<Payload> lastSends(Claimed claimed) {
-String node = claimed.previousNode();
-return node == null ? lastSendsHere(claimed.claim()) : ask(node, Service.LAST_SENDS, claimed.claim());
-}
+    /** Completes when the client's earlier connection has finished its messages of QoS 2. Fails if its node cannot tell. */
+    CompletionStage<Payload> lastSends(Claimed claimed) {
+        String node = claimed.previousNode();
+        return node == null ? lastSendsHere(claimed.claim()) : ask(node, Service.LAST_SENDS, claimed.claim());
+    }
 
-private CompletionStage<Payload> lastSendsHere(Claim later) {
-ConnectionSlot last = registry.before(later);
-return last == null ? CompletableFuture.completedStage(Payload.EMPTY) : last.permit.settled().thenApply(done -> Payload.EMPTY);
-}
+    private CompletionStage<Payload> lastSendsHere(Claim later) {
+        ConnectionSlot last = registry.before(later);
+        return last == null
+                ? CompletableFuture.completedStage(Payload.EMPTY)
+                : last.permit.settled().thenApply(done -> Payload.EMPTY);
+    }
 
-/** Lets the last messages precede those of the next connection, but a slow broker must not keep the client out. */
-private CompletionStage<?> awaitSendsBriefly(Claim later) {
-CompletableFuture<Payload> done = lastSendsHere(later).toCompletableFuture();
-ConnectionSlot last = registry.before(later);
-if (last != null && !done.isDone()) {
-Future<?> unused = last.owner().executor().schedule(() -> done.complete(Payload.EMPTY), patience.toNanos(), TimeUnit.NANOSECONDS);
-}
-return done;
-}
+    /** Lets the last messages precede those of the next connection, but a slow broker must not keep the client out. */
+    private CompletionStage<?> awaitSendsBriefly(Claim later) {
+        CompletableFuture<Payload> done = lastSendsHere(later).toCompletableFuture();
+        ConnectionSlot last = registry.before(later);
+        if (last != null && !done.isDone()) {
+            Future<?> unused = last.owner()
+                    .executor()
+                    .schedule(() -> done.complete(Payload.EMPTY), patience.toNanos(), TimeUnit.NANOSECONDS);
+        }
+        return done;
+    }
 
     private CompletionStage<Payload> answer(Claim asked, String node) {
         boolean endsAll = asked.epoch() == LEASE_ENDED && !nodes.isLeaseSure(); // it may have a new lease
         Claim claim = endsAll ? new Claim(asked.client(), Long.MAX_VALUE) : asked;
-        return registry.disconnectOlder(claim, node).thenCompose(closed -> awaitSendsBriefly(claim)).thenCombine(unwritten.before(claim), (closed, last) -> {
-            long disconnected = wills.discardedEpoch(claim.client());
-            Payload answer = new LastChanges(last.epoch(), last.changes(), disconnected).encode();
-            if (answer.size() <= MAX_ANSWER_BYTES) {
-                return answer;
-            }
-            changesLost.increment();
-            // Without the changes of subscriptions, which the client has no answer to, the others may fit.
-            List<SessionChange> progress = last.changes().stream()
-                    .filter(each ->
-                            !(each instanceof SessionChange.Subscribed || each instanceof SessionChange.Unsubscribed))
-                    .toList();
-            answer = new LastChanges(last.epoch(), progress, disconnected).encode();
-            return answer.size() <= MAX_ANSWER_BYTES ? answer : new LastChanges(0, List.of(), disconnected).encode();
-        });
+        return registry.disconnectOlder(claim, node)
+                .thenCompose(closed -> awaitSendsBriefly(claim))
+                .thenCombine(unwritten.before(claim), (closed, last) -> {
+                    long disconnected = wills.discardedEpoch(claim.client());
+                    Payload answer = new LastChanges(last.epoch(), last.changes(), disconnected).encode();
+                    if (answer.size() <= MAX_ANSWER_BYTES) {
+                        return answer;
+                    }
+                    changesLost.increment();
+                    // Without the changes of subscriptions, which the client has no answer to, the others may fit.
+                    List<SessionChange> progress = last.changes().stream()
+                            .filter(each -> !(each instanceof SessionChange.Subscribed
+                                    || each instanceof SessionChange.Unsubscribed))
+                            .toList();
+                    answer = new LastChanges(last.epoch(), progress, disconnected).encode();
+                    return answer.size() <= MAX_ANSWER_BYTES
+                            ? answer
+                            : new LastChanges(0, List.of(), disconnected).encode();
+                });
     }
 
     static Payload encode(Claim claim) {
@@ -207,7 +215,7 @@ return done;
     }
 
     private CompletionStage<Payload> ask(String node, Service service, Claim claim) {
-return PortCall.invoke(() -> peers.ask(node, service, encode(claim)));
+        return PortCall.invoke(() -> peers.ask(node, service, encode(claim)));
     }
 
     private LastChanges changesIn(@Nullable Payload answer) {

@@ -224,7 +224,9 @@ final class ReconnectTest {
         assertThat(first.isOpen()).isFalse();
         fakes.cluster.cut("here", "there");
 
-        assertThat(move("here", "there").received()).containsExactly(PRESENT);
+        TestClient next = move("here", "there");
+        settle();
+        assertThat(next.received()).containsExactly(PRESENT);
     }
 
     @ParameterizedTest

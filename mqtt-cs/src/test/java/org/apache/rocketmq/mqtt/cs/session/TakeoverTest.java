@@ -507,27 +507,45 @@ final class TakeoverTest {
         assertThat(stored()).containsExactly("first", "second");
     }
 
-@Test
-void aSlowSendHoldsUpItsRepetitionButNotTheConnack_MQTT_4_3_3_2() {
-TestGateway second = new TestGateway(fakes, fakes.ports(there), ConnectSettings.builder());
-TestClient old = here.connect(connect("MQTT", 4, 0, 0, text("c")));
-fakes.appendAnswers.shut();
-old.send(publish("a", "m", 2, 1));
-fakes.metadata.claimedElsewhere(C, "here");
+    @Test
+    void aSlowSendHoldsUpItsRepetitionButNotTheConnack_MQTT_4_3_3_2() {
+        TestGateway second = new TestGateway(fakes, fakes.ports(there), ConnectSettings.builder());
+        TestClient old = here.connect(connect("MQTT", 4, 0, 0, text("c")));
+        fakes.appendAnswers.shut();
+        old.send(publish("a", "m", 2, 1));
+        fakes.metadata.claimedElsewhere(C, "here");
 
-TestClient young = second.open();
-young.send(connect("MQTT", 4, 0, 0, text("c")), publishAgain("a", "m", 2, 1));
-here.run();
-here.pass(PATIENCE);
-second.pass(PATIENCE);
-assertThat(young.received()).containsExactly("CONNACK 0 present");
-assertThat(fakes.lookedFor).hasValue(0);
+        TestClient young = second.open();
+        young.send(connect("MQTT", 4, 0, 0, text("c")), publishAgain("a", "m", 2, 1));
+        here.run();
+        here.pass(PATIENCE);
+        second.pass(PATIENCE);
+        assertThat(young.received()).containsExactly("CONNACK 0 present");
+        assertThat(fakes.lookedFor).hasValue(0);
 
-fakes.appendAnswers.open();
-second.pass(PATIENCE);
-assertThat(young.received()).containsExactly("PUBREC 1");
-assertThat(stored()).containsExactly("m");
-young.drop();
-second.close();
-}
+        fakes.appendAnswers.open();
+        second.pass(PATIENCE);
+        assertThat(young.received()).containsExactly("PUBREC 1");
+        assertThat(stored()).containsExactly("m");
+        young.drop();
+        second.close();
+    }
+
+    @Test
+    void findsTheUnreadDisconnectOfAThrottledClient_MQTT_3_14_4_3() {
+        try (TestGateway narrow = new TestGateway(
+                fakes, fakes.ports(there), ConnectSettings.builder().with(s -> s.maxUnansweredPublishes = 1))) {
+            TestClient old = narrow.connect(connect("MQTT", 4, 0x04, 0, text("c"), text("status"), text("will")));
+            fakes.appends.shut();
+            old.send(publish("a", "read", 1, 1), publish("a", "unread", 1, 2), Bytes.disconnect());
+
+            TestClient young = narrow.open();
+            young.send(connect("MQTT", 4, 0, 0, text("c")));
+            fakes.appends.open();
+            narrow.pass(PATIENCE);
+
+            assertThat(young.received()).containsExactly("CONNACK 0 present");
+            assertThat(stored()).containsExactly("read");
+        }
+    }
 }
