@@ -58,6 +58,15 @@ record ConnectionCheck(History history, Excuses excuses, Verdict verdict) {
                     until - request.sent <= (request.isPing() ? SECOND : Checks.PROMPT),
                     excuse,
                     () -> "The " + request + " waited until " + Times.text(until));
+            if (request.packet.equals("PUBLISH")
+                    && request.sent > connection.accepted
+                    && until - request.sent <= Checks.PROMPT) {
+                verdict.check(
+                        "publish-slow",
+                        until - request.sent < SECOND,
+                        () -> excuses.slow(connection, request.sent, until),
+                        () -> "The " + request + " waited until " + Times.text(until) + " in a healthy cluster");
+            }
         }
     }
 
@@ -81,7 +90,7 @@ record ConnectionCheck(History history, Excuses excuses, Verdict verdict) {
                     () -> newer + " found a session although it asked for a clean one");
         } else if (!older.isPersistent() || older.endsSession) {
             // A failed attempt can leave a new session.
-            if (older.next == newer && !(older.endsSession && older.mayBeOvertaken())) {
+            if (older.next == newer && !(older.endsSession && older.mayBeOvertaken() && older.gotDisconnect)) {
                 verdict.check(
                         "session-kept",
                         !newer.sessionPresent,

@@ -25,6 +25,8 @@ public record Disturbance(Kind kind, int gateway, int other, long from, long to)
         PEER_CUT,
         BROKER_FAILED,
         INDEX_LAG,
+        /** A broker answers held pulls late. Readers of light queues replace these. */
+        MISSED_WAKE_UPS,
         NAME_SERVER_FAILED,
         FRONT_FAILED,
         /** Between the front and a gateway. */

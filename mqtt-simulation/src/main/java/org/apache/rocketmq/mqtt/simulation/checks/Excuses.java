@@ -12,6 +12,7 @@ import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWA
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.INDEX_LAG;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.LINK_CUT;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.META_CUT;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.MISSED_WAKE_UPS;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.NAME_SERVER_FAILED;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.PEER_CUT;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
@@ -24,6 +25,7 @@ import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.Delivery;
 import org.apache.rocketmq.mqtt.simulation.history.History;
+import org.apache.rocketmq.mqtt.simulation.history.LeaseEnd;
 import org.apache.rocketmq.mqtt.simulation.history.Message;
 import org.apache.rocketmq.mqtt.simulation.history.Request;
 import org.apache.rocketmq.mqtt.simulation.history.Session;
@@ -115,6 +117,9 @@ record Excuses(History history, Limits limits, Disturbances faults) {
                 .when(faults.hitPath(receiver, from, to))
                 .or(() -> Excuse.PLANNED_STOP.when(faults.hit(receiver.gateway, from, to, GATEWAY_STOPPED)))
                 .or(() -> brokerAway(ANY, from, to))
+                .or(() -> message.origin == Message.Origin.SERVICE || subscription.type == Subscription.Type.REPLAY
+                        ? topicReadLate(from, to)
+                        : Optional.empty())
                 .or(() -> addedLater(message, subscription))
                 .or(() -> message.isDirect() ? Optional.empty() : Excuse.GATEWAY_AWAY.when(faults.hitCluster(from, to)))
                 .or(() -> Excuse.GATEWAY_AWAY.when(
@@ -262,8 +267,13 @@ record Excuses(History history, Limits limits, Disturbances faults) {
                 : second.at;
         boolean handedOver =
                 !faults.hit(gateway, first.at, second.at, GATEWAY_CRASHED, GATEWAY_PAUSED, META_CUT, PEER_CUT);
+        // A gateway that only lacks the metadata still tells the next one what its client has acknowledged.
+        boolean isReachable = !shared
+                && connection.next == second.connection
+                && !faults.hit(
+                        gateway, first.at, second.at, GATEWAY_CRASHED, GATEWAY_PAUSED, GATEWAY_STOPPED, PEER_CUT);
         return Excuse.GATEWAY_AWAY
-                .when(faults.hitLease(gateway, first.at, committed))
+                .when(!isReachable && faults.hitLease(gateway, first.at, committed))
                 .or(() -> Excuse.EARLIER_RELEASE.when(!limits.features().contains(Feature.SENT_AHEAD)
                         && connection != second.connection
                         && second.qos == 1))
@@ -288,8 +298,14 @@ record Excuses(History history, Limits limits, Disturbances faults) {
         long to = Math.max(storedBy(message), storedBy(later.message));
         boolean moved = !message.attempts.isEmpty()
                 && !later.message.isSentOnlyOn(message.attempts.get(0).connection());
+        // With one broker no topic moves, so the messages behind one that has failed must wait for it [MQTT-4.6.0-5].
+        boolean mustWait = limits.brokers() == 1
+                && message.attempts.size() > 1
+                && message.lostCopies == 0
+                && !message.destroyed
+                && message.topic.equals(later.message.topic);
         return Excuse.BROKER_AWAY
-                .when(faults.hit(ANY, message.sent, to, BROKER_FAILED))
+                .when(!mustWait && faults.hit(ANY, message.sent, to, BROKER_FAILED))
                 .or(() -> Excuse.BROKER_AWAY.when(hasStalledIndex(message.sent, to)))
                 .or(() -> Excuse.BROKER_LOST_ENTRY.when(message.entryDestroyed < overtaken.at))
                 .or(() -> Excuse.ROUTE_COPY.when(mayBeCopy(overtaken)))
@@ -319,6 +335,11 @@ record Excuses(History history, Limits limits, Disturbances faults) {
                 .or(() -> brokerAway(ANY, delivery.connection.opened, delivery.connection.accepted))
                 .or(() -> Excuse.GATEWAY_SUSPENDED.when(hitPublisher(
                         delivery.message, delivery.message.sent, delivery.connection.opened, GATEWAY_PAUSED)));
+    }
+
+    /** For a step that takes only milliseconds in a healthy cluster. */
+    Optional<Excuse> slow(Connection connection, long from, long to) {
+        return noService(connection, true, from, to).or(() -> noWorker(from, to));
     }
 
     /** For a request that was refused or answered late. It waits behind earlier ones, unless it is a PINGREQ. */
@@ -471,6 +492,14 @@ record Excuses(History history, Limits limits, Disturbances faults) {
                         connection.client.willDelaySeconds() > 0 ? clocks(connection.heard, stored) : Optional.empty());
     }
 
+    /** A new leader starts all leases again. */
+    Optional<Excuse> lateLease(LeaseEnd lease) {
+        return Excuse.NO_METADATA
+                .when(faults.during(ANY, lease.renewed(), lease.ended(), META_CUT)
+                        .anyMatch(cut -> cut.gateway() == ANY))
+                .or(() -> clocks(lease.renewed(), lease.ended()));
+    }
+
     Optional<Disturbance> crashOf(Connection connection, long until) {
         return faults.during(connection.gateway, connection.heard, until, GATEWAY_CRASHED)
                 .filter(crash -> crash.from() > connection.heard)
@@ -482,8 +511,14 @@ record Excuses(History history, Limits limits, Disturbances faults) {
         return clocks(from, to).or(() -> noWorker(from, to));
     }
 
+    /** No notice tells the reader of a parent topic that its held pull has missed a message. */
+    private Optional<Excuse> topicReadLate(long from, long to) {
+        return Excuse.BROKER_AWAY.when(faults.hit(ANY, from, to, MISSED_WAKE_UPS));
+    }
+
     private Optional<Excuse> noWorker(long from, long to) {
         return brokerAway(ANY, from, to)
+                .or(() -> topicReadLate(from, to))
                 .or(() -> Excuse.GATEWAY_AWAY.when(
                         faults.hitLease(ANY, from, to) || faults.hit(ANY, from, to, GATEWAY_STOPPED)));
     }

@@ -117,6 +117,9 @@ record RetainedCheck(History history, Excuses excuses, Verdict verdict) {
             return write.acknowledged + SECOND / 100 < later.sent
                     && excuses.clocks(write.sent, later.acknowledged).isEmpty();
         }
-        return LossCheck.published(write) < later.sent || OrderCheck.precedes(write, later);
+        // A message of QoS 2 takes effect once, even if its client sends it again [MQTT-4.3.3-2].
+        boolean isStoredOnce = write.qos == 2 && write.stored.size() == 1 && write.lostCopies == 0;
+        return (isStoredOnce ? write.firstStored() : LossCheck.published(write)) < later.sent
+                || OrderCheck.precedes(write, later);
     }
 }

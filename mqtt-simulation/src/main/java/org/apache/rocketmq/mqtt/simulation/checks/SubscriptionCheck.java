@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.simulation.checks;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 
 import java.util.List;
+import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.Delivery;
 import org.apache.rocketmq.mqtt.simulation.history.History;
 import org.apache.rocketmq.mqtt.simulation.history.Message;
@@ -51,6 +52,13 @@ record SubscriptionCheck(History history, Excuses excuses, Verdict verdict) {
                     () -> excuses.olderThanConnection(delivery, matching.get(0)),
                     () -> delivery + ", although it is older than this connection");
         }
+        if (message.qos > 0
+                && message.isDirect()
+                && message.stored.size() == 1
+                && !delivery.retained
+                && !delivery.dup) {
+            checkSkipped(session, delivery, matching);
+        }
         long expired = LossCheck.published(message) + message.expirySeconds * SECOND + Checks.PROMPT;
         if (message.expirySeconds > 0
                 && !delivery.dup
@@ -61,6 +69,26 @@ record SubscriptionCheck(History history, Excuses excuses, Verdict verdict) {
                     delivery.at < expired,
                     () -> excuses.clocks(message.sent, delivery.at).or(() -> excuses.heldUp(delivery)),
                     () -> delivery + ", after its lifetime of " + message.expirySeconds + " s");
+        }
+    }
+
+    /** A connection skips what was published while a subscription of QoS 0 was away. A higher QoS does not bring it back. */
+    private void checkSkipped(Session session, Delivery delivery, List<Subscription> matching) {
+        Message message = delivery.message;
+        for (Connection earlier : session.connections) {
+            long skipped = earlier.accepted + SECOND / 10;
+            if (earlier.opened > message.acknowledged
+                    && earlier.opened < delivery.connection.opened
+                    && earlier.isReceiving(earlier.accepted, skipped)) {
+                verdict.check(
+                        "skipped-returns",
+                        matching.stream()
+                                .anyMatch(each -> each.type != Subscription.Type.PLAIN
+                                        || each.qosSince(message, skipped).anyMatch(qos -> qos > 0)),
+                        () -> excuses.slow(earlier, message.sent, delivery.at)
+                                .or(() -> excuses.noRoom(earlier, earlier.accepted, skipped)),
+                        () -> delivery + ", although " + earlier + " has skipped it");
+            }
         }
     }
 

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.History;
+import org.apache.rocketmq.mqtt.simulation.history.LeaseEnd;
 import org.apache.rocketmq.mqtt.simulation.history.Message;
 import org.apache.rocketmq.mqtt.simulation.history.Times;
 
@@ -19,11 +20,22 @@ record WillCheck(History history, Excuses excuses, Verdict verdict) {
     private static final long MARGIN = SECOND * 3 / 2;
 
     void run() {
+        history.leaseEnds.forEach(this::checkLease);
         for (Connection connection : history.connections) {
             if (connection.will != null && connection.accepted != NEVER) {
                 check(connection, connection.will);
             }
         }
+    }
+
+    /** A gateway can crash just after a renewal. The other half of the manual's second is for assigning its wills. */
+    private void checkLease(LeaseEnd lease) {
+        verdict.check(
+                "lease-late",
+                lease.ended() < lease.renewed() + excuses.lease() + SECOND / 2,
+                () -> excuses.lateLease(lease),
+                () -> "The lease of " + lease.node() + " was renewed at " + Times.text(lease.renewed())
+                        + ", and ended at " + Times.text(lease.ended()));
     }
 
     private void check(Connection connection, Message will) {

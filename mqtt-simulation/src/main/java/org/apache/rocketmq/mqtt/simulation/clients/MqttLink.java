@@ -80,6 +80,7 @@ final class MqttLink extends Link<MqttMessage> {
             pings.remove().answer(environment.now());
         } else if (type == MqttMessageType.DISCONNECT
                 || (type == MqttMessageType.CONNACK && Packets.reasonCode(packet) != 0)) {
+            connection.gotDisconnect = type == MqttMessageType.DISCONNECT;
             lose(Packets.describe(packet));
         } else if (connection.end == null) {
             environment.note(connection.client, "gets " + Packets.describe(packet));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.cluster;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,10 +37,11 @@ public record Variant(List<BrokerSetup> brokers, SortedMap<String, String> keys)
         }
         sometimes(random, 20, keys, "maxFileLightQueues", "4", "30"); // buckets, at once or during the run
         sometimes(random, 20, keys, "deliverFromMemory", "false");
-        sometimes(random, 30, keys, "nodeLeaseMs", "4000", "4000", "25000");
+        sometimes(random, 50, keys, "nodeLeaseMs", "4000", "4000", "4000", "4000", "25000");
         sometimes(random, 20, keys, "maxInflight", "1", "4");
         sometimes(random, 15, keys, "routeGraceMs", "0", "500");
         sometimes(random, 15, keys, "retryIntervalSeconds", "5");
+        sometimes(random, 20, keys, "storeTimeoutMs", "4000", "4000", "30000");
         sometimes(random, 20, keys, "snapshotEntries", "100");
         sometimes(random, 15, keys, "clientEvents", "true");
         sometimes(random, 30, keys, "nettyWorkerThreadNum", "1");
@@ -48,6 +50,22 @@ public record Variant(List<BrokerSetup> brokers, SortedMap<String, String> keys)
         }
         sometimes(random, 10, keys, "compatibleWith", "9dc8cae3", "9dc8cae3", "d44a9946");
         return new Variant(brokers, keys);
+    }
+
+    public Duration lease() {
+        return Duration.ofMillis(Long.parseLong(keys.getOrDefault("nodeLeaseMs", "10000")));
+    }
+
+    public Duration retryInterval() {
+        return Duration.ofSeconds(Long.parseLong(keys.getOrDefault("retryIntervalSeconds", "30")));
+    }
+
+    /** Whether each new master has all acknowledged messages of clients (docs/existing-cluster.md). */
+    public boolean survivesFailover() {
+        return keys.containsKey("waitForSlave")
+                || brokers.stream()
+                        .map(BrokerSetup::replication)
+                        .allMatch(each -> each == Replication.CONTROLLER || each == Replication.NONE);
     }
 
     /** The formats that the gateways may use. */

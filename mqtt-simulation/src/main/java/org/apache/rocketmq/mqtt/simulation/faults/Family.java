@@ -22,5 +22,7 @@ public enum Family {
     BROKER_LINK,
     CLIENT_LINK,
     /** A gateway loses several kinds of links at once. */
-    ISOLATION
+    ISOLATION,
+    /** A gateway loses its lease and goes on running, often while its broker is away too. */
+    LEASE
 }

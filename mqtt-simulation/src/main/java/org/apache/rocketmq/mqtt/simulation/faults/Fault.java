@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.simulation.faults;
 
 import java.time.Duration;
 import java.util.List;
+import org.apache.rocketmq.mqtt.simulation.checks.Disturbance;
 import org.apache.rocketmq.mqtt.simulation.cluster.Cluster;
 import org.apache.rocketmq.mqtt.simulation.kernel.Step;
 
@@ -10,6 +11,11 @@ import org.apache.rocketmq.mqtt.simulation.kernel.Step;
 public sealed interface Fault extends Step
         permits ClockFault, MemberFault, NameServerFault, NetworkFault, ServerFault, StorageFault {
     Duration lasts();
+
+    /** The index of the gateway that it hits, or {@link Disturbance#ANY}. */
+    default int gateway() {
+        return Disturbance.ANY;
+    }
 
     /** The same fault with another duration. */
     Fault lasting(Duration time);

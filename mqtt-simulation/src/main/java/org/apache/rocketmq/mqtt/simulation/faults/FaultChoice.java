@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.simulation.cluster.Cluster;
+import org.apache.rocketmq.mqtt.simulation.cluster.Variant;
 import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerFault;
 
 /** Chooses the faults of a run. */
@@ -14,13 +15,15 @@ public final class FaultChoice {
     private static final int FIRST_MILLIS = 2_000;
     private static final int MOST_FAULTS = 6;
     private static final int MOST_DRIFT_PER_MILLE = 40;
+    /** Two longer leases in a row take long to simulate. */
+    private static final Duration SHORT_LEASE = Duration.ofSeconds(5);
 
     private final RandomGenerator random;
-    private final int brokers;
+    private final Variant variant;
 
-    public FaultChoice(RandomGenerator random, int brokers) {
+    public FaultChoice(RandomGenerator random, Variant variant) {
         this.random = random;
-        this.brokers = brokers;
+        this.variant = variant;
     }
 
     /** One seed in ten has none, and one in ten all. */
@@ -28,18 +31,26 @@ public final class FaultChoice {
         return switch (random.nextInt(10)) {
             case 0 -> List.of();
             case 1 -> List.of(Family.values());
-            default ->
-                Stream.generate(() -> oneOf(Family.values()))
-                        .limit(random.nextInt(1, 5))
-                        .toList();
+            default -> Stream.generate(this::family).limit(random.nextInt(1, 5)).toList();
         };
+    }
+
+    /** Prefers the families after which another server has the role of the failed one. */
+    private Family family() {
+        boolean hasController = variant.brokers().stream()
+                .anyMatch(broker -> broker.replication().hasController());
+        return random.nextInt(6) == 0
+                ? oneOf(Family.LEASE, hasController ? Family.FAILOVER : Family.LEASE)
+                : oneOf(Family.values());
     }
 
     /** The faults begin within the given time. Many begin during the previous one, or while the cluster recovers from it. */
     public List<Fault> faults(List<Family> families, Duration begin, long millis) {
         List<Fault> faults = new ArrayList<>();
         long next = millis;
-        for (int left = families.isEmpty() ? 0 : 1 + random.nextInt(MOST_FAULTS); left > 0; left--) {
+        for (int left = families.isEmpty() ? 0 : 1 + random.nextInt(MOST_FAULTS);
+                left > 0 && faults.size() < MOST_FAULTS;
+                left--) {
             long at = next < millis ? next : random.nextLong(FIRST_MILLIS, millis);
             Duration lasts = Durations.random(random);
             faults.addAll(of(families.get(random.nextInt(families.size())), begin.plusMillis(at), lasts));
@@ -56,7 +67,7 @@ public final class FaultChoice {
         Target gateway = Target.gateway(random.nextInt(Cluster.GATEWAYS));
         Target peer = Target.gateway(gateway.index() + 1);
         Target otherPeer = Target.gateway(gateway.index() + 2);
-        Target master = Target.master(random.nextInt(brokers));
+        Target master = Target.master(random.nextInt(variant.brokers().size()));
         Target follower = new Target(Target.Role.FOLLOWER, random.nextInt(Cluster.MEMBERS - 1));
         return switch (family) {
             case CRASH ->
@@ -85,7 +96,12 @@ public final class FaultChoice {
                         lasts));
             case BROKER -> List.of(new StorageFault(at, master, oneOf(BrokerFault.values()), lasts));
             case FAILOVER -> failover(at, master, lasts);
-            case INDEX -> List.of(new StorageFault(at, master, BrokerFault.INDEX_LAG, lasts));
+            case INDEX ->
+                List.of(new StorageFault(
+                        at,
+                        master,
+                        oneOf(BrokerFault.INDEX_LAG, BrokerFault.INDEX_LAG, BrokerFault.MISSED_WAKE_UPS),
+                        lasts));
             case NAME_SERVER ->
                 random.nextInt(3) == 0
                         ? cut(at, gateway, List.of(Target.NAME_SERVER), lasts)
@@ -102,6 +118,9 @@ public final class FaultChoice {
                 cut(at, gateway, oneOf(List.of(peer), List.of(otherPeer), List.of(peer, otherPeer)), lasts);
             case BROKER_LINK -> cut(at, gateway, List.of(master), lasts);
             case CLIENT_LINK -> cut(at, oneOf(gateway, gateway, Target.FRONT), List.of(Target.CLIENTS), lasts);
+            case LEASE ->
+                leaseLoss(
+                        at, gateway, oneOf(List.of(Target.MEMBERS), List.of(Target.MEMBERS, peer, otherPeer)), master);
             case ISOLATION ->
                 cut(
                         at,
@@ -127,9 +146,40 @@ public final class FaultChoice {
                 lasts));
     }
 
+    /**
+     * While the broker is away too, work that began under the old lease waits until the gateway has a new one. That
+     * work may be what the gateway has just taken over from a crashed one.
+     */
+    private List<Fault> leaseLoss(Duration at, Target gateway, List<Target> others, Target master) {
+        Duration lease = variant.lease();
+        Duration lasts = lease.plusMillis(random.nextInt(oneOf(500, 3_000)));
+        NetworkFault.How how = oneOf(NetworkFault.How.PARTITION, NetworkFault.How.MUTE);
+        if (random.nextBoolean()) {
+            return List.of(
+                    random.nextInt(4) == 0
+                            ? new ServerFault(at, gateway, ServerFault.How.PAUSE, lasts)
+                            : new NetworkFault(at, gateway, others, how, lasts));
+        }
+        List<Fault> faults = new ArrayList<>();
+        Duration begin = at;
+        if (lease.compareTo(SHORT_LEASE) <= 0 || random.nextInt(8) == 0) {
+            faults.add(new ServerFault(at, Target.gateway(gateway.index() + 1), ServerFault.How.CRASH, lasts));
+            begin = at.plus(lease).plusMillis(random.nextInt(300));
+        }
+        Duration lead = Duration.ofMillis(random.nextInt(500, FIRST_MILLIS));
+        faults.add(new NetworkFault(
+                begin.minus(lead),
+                gateway,
+                List.of(master),
+                oneOf(how, NetworkFault.How.DEAF),
+                lead.plus(lasts).plusMillis(random.nextInt(500, 3_000))));
+        faults.add(new NetworkFault(begin, gateway, others, how, lasts));
+        return faults;
+    }
+
     /** A master that only the controller cannot reach is replaced while it still takes messages. */
     private List<Fault> failover(Duration at, Target master, Duration lasts) {
-        Duration lag = Duration.ofMillis(random.nextInt(10, 3_000));
+        Duration lag = Duration.ofMillis(random.nextInt(10, oneOf(3_000, 6_000)));
         return List.of(
                 new StorageFault(at, master, BrokerFault.REPLICATION_LAG, lag.multipliedBy(2)),
                 random.nextInt(4) == 0

@@ -69,6 +69,11 @@ public record NetworkFault(Duration at, Target from, List<Target> to, How how, D
     }
 
     @Override
+    public int gateway() {
+        return from.gatewayOrAny();
+    }
+
+    @Override
     public Fault lasting(Duration time) {
         return new NetworkFault(at, from, to, how, time);
     }

@@ -58,6 +58,11 @@ public record ServerFault(Duration at, Target server, How how, Duration lasts) i
     }
 
     @Override
+    public int gateway() {
+        return server.gatewayOrAny();
+    }
+
+    @Override
     public Fault lasting(Duration time) {
         return new ServerFault(at, server, how, time);
     }

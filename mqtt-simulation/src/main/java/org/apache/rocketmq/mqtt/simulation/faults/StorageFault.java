@@ -13,9 +13,11 @@ public record StorageFault(Duration at, Target master, BrokerFault how, Duration
     @Override
     public void inject(Cluster cluster, FaultLog log) {
         master.broker(cluster).inject(how, lasts);
-        Kind kind = how == BrokerFault.INDEX_LAG || how == BrokerFault.MISSED_WAKE_UPS
-                ? Kind.INDEX_LAG
-                : Kind.BROKER_FAILED;
+        Kind kind = switch (how) {
+            case INDEX_LAG -> Kind.INDEX_LAG;
+            case MISSED_WAKE_UPS -> Kind.MISSED_WAKE_UPS;
+            default -> Kind.BROKER_FAILED;
+        };
         log.add(kind, Disturbance.ANY, Disturbance.ANY, lasts, cluster.rocketMq()::isHealthy);
     }
 

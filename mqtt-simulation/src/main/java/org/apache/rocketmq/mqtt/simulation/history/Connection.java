@@ -54,6 +54,8 @@ public final class Connection {
 
     public @Nullable End end;
     public String reason = "no reason";
+    /** The server sends a DISCONNECT of MQTT 5.0 at a takeover [MQTT5-3.1.4-3], unless it has read that of the client. */
+    public boolean gotDisconnect;
 
     Connection(Profile client, int gateway, long opened) {
         this.client = client;

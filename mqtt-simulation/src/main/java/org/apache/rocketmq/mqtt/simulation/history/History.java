@@ -18,6 +18,7 @@ public final class History {
     public final List<Message> messages = new ArrayList<>();
     public final List<Connection> connections = new ArrayList<>();
     public final List<Session> sessions = new ArrayList<>();
+    public final List<LeaseEnd> leaseEnds = new ArrayList<>();
     /** Breaches of the protocol that a client saw in a single packet. */
     public final List<String> protocolErrors = new ArrayList<>();
     /** When the faults and the steps were over. */

@@ -7,15 +7,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.internal.RouteCopy;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.meta.client.Metadata;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.ClusterState;
+import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Entry;
 import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.command.Reply;
 import org.apache.rocketmq.mqtt.meta.state.MetaState;
+import org.apache.rocketmq.mqtt.simulation.history.LeaseEnd;
 import org.apache.rocketmq.mqtt.simulation.kernel.SimProcess;
 import org.apache.rocketmq.mqtt.simulation.kernel.World;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +39,8 @@ final class MetaChecks {
     private final List<Gateway> gateways = new ArrayList<>();
     private final List<BiConsumer<Entry, Reply>> listeners = new ArrayList<>();
 
+    private final Map<String, Long> renewals = new HashMap<>();
+    private Consumer<LeaseEnd> leaseEnds = end -> {};
     private MetaState committed = MetaState.open(new MemoryStorage());
     private ClusterState cluster = ClusterState.UNKNOWN;
 
@@ -50,6 +55,10 @@ final class MetaChecks {
 
     void onCommit(BiConsumer<Entry, Reply> listener) {
         listeners.add(listener);
+    }
+
+    void onLeaseEnd(Consumer<LeaseEnd> listener) {
+        leaseEnds = listener;
     }
 
     /** The state of the member that has applied most. */
@@ -73,7 +82,9 @@ final class MetaChecks {
         sequences.put(entry.sender(), entry.sequence());
         Answer.RouteDelta delta = (Answer.RouteDelta) state.query(
                 new Query.RouteChanges("", RouteCopy.NO_RUN, reply.revision(), 1, null, cluster.revision()));
+        ClusterState before = cluster;
         cluster = Objects.requireNonNullElse(delta.clusterState(), cluster);
+        recordLeases(entry, before);
         for (int i = 0; i < reply.results().size(); i++) {
             LOG.debug(
                     "entry {}: {} -> {}",
@@ -85,6 +96,23 @@ final class MetaChecks {
         gateways.removeIf(gateway -> !gateway.process.isAlive());
         gateways.forEach(this::checkLease);
         listeners.forEach(listener -> listener.accept(entry, reply));
+    }
+
+    private void recordLeases(Entry entry, ClusterState before) {
+        for (Command command : entry.commands()) {
+            if (command instanceof Command.RenewNode renewal) {
+                renewals.put(renewal.node(), world.nanos());
+            } else if (command instanceof Command.JoinNode join) {
+                renewals.put(join.node(), world.nanos());
+            } else if (command instanceof Command.ExpireNodes) {
+                before.nodes().stream()
+                        .map(node -> node.name())
+                        .filter(name -> cluster.nodes().stream()
+                                .noneMatch(node -> node.name().equals(name)))
+                        .forEach(name ->
+                                leaseEnds.accept(new LeaseEnd(name, renewals.getOrDefault(name, 0L), world.nanos())));
+            }
+        }
     }
 
     private void checkLease(Gateway gateway) {

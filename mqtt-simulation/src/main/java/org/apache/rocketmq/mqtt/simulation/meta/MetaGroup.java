@@ -16,6 +16,7 @@ import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Entry;
 import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.command.Reply;
+import org.apache.rocketmq.mqtt.simulation.history.LeaseEnd;
 import org.apache.rocketmq.mqtt.simulation.kernel.Machine;
 import org.apache.rocketmq.mqtt.simulation.kernel.SimProcess;
 import org.apache.rocketmq.mqtt.simulation.kernel.World;
@@ -124,6 +125,10 @@ public final class MetaGroup {
     /** Answers from all entries that any member has applied. */
     public Answer ask(Query query) {
         return checks.committed().query(query);
+    }
+
+    public void onLeaseEnd(Consumer<LeaseEnd> listener) {
+        checks.onLeaseEnd(listener);
     }
 
     /** Tells each entry once, when the first member has applied it. */

@@ -8,6 +8,7 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.simulation.clients.ClientStep;
+import org.apache.rocketmq.mqtt.simulation.clients.Scenes;
 import org.apache.rocketmq.mqtt.simulation.clients.Workload;
 import org.apache.rocketmq.mqtt.simulation.cluster.Variant;
 import org.apache.rocketmq.mqtt.simulation.faults.Family;
@@ -39,15 +40,18 @@ public final class Plans {
     public static Plan<Variant> of(long seed, @Nullable Variant wanted, @Nullable List<Family> families) {
         Variant variant = wanted == null ? Variant.random(new SeededRandom(seed, "variant")) : wanted;
         long millis = new SeededRandom(seed, "length").nextInt(SHORTEST_MILLIS, LONGEST_MILLIS);
-        FaultChoice choice = new FaultChoice(
-                new SeededRandom(seed, "faults"), variant.brokers().size());
+        FaultChoice choice = new FaultChoice(new SeededRandom(seed, "faults"), variant);
         List<Fault> faults = choice.faults(families == null ? choice.families() : families, BEGIN, millis);
         Workload workload = new Workload(new SeededRandom(seed, "workload"), variant.features());
         List<ClientStep> load = new ArrayList<>(workload.steps(Duration.ofMillis(millis)));
+        Scenes scenes = new Scenes(new SeededRandom(seed, "scenes"), millis);
+        scenes.addUsual(variant.retryInterval().toMillis());
         for (Fault fault : faults) {
             Duration from = fault.at().minus(BEGIN);
             load.addAll(workload.during(from, from.plus(fault.lasts())));
+            scenes.addForFault(from.toMillis(), from.plus(fault.lasts()).toMillis(), fault.gateway());
         }
+        load.addAll(scenes.steps());
         List<Duration> begins =
                 faults.stream().map(fault -> fault.at().minus(BEGIN)).toList();
         load.addAll(workload.interruptions(new SeededRandom(seed, "interruptions"))

@@ -142,7 +142,7 @@ public final class Run {
                 plan.variant().brokers().size(),
                 settings.connect().maxInflight(),
                 plan.variant().features(),
-                plan.variant().keys().containsKey("waitForSlave")
+                plan.variant().survivesFailover()
                         && plan.steps().stream()
                                 .noneMatch(step ->
                                         step instanceof StorageFault fault && fault.how() == BrokerFault.POWER_LOSS));
@@ -156,6 +156,7 @@ public final class Run {
         rocketMq.onDestroyed(history::destroyed, history::entryDestroyed);
         rocketMq.onStored(message -> history.stored(message.topic(), message.properties(), message.body()));
         rocketMq.onLost((message, isLost) -> history.lost(message.topic(), message.body(), isLost));
+        cluster.metadata().onLeaseEnd(history.leaseEnds::add);
         return clients;
     }
 

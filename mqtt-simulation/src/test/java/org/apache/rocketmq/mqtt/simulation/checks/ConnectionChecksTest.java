@@ -4,11 +4,13 @@ package org.apache.rocketmq.mqtt.simulation.checks;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.ANY;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_CRASHED;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.META_CUT;
+import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Objects;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.Connection.End;
+import org.apache.rocketmq.mqtt.simulation.history.LeaseEnd;
 import org.apache.rocketmq.mqtt.simulation.history.Message;
 import org.apache.rocketmq.mqtt.simulation.history.Profile;
 import org.apache.rocketmq.mqtt.simulation.history.Request;
@@ -111,6 +113,33 @@ class ConnectionChecksTest {
         publishWill(client);
         story.store(message);
         assertThat(story.findings()).containsExactly("will-overtakes");
+    }
+
+    @Test
+    void wantsALeaseToEndInTimeUnlessTheLeaderFails() {
+        story.history.leaseEnds.add(new LeaseEnd("gateway-1", 0, 11 * SECOND));
+        story.fault(META_CUT, 1, 20);
+        assertThat(story.findings()).containsExactly("lease-late");
+        story.fault(META_CUT, ANY, 1);
+        assertThat(story.findings()).isEmpty();
+    }
+
+    @Test
+    void findsAWaitOfASecondInAHealthyCluster() {
+        Request request = story.publisher.ask("PUBLISH", false, story.history.now());
+        story.pass(1);
+        request.answer(story.history.now());
+        assertThat(story.findings()).containsExactly("publish-slow");
+    }
+
+    @Test
+    void wantsTheProgressOfAGatewayThatOnlyLacksTheMetadata() {
+        Connection client = story.subscriber("a/+", 1);
+        story.fault(META_CUT, 1, 20);
+        Message message = story.publish("a/1", 1);
+        story.deliver(message, client);
+        story.deliver(message, story.reconnect(client, End.CLOSED, 1));
+        assertThat(story.findings()).containsExactly("repeated");
     }
 
     @Test

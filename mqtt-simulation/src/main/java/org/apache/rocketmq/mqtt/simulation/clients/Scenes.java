@@ -1,0 +1,238 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.clients;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.random.RandomGenerator;
+import org.apache.rocketmq.mqtt.simulation.clients.Action.Leave.SessionEnd;
+import org.apache.rocketmq.mqtt.simulation.clients.Content.Option;
+import org.apache.rocketmq.mqtt.simulation.history.Connection;
+import org.apache.rocketmq.mqtt.simulation.history.Connection.End;
+import org.apache.rocketmq.mqtt.simulation.history.Profile;
+import org.apache.rocketmq.mqtt.simulation.history.Profile.Protocol;
+
+/**
+ * Draws series of steps with their own clients and topics. The {@link Workload} spreads its steps over all clients, so
+ * it rarely brings several to one session or to the gateway that has a fault. Times are in milliseconds.
+ */
+public final class Scenes {
+
+    private static final int ADDRESSES = 4;
+    private static final int STREAM_MESSAGES = 12;
+    /** A fault excuses nothing this long after its end. */
+    private static final int RECOVERED_MILLIS = 6_500;
+
+    private final RandomGenerator random;
+    private final long length;
+    private final List<ClientStep> steps = new ArrayList<>();
+    private int names;
+
+    /** @param length of the usual load */
+    public Scenes(RandomGenerator random, long length) {
+        this.length = length;
+        this.random = random;
+    }
+
+    public List<ClientStep> steps() {
+        return List.copyOf(steps);
+    }
+
+    /** Adds scenes that need no fault. */
+    public void addUsual(long retryInterval) {
+        if (oneIn(2)) {
+            roamingSubscriber(random.nextLong(length - 3_000));
+        }
+        if (oneIn(3)) {
+            roamingPublisher(random.nextLong(length));
+        }
+        if (retryInterval < length / 2 || oneIn(50)) {
+            long from = random.nextLong(1_000, length / 3);
+            deadLink(from, from + random.nextLong(retryInterval, 4 * retryInterval));
+        }
+    }
+
+    /** @param gateway the one that the fault hits, or {@link Connection#UNKNOWN_GATEWAY} */
+    public void addForFault(long from, long to, int gateway) {
+        int address = gateway == Connection.UNKNOWN_GATEWAY ? random.nextInt(ADDRESSES) : gateway;
+        boolean isLong = to - from > 3_000;
+        if (oneIn(isLong && address == gateway ? 2 : 8)) {
+            wills(from, address);
+        }
+        if (to + RECOVERED_MILLIS < length && !oneIn(3)) {
+            roamingPublisher(to + RECOVERED_MILLIS);
+        }
+        switch (random.nextInt(isLong ? 5 : 15)) {
+            case 0 -> publisher(from, to, address);
+            case 1 -> subscriber(from, to, address);
+            case 2 -> group(from, to, address);
+            default -> {}
+        }
+    }
+
+    /** Several clients vanish together. Others connect again at once, so that their wills wait for no lease. */
+    private void wills(long time, int address) {
+        End how = pick(End.SILENT, End.SILENT, End.SILENT, End.CLOSED);
+        for (int i = random.nextInt(3, 6); i > 0; i--) {
+            Profile client = new Profile("s" + names++, protocol(), address, 0, 30, 20, random.nextInt(1, 3), 0);
+            add(time - 1_000, new Action.Connect(client));
+            add(time - random.nextInt(1, 10), new Action.Leave(client, how, 60_000, 0));
+        }
+    }
+
+    /** A client publishes throughout a fault of its gateway, also to filters that are new. */
+    private void publisher(long from, long to, int address) {
+        Profile publisher = client(address);
+        Profile subscriber = client(otherThan(address));
+        stream(from, to, publisher, subscribe(from, subscriber));
+        for (long time : List.of(random.nextLong(from, to + 1), (3 * from + to) / 4)) {
+            String topic = newTopic();
+            add(time, new Action.Subscribe(subscriber, topic + "/#", 1, List.of(publish(publisher, topic, qos()))));
+        }
+    }
+
+    private void subscriber(long from, long to, int address) {
+        Profile subscriber = client(address);
+        stream(from, to, client(random.nextInt(ADDRESSES)), subscribe(from, subscriber));
+        if (oneIn(2)) {
+            add(random.nextLong(from, to + 1), leave(subscriber, pick(0, 5, 700)));
+        }
+    }
+
+    /** The gateway of the first member reads the group. An idle group learns of a fault from no failed write. */
+    private void group(long from, long to, int address) {
+        String topic = newTopic();
+        String filter = pick("$share/s", "$oshare/s") + names + "/" + topic;
+        int qos = qos();
+        add(from - 1_500, new Action.Subscribe(client(address), filter, qos, List.of()));
+        add(from - 1_000, new Action.Subscribe(client(otherThan(address)), filter, qos, List.of()));
+        Profile publisher = client(random.nextInt(ADDRESSES));
+        if (oneIn(2)) {
+            stream(from, to, publisher, topic);
+        } else {
+            add(to + RECOVERED_MILLIS, publish(publisher, topic, qos));
+        }
+    }
+
+    private void deadLink(long from, long to) {
+        Profile subscriber =
+                new Profile("s" + names++, protocol(), random.nextInt(ADDRESSES), Profile.LASTING, 120, 4, 0, 0);
+        stream(from, to, client(random.nextInt(ADDRESSES)), subscribe(from, subscriber));
+        int millis = (int) (to - from);
+        add(
+                from,
+                oneIn(3)
+                        ? new Action.Stall(subscriber, Action.Stall.Way.IS_SILENT, millis)
+                        : new Action.Leave(subscriber, End.SILENT, millis, random.nextInt(ADDRESSES)));
+    }
+
+    /** A session has many short connections, and each must continue with the state that the last one has left. */
+    private void roamingSubscriber(long from) {
+        Profile subscriber = persistentClient();
+        Profile publisher = client(random.nextInt(ADDRESSES));
+        String topic = newTopic();
+        String secondFilter = oneIn(3) ? topic + "/#" : topic;
+        long time = from;
+        for (int left = random.nextInt(4, 9); left > 0; left--) {
+            if (time == from || oneIn(2)) {
+                add(time, new Action.Subscribe(subscriber, pick(topic, secondFilter), pick(0, 0, 1, 1, 2), List.of()));
+            }
+            time += 200;
+            for (int i = pick(0, 0, 1, 3); i > 0; i--) {
+                time += 20;
+                add(time, publish(publisher, topic, pick(0, 1, 1, 1, 2)));
+            }
+            time += pick(0, 3, 10, 100);
+            int away = pick(0, 0, 2, 400, 400, 400);
+            add(time, leave(subscriber, away));
+            if (!oneIn(3)) {
+                add(time + away / 2, publish(publisher, topic, qos()));
+            }
+            time += away + pick(20, 300, 300);
+        }
+    }
+
+    /** A client loses its connections before the answers come. Another one uses the topic until it sends again. */
+    private void roamingPublisher(long from) {
+        Profile publisher = persistentClient();
+        Profile other = Profile.of("s" + names++, Protocol.MQTT5, random.nextInt(ADDRESSES), 0);
+        String topic = newTopic();
+        Content content = new Content(List.of(topic), pick(1, 2, 2), pick(Option.NONE, Option.RETAIN), 0);
+        add(from - 200, new Action.Connect(publisher));
+        long time = from;
+        for (int left = random.nextInt(1, 4); left > 0; left--) {
+            add(time, new Action.Publish(publisher, content));
+            add(time + pick(0, 1, 4), leave(publisher, pick(0, 200, 200)));
+            add(time + 100, new Action.Publish(other, content));
+            add(time + 500, new Action.Subscribe(other, topic, 1, List.of(new Action.Unsubscribe(other, topic))));
+            time += 1_300;
+        }
+    }
+
+    private Profile persistentClient() {
+        return Profile.of("s" + names++, protocol(), random.nextInt(ADDRESSES), Profile.LASTING);
+    }
+
+    /** Returns the topic of a subscription that begins well before the time. */
+    private String subscribe(long time, Profile subscriber) {
+        String topic = newTopic();
+        add(time - 1_000, new Action.Subscribe(subscriber, topic, qos(), List.of()));
+        return topic;
+    }
+
+    /** Single messages from just before a time span until just after it. */
+    private void stream(long from, long to, Profile publisher, String topic) {
+        Action publish = publish(publisher, topic, pick(0, 1, 1, 1, 1, 2, 2));
+        add(from - 500, publish);
+        random.longs(STREAM_MESSAGES, from - 50, to + 200).forEach(time -> add(time, publish));
+    }
+
+    private Action leave(Profile client, int awayMillis) {
+        End how = pick(End.DISCONNECTED, End.DISCONNECTED, End.CLOSED, End.SILENT, End.SILENT);
+        boolean endsSession = how == End.DISCONNECTED && client.isMqtt5() && client.isPersistent() && oneIn(2);
+        return new Action.Leave(
+                client,
+                how,
+                awayMillis,
+                random.nextInt(ADDRESSES),
+                endsSession ? SessionEnd.EXPIRY_ZERO : SessionEnd.NONE,
+                false);
+    }
+
+    private static Action publish(Profile client, String topic, int qos) {
+        return new Action.Publish(client, Content.of(topic, qos));
+    }
+
+    private Profile client(int address) {
+        return new Profile("s" + names++, protocol(), address, oneIn(5) ? 0 : Profile.LASTING, 30, 20, 0, 0);
+    }
+
+    private int otherThan(int address) {
+        return (address + random.nextInt(1, ADDRESSES)) % ADDRESSES;
+    }
+
+    private String newTopic() {
+        return pick("a/s", "b/s") + names++;
+    }
+
+    private Protocol protocol() {
+        return pick(Protocol.MQTT3, Protocol.MQTT5);
+    }
+
+    private int qos() {
+        return pick(1, 1, 2);
+    }
+
+    private void add(long time, Action action) {
+        steps.add(new ClientStep(Duration.ofMillis(Math.max(0, time)), action));
+    }
+
+    private boolean oneIn(int cases) {
+        return random.nextInt(cases) == 0;
+    }
+
+    @SafeVarargs
+    private <T> T pick(T... choices) {
+        return choices[random.nextInt(choices.length)];
+    }
+}
