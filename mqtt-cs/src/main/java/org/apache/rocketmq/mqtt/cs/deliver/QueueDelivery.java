@@ -249,8 +249,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         }
         if (isRetry(next) && copies().isAcknowledged(next)) {
             context.meters.acknowledgedCopies.increment();
-            source.advance(next);
-            context.writer.progressed(this); // the next connection does not know that the copy is acknowledged
+            skip(next);
             return Result.SKIPPED;
         }
         if (qos != Qos.AT_MOST_ONCE && window.room() == 0) {
@@ -271,6 +270,12 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         }
         send(next, qos, subscription.optionsWith(others));
         return Result.SENT;
+    }
+
+    /** Passes the result of the last {@link #peek}, also for the next connection. */
+    void skip(StoredMessage next) {
+        Objects.requireNonNull(cursor).advance(next);
+        context.writer.progressed(this);
     }
 
     private void send(StoredMessage stored, Qos qos, List<SubscriptionOptions> options) {

@@ -152,6 +152,11 @@ final class QueueMerge extends MessageSource {
                 setEarliest(second.queue);
             } else if (second != null && positionOf(second.queue) != limit) {
                 changed(second.queue);
+            } else if (first != null
+                    && next != null
+                    && first.subscription.maySkip(next.message())
+                    && others.anyMatch(each -> each.subscription.isConfirmed())) {
+                first.skip(next); // a SUBACK can take as long as a lease, and must not hold up the other filters
             } else {
                 setWaiting(second != null && !isPaused);
                 return null;

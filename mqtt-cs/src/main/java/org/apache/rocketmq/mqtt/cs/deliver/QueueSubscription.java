@@ -238,6 +238,16 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
         }
     }
 
+    boolean isConfirmed() {
+        return !awaitsConfirmation;
+    }
+
+    /** A message from before the SUBACK is not owed, unless the retained messages may have been read without it. */
+    boolean maySkip(Message message) {
+        boolean isBeforePrefetch = awaitsPrefetch && pauses == 1;
+        return awaitsConfirmation && (isBeforePrefetch || !message.retain());
+    }
+
     /** Whether the client gets this live message, or a later one of its topic, as a retained message. */
     private boolean isPrefetched(Message live) {
         return live.revision() > 0 && live.revision() <= prefetchedUpTo;

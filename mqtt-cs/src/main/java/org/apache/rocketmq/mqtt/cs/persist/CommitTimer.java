@@ -78,10 +78,7 @@ public final class CommitTimer implements Runnable {
 
     CompletionStage<Set<Integer>> write(Claim claim, List<SessionChange> changes) {
         CompletionStage<Set<Integer>> written = store.writeTaken(claim, changes);
-        if (changes.stream()
-                .noneMatch(SessionChange.Subscribed.class::isInstance)) { // that also waits for other gateways
-            lastWrite = written;
-        }
+        lastWrite = written;
         return written;
     }
 }

@@ -35,14 +35,14 @@ final class PendingSubscribe {
     /** The topic filters in the order of the packet. */
     final List<Request> requests;
 
-    private final Consumer<PendingSubscribe> onDecided;
+    private final Runnable onDecided;
 
     /** How many requests were handed out, and how many of those have no result yet. */
     private int begun;
 
     private int undecided;
 
-    /** Null until all requests are decided. */
+    /** Null until all requests are decided, also those of earlier packets. */
     RetainedSender.@Nullable Prefetch retained;
 
     @Nullable
@@ -80,7 +80,7 @@ final class PendingSubscribe {
         void decide(int result) {
             code = result == ReasonCode.SUCCESS ? wanted.qos().level() : result;
             if (--packet.undecided == 0) {
-                packet.onDecided.accept(packet);
+                packet.onDecided.run();
             }
         }
 
@@ -95,7 +95,7 @@ final class PendingSubscribe {
     }
 
     /** @param onDecided called whenever all requests of the slices so far are decided */
-    PendingSubscribe(Subscribe packet, Consumer<PendingSubscribe> onDecided) {
+    PendingSubscribe(Subscribe packet, Runnable onDecided) {
         this.onDecided = onDecided;
         this.packet = packet;
         this.order = OrderBy.wantedBy(packet.userProperties());

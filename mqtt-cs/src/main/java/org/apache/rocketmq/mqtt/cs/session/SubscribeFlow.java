@@ -152,9 +152,14 @@ final class SubscribeFlow {
         return null;
     }
 
-    private void decided(PendingSubscribe pending) {
-        if (!pending.hasNextSlice()) {
-            readRetained(pending);
+    /** A packet reads no retained messages behind an undecided one: newer ones would hold up the session until its SUBACK. */
+    private void decided() {
+        for (PendingSubscribe pending : List.copyOf(unanswered)) {
+            if (pending.hasNextSlice() || pending.undecided() > 0) {
+                break;
+            } else if (pending.retained == null) {
+                readRetained(pending);
+            }
         }
         scheduleSlice();
     }
@@ -212,6 +217,10 @@ final class SubscribeFlow {
         List<Request> open = pending.requests.stream()
                 .filter(request -> request.code == Request.UNDECIDED)
                 .toList();
+        if (open.isEmpty()) {
+            await(pending, 1); // an earlier packet has the deadline
+            return;
+        }
         TopicFilter filter = open.get(0).wanted.filter();
         SubscriptionState first = open.get(0).subscription;
         String obstacle = first == null ? "earlier packets of the client are not finished" : first.obstacle();

@@ -129,7 +129,8 @@ final class MetaRouteTable implements RouteTable, RouteCopy {
      * Lets the command of a caller add those filters that this node lacks. They have no subscriber then, so they stay for
      * the grace time, in which {@link #add} needs no command.
      *
-     * @param command sends the filters, which may be none; completes when every node uses their routes
+     * @param command sends the filters, which may be none; completes when this node's replica has them
+     * @return its result. Only {@link #add} waits for the other nodes, which can take as long as a lease
      */
     <T> CompletionStage<T> addWith(List<TopicFilter> filters, Function<List<TopicFilter>, CompletionStage<T>> command) {
         Map<TopicFilter, Route> begun = new LinkedHashMap<>();
@@ -145,7 +146,11 @@ final class MetaRouteTable implements RouteTable, RouteCopy {
             sent = command.apply(List.copyOf(begun.keySet()));
             routes.putAll(begun);
         }
-        return begun.isEmpty() ? sent : sent.whenComplete((done, fault) -> answered(begun, fault == null));
+        if (!begun.isEmpty()) {
+            CompletionStage<Void> unused = sent.thenCompose(done -> meta.knownToAll())
+                    .whenComplete((known, fault) -> answered(begun, fault == null));
+        }
+        return sent;
     }
 
     /** The failure may concern only the caller. Then other subscribers that wait for the filters must not fail. */

@@ -189,13 +189,13 @@ final class MetaSessionStore
         if (all.stream().noneMatch(SessionChange.Subscribed.class::isInstance)) {
             return meta.done(new Command.WriteSession(claim, all)).thenApply(MetaSessionStore::notTaken);
         }
-        return routes.addWith(routesOf(all), filters -> {
-            CompletionStage<Outcome> done = meta.done(
-                    filters.isEmpty()
-                            ? new Command.WriteSession(claim, all)
-                            : new Command.Subscribe(claim, all, filters));
-            return meta.knownToAll(done).thenCombine(done, (nothing, outcome) -> notTaken(outcome));
-        });
+        return routes.addWith(
+                routesOf(all),
+                filters -> meta.done(
+                                filters.isEmpty()
+                                        ? new Command.WriteSession(claim, all)
+                                        : new Command.Subscribe(claim, all, filters))
+                        .thenCompose(outcome -> meta.known(outcome).thenApply(here -> notTaken(outcome))));
     }
 
     /** The filters for which this node will need a route. That of a shared subscription belongs to its group. */

@@ -105,7 +105,7 @@ final class LateRoutesTest {
     }
 
     @Test
-    void routesAndStoredSubscriptionsWaitForANodeWithALease() {
+    void routesWaitForANodeWithALeaseButWritesDoNot() {
         Claim claim = done(quick.sessions().claim(CLIENT, false, null)).claim();
         TopicFilter stored = new TopicFilter("stored");
         CompletionStage<Void> added = quick.routes().add(FILTER);
@@ -114,14 +114,16 @@ final class LateRoutesTest {
                         claim,
                         List.of(new SessionChange.Subscribed(
                                 stored, Qos.AT_LEAST_ONCE, LmqNames.of(stored), StartPoint.EARLIEST)));
+        done(written);
+        CompletionStage<Void> addedWithWrite = quick.routes().add(stored);
 
         Awaitility.await().atMost(PATIENCE).until(() -> timeOuts.get() > 3);
         assertThat(added).isNotDone();
-        assertThat(written).isNotDone();
+        assertThat(addedWithWrite).isNotDone();
 
         slowLink.open.complete(null);
         done(added);
-        done(written);
+        done(addedWithWrite);
         assertThat(List.of(FILTER, stored)).allMatch(slow.routes()::mayHave);
     }
 
