@@ -146,7 +146,7 @@ public final class ServiceSession {
         if (rateLimiter != null) {
             rateLimiter.published(size);
         }
-        loop.throttle().published(inbound);
+        loop.throttle().published(inbound, 0);
         node.meters().published(message.qos()).increment();
         node.observer().published(message.topic(), id());
         trace(TraceStep.Kind.RECEIVED, message);

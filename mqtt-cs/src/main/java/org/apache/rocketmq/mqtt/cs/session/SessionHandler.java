@@ -344,7 +344,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
                     rateLimiter.published(
                             publish.topic().value().length() + publish.payload().size());
                 }
-                loop.throttle().published(inbound);
+                loop.throttle().published(inbound, client.keepAliveSeconds());
                 order.add(packet);
             }
             case PUBREL, SUBSCRIBE, UNSUBSCRIBE, PINGREQ, AUTH -> order.add(packet);

@@ -95,14 +95,18 @@ final class SlowedPublishersTest {
     }
 
     @Test
-    void keepsPausedClientsConnected() {
+    void answersThePingOfAPausedClientWithinHalfItsKeepAlive() {
         TestClient publisher = gateway.connect(connect("p", 1));
         look(FULL, 1_000);
-        publisher.send(publish("a", "1"), pingReq(), publish("a", "2"));
-        gateway.pass(Duration.ofMillis(1_900));
-        assertThat(publisher.isOpen()).isTrue();
-        gateway.pass(Duration.ofMillis(200));
-        assertThat(stored()).isEqualTo(2);
+        for (int i = 0; i < 32; i++) {
+            publisher.send(publish("a", "m"));
+        }
+        publisher.send(pingReq());
+        assertThat(stored()).isEqualTo(1);
+        for (int i = 0; i < 32; i++) {
+            gateway.pass(Duration.ofMillis(500).dividedBy(32));
+        }
+        assertThat(stored()).isEqualTo(32);
         assertThat(publisher.received()).containsExactly("PINGRESP");
         gateway.pass(Duration.ofSeconds(2));
         gateway.pass(Duration.ofSeconds(2));
