@@ -49,7 +49,7 @@ import org.slf4j.LoggerFactory;
 public final class WillPublisher {
 
     private static final Logger LOG = LoggerFactory.getLogger(WillPublisher.class);
-    private static final Backoff PAUSES = new Backoff(200, 10_000);
+    private static final Backoff PAUSES = new Backoff(200, 1_000);
 
     /** Only with a store that cannot discard a will. */
     private static final Duration DISCARD_MEMORY = Duration.ofSeconds(10);
