@@ -79,17 +79,17 @@ final class FencedWillTest {
         assertThat(fakes.store.appended()).isEmpty();
     }
 
-@Test
-void publishesAWillWithinASecondAfterALongFailure() {
-fakes.appends.breakDown();
-device.drop();
-for (int i = 0; i < 10; i++) {
-gateway.pass(Duration.ofSeconds(10));
-}
+    @Test
+    void publishesAWillWithinASecondAfterALongFailure() {
+        fakes.appends.breakDown();
+        device.drop();
+        for (int i = 0; i < 10; i++) {
+            gateway.pass(Duration.ofSeconds(10));
+        }
 
-fakes.appends.repair();
-gateway.pass(Duration.ofSeconds(1));
+        fakes.appends.repair();
+        gateway.pass(Duration.ofSeconds(1));
 
-assertThat(fakes.store.appended()).hasSize(1);
-}
+        assertThat(fakes.store.appended()).hasSize(1);
+    }
 }
