@@ -153,7 +153,9 @@ public final class BrokerCalls {
 
     private CompletionStage<PullResponse> pullFrom(
             Replica server, QueueAddress queue, PullFilter filter, long offset, int max, long holdMillis) {
-        return request(server, queue, supported(filter, queue.broker()), offset, max, holdMillis)
+        // Only its messages show whether a slave has another log, so it must not skip any in place of its master.
+boolean mayFilter = server.isMaster() || queue.broker().answers();
+return request(server, queue, mayFilter ? supported(filter, queue.broker()) : PullFilter.ALL, offset, max, holdMillis)
                 .thenApply(response -> pulled(queue, server, offset, response));
     }
 

@@ -28,6 +28,7 @@ import org.apache.rocketmq.remoting.protocol.ResponseCode;
 /** A name server and its brokers, and what a backend service or a checker can do with them. */
 public final class RocketMq {
     static final String CLUSTER = "DefaultCluster";
+private static final String DISPATCH_TOPIC = "MQTT_DISPATCH";
 
     private static final Duration SEND_TIMEOUT = Duration.ofSeconds(5);
 
@@ -165,7 +166,8 @@ public final class RocketMq {
         world.note("destroyed: message of " + lost.topic() + " at " + lost.offset());
         Reference reference = Reference.decode(lost.message);
         if (reference == null) {
-            boolean isCopy = messages().anyMatch(each -> Arrays.equals(each.body(), lost.body()));
+            // A copy for light queues does not replace the message: consumers do not read it.
+boolean isCopy = messages().filter(each -> !each.topic().equals(DISPATCH_TOPIC) || lost.topic().equals(DISPATCH_TOPIC)).anyMatch(each -> Arrays.equals(each.body(), lost.body()));
             (isCopy ? onEntryDestroyed : onDestroyed).accept(lost.body());
             return;
         }
