@@ -62,7 +62,8 @@ public final class Broker {
     volatile boolean mayUseDLedger = true; // until its configuration is known
     volatile boolean hasQueuesInRocksDb;
     volatile @Nullable GatewayException denial;
-    volatile boolean rebuildsQueues; // as the last QueueRebuildCheck found
+    volatile @Nullable Long unansweredSendNanos; // when the latest send failed that the master may still store
+volatile boolean rebuildsQueues; // as the last QueueRebuildCheck found
 
     private final Host host;
     private final String name;

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Requests to brokers about themselves, their topics and their queues. */
 public final class BrokerAdmin {
-    private static final long PING_MILLIS = 2_000;
+    
 
     private final BrokerConnections connections;
 
@@ -64,11 +64,7 @@ public final class BrokerAdmin {
         return connections.host.within(Duration.ofMillis(AsyncRemotingClient.TIMEOUT_MILLIS), probe);
     }
 
-    /** Completes if a server answers a request that costs it next to nothing, with any code. */
-    CompletionStage<?> ping(String address) {
-        CommandCustomHeader header = RequestHeaders.maxOffset(TopicValidator.AUTO_CREATE_TOPIC_KEY_TOPIC, 0);
-        return connections.pulls.call(address, RequestCode.GET_MAX_OFFSET, header, null, PING_MILLIS);
-    }
+    
 
     MasterCalls masterOf(Broker broker) {
         return new MasterCalls() {

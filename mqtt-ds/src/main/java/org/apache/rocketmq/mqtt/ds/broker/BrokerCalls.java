@@ -131,7 +131,7 @@ public final class BrokerCalls {
                 .join(
                         new SharedPulls.Pull(server, broker.logGeneration(), queue, supported, offset, max),
                         () -> request(server, queue, supported, offset, max, holdMillis))
-                .thenApply(response -> pulled(queue, server, offset, response));
+                .thenCompose(response -> checked(queue.broker(), server, pulled(queue, server, offset, response)));
     }
 
     /** Reads a queue from the master, or from one slave while the master is down. */
@@ -156,7 +156,7 @@ public final class BrokerCalls {
         // Only its messages show whether a slave has another log, so it must not skip any in place of its master.
 boolean mayFilter = server.isMaster() || queue.broker().answers();
 return request(server, queue, mayFilter ? supported(filter, queue.broker()) : PullFilter.ALL, offset, max, holdMillis)
-                .thenApply(response -> pulled(queue, server, offset, response));
+                .thenCompose(response -> checked(queue.broker(), server, pulled(queue, server, offset, response)));
     }
 
     private static PullFilter supported(PullFilter filter, Broker broker) {
@@ -173,7 +173,14 @@ return request(server, queue, mayFilter ? supported(filter, queue.broker()) : Pu
                 holdMillis > 0 ? holdMillis + HELD_PULL_GRACE_MILLIS : AsyncRemotingClient.TIMEOUT_MILLIS);
     }
 
-    private PullResponse pulled(QueueAddress queue, Replica server, long offset, RemotingCommand response) {
+    private CompletionStage<PullResponse> checked(Broker broker, Replica server, PullResponse response) {
+List<MessageExt> messages = response.messages();
+return messages.isEmpty() || (server.isMaster() && !broker.hasController())
+? CompletableFuture.completedStage(response)
+: connections.requireKnownLog(broker, server, messages.get(messages.size() - 1)).thenApply(known -> response);
+}
+
+private PullResponse pulled(QueueAddress queue, Replica server, long offset, RemotingCommand response) {
         PullResponse.Outcome outcome = switch (response.getCode()) {
             case ResponseCode.SUCCESS -> PullResponse.Outcome.FOUND;
             case ResponseCode.PULL_NOT_FOUND -> PullResponse.Outcome.NOTHING_NEW;
@@ -196,9 +203,7 @@ return request(server, queue, mayFilter ? supported(filter, queue.broker()) : Pu
         }
         List<MessageExt> messages =
                 outcome == PullResponse.Outcome.FOUND ? messagesIn(response, queue.broker()) : List.of();
-        if (!server.isMaster() && !messages.isEmpty()) {
-            connections.requireCopy(queue.broker(), server, messages.get(messages.size() - 1));
-        }
+        
         return new PullResponse(
                 outcome, messages, header.getNextBeginOffset(), header.getMinOffset(), header.getMaxOffset());
     }
@@ -333,14 +338,11 @@ return request(server, queue, mayFilter ? supported(filter, queue.broker()) : Pu
                     case ResponseCode.SUCCESS ->
                         messagesIn(response, broker).stream()
                                 .filter(found -> broker.positionOf(found.getCommitLogOffset()) == position)
-                                .findFirst()
-                                .map(found -> {
-                                    connections.requireCopy(broker, server, found);
-                                    return found;
-                                });
+                                .findFirst();
                     case ResponseCode.SYSTEM_ERROR -> noMessage(broker, server, position, response);
                     default -> throw AsyncRemotingClient.refusal("message at " + position + " on " + broker, response);
-                });
+                }).thenCompose(found -> found.isEmpty() || server.isMaster() ? CompletableFuture.completedStage(found)
+: connections.requireKnownLog(broker, server, found.get()).thenApply(known -> found));
     }
 
     /** Only the text tells a missing message from a failure. A position in a lost log may cause any failure. */

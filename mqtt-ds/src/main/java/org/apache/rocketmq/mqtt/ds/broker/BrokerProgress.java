@@ -9,7 +9,7 @@ import org.apache.rocketmq.mqtt.ds.broker.remoting.RuntimeInfo;
 /**
  * What a broker reported when it was asked. {@code dispatchedTo}: messages before this commit-log offset are in the
  * queues and the key index. {@code oldestSendMillis}: how long the oldest queued send has waited; 0 if there is none,
- * {@link #IN_DOUBT} if it waits behind another task. {@code bootMillis} is 0 if it is unknown.
+ * {@link #IN_DOUBT} if it waits behind another task, or a send is stuck. {@code bootMillis} is 0 if it is unknown.
  */
 public record BrokerProgress(long askedAtNanos, long end, long dispatchedTo, long oldestSendMillis, long bootMillis) {
 
@@ -34,7 +34,10 @@ public record BrokerProgress(long askedAtNanos, long end, long dispatchedTo, lon
 
     /** RocketMQ 5 also puts the answers to batches into this queue. It reports 0 while one is the first. */
     private static long oldestSendMillis(Map<String, String> figures) {
-        long firstMillis = RuntimeInfo.number(figures, "sendThreadPoolQueueHeadWaitTimeMills");
+        if (RuntimeInfo.number(figures, "pageCacheLockTimeMills") > 0) {
+return IN_DOUBT; // sends that wait for the lock of the commit log have left the queue
+}
+long firstMillis = RuntimeInfo.number(figures, "sendThreadPoolQueueHeadWaitTimeMills");
         return firstMillis == 0 && RuntimeInfo.number(figures, "sendThreadPoolQueueSize") > 0 ? IN_DOUBT : firstMillis;
     }
 

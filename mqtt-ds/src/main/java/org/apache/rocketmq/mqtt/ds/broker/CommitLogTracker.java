@@ -158,7 +158,7 @@ public final class CommitLogTracker {
                 return known;
             }
             PacedProbe probe = new PacedProbe(
-                    withProgress -> ask(each, withProgress), () -> calls.admin().ping(address), owner, scheduler);
+                    withProgress -> ask(each, withProgress), () -> calls.connections.ping(address), owner, scheduler);
             return new Master(address, probe, new ProgressCheck(calls, each, probe, scheduler));
         });
     }

@@ -87,26 +87,23 @@ public final class KeyIndex {
 
     /** Asks a slave, if any, while the master is down. If it lacks the message, the master may still have it. */
     public CompletionStage<Optional<Long>> findAtSlave(Broker broker, String topic, String key) {
-        return askSlave(broker, topic, key, (slave, found) -> {});
+        return askSlave(broker, topic, key, false);
     }
 
     /** Like {@link #findAtSlave}, but fails with RETRY if the next master may lack the message. */
     public CompletionStage<Optional<Long>> findCopy(Broker broker, String topic, String key) {
-        return askSlave(broker, topic, key, (slave, found) -> connections.requireCopy(broker, slave, found));
+        return askSlave(broker, topic, key, true);
     }
 
     private CompletionStage<Optional<Long>> askSlave(
-            Broker broker, String topic, String key, BiConsumer<Replica, MessageExt> check) {
+            Broker broker, String topic, String key, boolean needsCopy) {
         Replica slave = broker.anySlave();
         return slave == null
                 ? CompletableFuture.completedStage(Optional.empty())
                 : connections
-                        .read(slave, broker, RequestCode.QUERY_MESSAGE, query(topic, key))
-                        .thenApply(response -> messageIn(response, broker, topic, key)
-                                .map(found -> {
-                                    check.accept(slave, found);
-                                    return broker.positionOf(found.getCommitLogOffset());
-                                }));
+                        .read(slave, broker, RequestCode.QUERY_MESSAGE, query(topic, key)).thenApply(response -> messageIn(response, broker, topic, key))
+.thenCompose(found -> needsCopy && found.isPresent() ? connections.requireKnownLog(broker, slave, found.get()).thenApply(known -> found) : CompletableFuture.completedStage(found))
+.thenApply(found -> found.map(message -> broker.positionOf(message.getCommitLogOffset())));
     }
 
     /** The latest messages with a key in their property KEYS that were stored before a time; at most {@link #MAX_LATEST}. */

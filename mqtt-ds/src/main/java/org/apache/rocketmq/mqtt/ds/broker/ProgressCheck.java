@@ -48,7 +48,7 @@ final class ProgressCheck {
         this.logEnd = logEnd;
         this.checks = new PacedProbe(
                 withProgress -> check(),
-                () -> calls.admin().ping(broker.address()),
+                () -> calls.connections.ping(broker.address()),
                 calls.connections.owner,
                 scheduler);
     }
@@ -86,7 +86,11 @@ final class ProgressCheck {
             if (mark == StartPoint.UNKNOWN || before == null) {
                 return CompletableFuture.completedStage(Outcome.UNANSWERED);
             }
-            long end = CommitLogState.offsetOf(mark);
+            Long unanswered = broker.unansweredSendNanos;
+if (unanswered != null && !before.hasStartedSendsBefore(unanswered)) {
+return askRuntimeInfo(); // the recall passes a send that is stuck in another thread
+}
+long end = CommitLogState.offsetOf(mark);
             return indexedTo(end, before)
                     .thenComposeAsync(
                             indexed -> {

@@ -199,7 +199,7 @@ final class BurstWriter {
                         List<Long> positions = messages.stream()
                                 .map(Unlisted::positionToRestore)
                                 .toList();
-                        storedReferences.add(content, positions, stored, reference.body.length);
+                        storedReferences.add(content, positions, reference, stored);
                         referred(content, reference, stored, messages);
                     } else {
                         LOG.debug("broker={} reference={} not stored: {}", broker, id, fault.toString());
@@ -281,7 +281,7 @@ final class BurstWriter {
         Publication publication = message.publication();
         CompletionStage<Void> added = message.stored().wasFound()
                 ? addToQueuesIfMissing(publication, message.stored())
-                : copy(publication, false);
+                : copy(publication, message.stored(), false);
         return added.handle((done, fault) -> {
             publication.finish(fault);
             if (publication.comesAgainAfter(fault)) {
@@ -291,14 +291,14 @@ final class BurstWriter {
         });
     }
 
-    private CompletionStage<Void> copy(Publication publication, boolean mayBeStored) {
+    private CompletionStage<Void> copy(Publication publication, Stored original, boolean mayBeStored) {
         copies.increment();
         Once once = publication.deduplication();
         Publication.Send copy = senders.prepareCopy(
                 publication.message(),
                 publication.original().queues(),
                 once == null ? null : new Once(once.key(), mayBeStored, once.permit()));
-        return senders.store(publication, copy).thenApply(stored -> null);
+        return senders.store(publication, copy).thenAccept(stored -> storedReferences.add(publication, original, stored));
     }
 
     /**
@@ -318,7 +318,7 @@ final class BurstWriter {
                             ? CompletableFuture.completedStage(null)
                             : findReference(id, stored.broker())
                                     .thenCompose(reference -> reference.isEmpty()
-                                            ? copy(publication, true)
+                                            ? copy(publication, stored, true)
                                             : addWhereReferenceLacks(publication, stored, reference.get()));
                 });
     }
@@ -337,14 +337,16 @@ final class BurstWriter {
         return senders.context()
                 .calls()
                 .messageAt(reference.broker(), reference.position())
-                .thenApply(found -> found.map(Reference::decode)
-                        .filter(content -> content.numberOf(Broker.uncounted(message.position())) >= 0)
-                        .isPresent())
-                .thenCompose(isReferenced -> isReferenced
-                        ? senders.dropped()
-                                .queuesWithout(reference)
-                                .thenCompose(
-                                        lacking -> senders.replaceEntries(publication, publication.original(), lacking))
-                        : copy(publication, true));
+                .thenCompose(found -> {
+Reference content = found.map(Reference::decode).orElse(null);
+int number = content == null ? -1 : content.numberOf(Broker.uncounted(message.position()));
+if (content == null || number < 0) {
+return copy(publication, message, true);
+}
+List<QueueName> queues = publication.queues().stream().filter(queue -> content.numbersIn(queue.value()).contains(number)).toList();
+senders.announce(queues, reference.broker(), reference.position() + number, null);
+storedReferences.add(publication, message, reference); // its own gateway may not know that it is stored
+return senders.dropped().queuesWithout(reference).thenCompose(lacking -> senders.replaceEntries(publication, publication.original(), lacking));
+});
     }
 }

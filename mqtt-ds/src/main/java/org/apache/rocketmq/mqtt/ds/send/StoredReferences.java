@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
+import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -26,8 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The latest references that this gateway has stored at each broker. A reference follows its messages in the commit
- * log, so a failover can lose it and keep them: then it is stored again. Any thread; each loop owns its references.
+ * The latest references of this gateway at each broker, and the copies that took their place. These follow their
+ * messages in the commit log, so a failover can lose them and keep the messages: then they are stored again. Any thread;
+ * each loop owns its entries.
  */
 final class StoredReferences implements BrokerListener {
 
@@ -43,8 +46,10 @@ final class StoredReferences implements BrokerListener {
     private final Meters.Counter givenUp;
     private final List<Latest> latest = new CopyOnWriteArrayList<>();
 
-    /** @param positions of its messages in the log; negative for those that must not be delivered twice */
-    private record Entry(Reference reference, List<Long> positions, long position, int bytes) {}
+    /** @param restore makes one attempt, and keeps in its argument whether an earlier one may be stored */
+private record Entry(String name, long position, long bytes, Function<AtomicBoolean, CompletionStage<Void>> restore) {}
+
+private record Burst(Reference reference, List<Long> positions, Outgoing.@Nullable Identity identity) {}
 
     private static final class Latest {
         private final Deque<Entry> entries = new ArrayDeque<>();
@@ -81,11 +86,23 @@ final class StoredReferences implements BrokerListener {
     }
 
     /** @param positions of its messages in the log; negative for those of QoS 0, which are not restored */
-    void add(Reference reference, List<Long> positions, Outgoing.Stored stored, int bytes) {
+    void add(Reference reference, List<Long> positions, Outgoing sent, Outgoing.Stored stored) {
+Burst burst = new Burst(reference, positions, sent.identity());
+add(stored, new Entry(reference.id(), stored.position(), sent.body.length, again -> restore(stored.broker(), burst, again)));
+}
+
+/** For the entry that has added a single message of a burst to its light queues. */
+void add(Publication publication, Outgoing.Stored original, Outgoing.Stored entry) {
+if (!publication.isAtMostOnce()) { // [MQTT-4.3.1-1]
+add(entry, new Entry(publication.message().topic().value(), entry.position(), publication.weight(), again -> copy(publication, original)));
+}
+}
+
+private void add(Outgoing.Stored stored, Entry entry) {
         SendLoop loop = senders.context().loops().ofCaller();
         loop.execute(() -> {
             Latest own = latestOf(stored.broker(), loop);
-            own.add(new Entry(reference, positions, stored.position(), bytes));
+            own.add(entry);
             if (stored.isLost()) {
                 restoreLost(own);
             }
@@ -116,21 +133,29 @@ final class StoredReferences implements BrokerListener {
                 .until(host.nanos() + PATIENCE.toNanos(), host::nanos);
         for (Entry lost : known.removeLost()) {
             AtomicBoolean mayBeStored = new AtomicBoolean();
-            retry.run(failures -> restore(known.broker, lost, mayBeStored)).whenComplete((done, fault) -> {
+            retry.run(failures -> lost.restore().apply(mayBeStored)).whenComplete((done, fault) -> {
                 if (fault != null) {
                     givenUp.increment();
                     LOG.error(
                             "broker={} reference={} is lost: {}",
-                            known.broker,
-                            lost.reference().id(),
+                            known.broker, lost.name(),
                             fault.toString());
                 }
             });
         }
     }
 
-    /** Fails only with RETRY: a broker that takes no messages now may do so later. */
-    private CompletionStage<Void> restore(Broker broker, Entry lost, AtomicBoolean mayBeStored) {
+    private CompletionStage<Void> copy(Publication lost, Outgoing.Stored original) {
+if (original.isLost()) { return CompletableFuture.completedStage(null); }
+Outgoing.Once first = lost.deduplication();
+Outgoing.Once once = first == null ? null : new Outgoing.Once(first.key(), true, () -> true);
+Publication again = new Publication(lost.message(), lost.sends(), once, null, lost.done());
+return senders.store(again, senders.prepareCopy(lost.message(), lost.original().queues(), once))
+.thenAccept(stored -> add(lost, original, stored));
+}
+
+/** Fails only with RETRY: a broker that takes no messages now may do so later. */
+    private CompletionStage<Void> restore(Broker broker, Burst lost, AtomicBoolean mayBeStored) {
         long generation = broker.logGeneration();
         Reference reference = withoutLostMessages(broker, lost);
         if (reference.queues().isEmpty()) {
@@ -141,13 +166,14 @@ final class StoredReferences implements BrokerListener {
                 broker,
                 mayBeStored.get(),
                 () -> broker.logGeneration() == generation && !broker.mayHaveOtherLog());
-        return senders.submit(reference, outgoing).handle((stored, fault) -> {
+        outgoing.identify(lost.identity());
+return senders.submit(reference, outgoing).handle((stored, fault) -> {
             if (fault != null) {
                 mayBeStored.set(outgoing.mayBeStored() || outgoing.isUnanswered());
                 throw new GatewayException(Category.RETRY, GatewayException.plainText(fault), fault);
             }
             LOG.info("broker={} reference={} was lost, and is stored again", broker, reference.id());
-            add(reference, lost.positions(), stored, lost.bytes());
+            add(reference, lost.positions(), outgoing, stored);
             List<QueueName> queues =
                     reference.queues().keySet().stream().map(QueueName::new).toList();
             senders.announce(queues, broker, ArrivalListener.UNKNOWN, null);
@@ -156,7 +182,7 @@ final class StoredReferences implements BrokerListener {
     }
 
     /** The messages keep their numbers. The others belong to no light queue. */
-    private static Reference withoutLostMessages(Broker broker, Entry lost) {
+    private static Reference withoutLostMessages(Broker broker, Burst lost) {
         long kept = 0;
         for (int number = 0; number < lost.positions().size(); number++) {
             long position = lost.positions().get(number);

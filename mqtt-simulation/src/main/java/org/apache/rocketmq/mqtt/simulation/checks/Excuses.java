@@ -76,9 +76,9 @@ record Excuses(History history, Limits limits, Disturbances faults) {
                                 .anyMatch(fault -> fault.gateway() != gateway || gateway == ANY));
     }
 
-    /** Without an acknowledgement, only a delivery shows that the gateway has finished storing a message. */
+    /** Without an acknowledgement, only a delivery from a light queue shows that a message was stored completely. */
     private Optional<Excuse> unfinished(Message message) {
-        return message.qos == 0 && message.isDirect() && message.deliveries.isEmpty()
+        return message.qos == 0 && message.isDirect() && message.deliveries.stream().allMatch(delivery -> Objects.requireNonNull(delivery.connection.session).hasReplay())
                 ? noService(message.attempts.get(0).connection(), true, message.sent, storedBy(message))
                 : Optional.empty();
     }
