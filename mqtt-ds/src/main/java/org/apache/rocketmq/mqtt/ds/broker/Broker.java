@@ -63,7 +63,7 @@ public final class Broker {
     volatile boolean hasQueuesInRocksDb;
     volatile @Nullable GatewayException denial;
     volatile @Nullable Long unansweredSendNanos; // when the latest send failed that the master may still store
-volatile boolean rebuildsQueues; // as the last QueueRebuildCheck found
+    volatile boolean rebuildsQueues; // as the last QueueRebuildCheck found
 
     private final Host host;
     private final String name;

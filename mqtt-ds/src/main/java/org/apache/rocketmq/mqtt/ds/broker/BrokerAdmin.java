@@ -12,7 +12,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.apache.rocketmq.common.TopicConfig;
-import org.apache.rocketmq.common.topic.TopicValidator;
 import org.apache.rocketmq.common.utils.CleanupPolicyUtils;
 import org.apache.rocketmq.common.utils.QueueTypeUtils;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
@@ -40,7 +39,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Requests to brokers about themselves, their topics and their queues. */
 public final class BrokerAdmin {
-    
 
     private final BrokerConnections connections;
 
@@ -63,8 +61,6 @@ public final class BrokerAdmin {
                         : connections.sends.callPatiently(address, code, null).toCompletableFuture());
         return connections.host.within(Duration.ofMillis(AsyncRemotingClient.TIMEOUT_MILLIS), probe);
     }
-
-    
 
     MasterCalls masterOf(Broker broker) {
         return new MasterCalls() {

@@ -38,7 +38,7 @@ public final class BrokerCalls {
     private final KeyIndex keys;
     private final ReplyCalls replies;
     private final SendCalls sends;
-    private final SharedPulls sharedPulls = new SharedPulls();
+    final SharedPulls sharedPulls = new SharedPulls();
     final CapabilityPoller capabilities;
     final QueueRebuildCheck rebuilds;
     private final PulledBlocks blocks;
@@ -123,10 +123,10 @@ public final class BrokerCalls {
             QueueAddress queue, PullFilter filter, long offset, int max, long holdMillis) {
         Broker broker = queue.broker();
         Replica server = broker.forPulls();
-        if (holdMillis == 0 || !server.isMaster()) {
+        if (holdMillis == 0) {
             return pull(queue, filter, offset, max, holdMillis);
         }
-        PullFilter supported = supported(filter, broker);
+        PullFilter supported = supported(filter, broker, server);
         return sharedPulls
                 .join(
                         new SharedPulls.Pull(server, broker.logGeneration(), queue, supported, offset, max),
@@ -153,13 +153,15 @@ public final class BrokerCalls {
 
     private CompletionStage<PullResponse> pullFrom(
             Replica server, QueueAddress queue, PullFilter filter, long offset, int max, long holdMillis) {
-        // Only its messages show whether a slave has another log, so it must not skip any in place of its master.
-boolean mayFilter = server.isMaster() || queue.broker().answers();
-return request(server, queue, mayFilter ? supported(filter, queue.broker()) : PullFilter.ALL, offset, max, holdMillis)
+
+        return request(server, queue, supported(filter, queue.broker(), server), offset, max, holdMillis)
                 .thenCompose(response -> checked(queue.broker(), server, pulled(queue, server, offset, response)));
     }
 
-    private static PullFilter supported(PullFilter filter, Broker broker) {
+    private static PullFilter supported(PullFilter filter, Broker broker, Replica server) {
+        if (!server.isMaster() && !broker.answers()) {
+            return PullFilter.ALL; // only its messages show whether a slave has another log, so it must skip none
+        }
         return filter.isSql() && !broker.capabilities().filtersByProperty() ? PullFilter.ALL : filter;
     }
 
@@ -174,13 +176,15 @@ return request(server, queue, mayFilter ? supported(filter, queue.broker()) : Pu
     }
 
     private CompletionStage<PullResponse> checked(Broker broker, Replica server, PullResponse response) {
-List<MessageExt> messages = response.messages();
-return messages.isEmpty() || (server.isMaster() && !broker.hasController())
-? CompletableFuture.completedStage(response)
-: connections.requireKnownLog(broker, server, messages.get(messages.size() - 1)).thenApply(known -> response);
-}
+        List<MessageExt> messages = response.messages();
+        return messages.isEmpty() || (server.isMaster() && !broker.hasController())
+                ? CompletableFuture.completedStage(response)
+                : connections
+                        .requireKnownLog(broker, server, messages.get(messages.size() - 1))
+                        .thenApply(known -> response);
+    }
 
-private PullResponse pulled(QueueAddress queue, Replica server, long offset, RemotingCommand response) {
+    private PullResponse pulled(QueueAddress queue, Replica server, long offset, RemotingCommand response) {
         PullResponse.Outcome outcome = switch (response.getCode()) {
             case ResponseCode.SUCCESS -> PullResponse.Outcome.FOUND;
             case ResponseCode.PULL_NOT_FOUND -> PullResponse.Outcome.NOTHING_NEW;
@@ -203,7 +207,7 @@ private PullResponse pulled(QueueAddress queue, Replica server, long offset, Rem
         }
         List<MessageExt> messages =
                 outcome == PullResponse.Outcome.FOUND ? messagesIn(response, queue.broker()) : List.of();
-        
+
         return new PullResponse(
                 outcome, messages, header.getNextBeginOffset(), header.getMinOffset(), header.getMaxOffset());
     }
@@ -341,8 +345,12 @@ private PullResponse pulled(QueueAddress queue, Replica server, long offset, Rem
                                 .findFirst();
                     case ResponseCode.SYSTEM_ERROR -> noMessage(broker, server, position, response);
                     default -> throw AsyncRemotingClient.refusal("message at " + position + " on " + broker, response);
-                }).thenCompose(found -> found.isEmpty() || server.isMaster() ? CompletableFuture.completedStage(found)
-: connections.requireKnownLog(broker, server, found.get()).thenApply(known -> found));
+                })
+                .thenCompose(found -> found.isEmpty() || server.isMaster()
+                        ? CompletableFuture.completedStage(found)
+                        : connections
+                                .requireKnownLog(broker, server, found.get())
+                                .thenApply(known -> found));
     }
 
     /** Only the text tells a missing message from a failure. A position in a lost log may cause any failure. */

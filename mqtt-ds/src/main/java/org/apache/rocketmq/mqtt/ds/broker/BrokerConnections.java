@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
-import org.apache.rocketmq.remoting.protocol.RequestCode;
-import org.apache.rocketmq.mqtt.ds.broker.remoting.RequestHeaders;
-import org.apache.rocketmq.common.topic.TopicValidator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.common.topic.TopicValidator;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.port.Meters;
@@ -17,10 +15,12 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.health.Streak;
 import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogState;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;
+import org.apache.rocketmq.mqtt.ds.broker.remoting.RequestHeaders;
 import org.apache.rocketmq.mqtt.ds.broker.topology.Replica;
 import org.apache.rocketmq.mqtt.ds.internal.UniqueKeys;
 import org.apache.rocketmq.remoting.CommandCustomHeader;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
+import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,8 +28,7 @@ import org.jspecify.annotations.Nullable;
  * only used once the broker reported the end of its log, since log positions depend on that. Thread-safe.
  */
 final class BrokerConnections {
-private static final long PING_MILLIS = 2_000;
-
+    private static final long PING_MILLIS = 2_000;
 
     /** For sends, and for requests that must not overtake them. */
     final AsyncRemotingClient sends;
@@ -205,46 +204,48 @@ private static final long PING_MILLIS = 2_000;
      * Fails with RETRY unless a message that a server has just shown is from the known log. Servers change their roles
      * before the name server lists that, and the messages of another master have no log position until it is checked.
      */
-CompletionStage<Void> requireKnownLog(Broker broker, Replica server, MessageExt message) {
-long generation = broker.logGeneration();
-long position = broker.positionOf(message.getCommitLogOffset());
-if (CommitLogState.generationOf(position) < generation) {
-return CompletableFuture.completedStage(null);
-}
-boolean isOwn = message.getStoreHost() != null && message.getStoreHost().equals(pulls.resolved(server.address()));
-CompletionStage<?> check = server.isMaster()
-? checkIfCopied(broker, isOwn) : requireCopy(broker, server, position, isOwn);
-return check.thenRun(() -> requireGeneration(broker, generation));
-}
+    CompletionStage<Void> requireKnownLog(Broker broker, Replica server, MessageExt message) {
+        long generation = broker.logGeneration();
+        long position = broker.positionOf(message.getCommitLogOffset());
+        if (CommitLogState.generationOf(position) < generation) {
+            return CompletableFuture.completedStage(null);
+        }
+        boolean isOwn =
+                message.getStoreHost() != null && message.getStoreHost().equals(pulls.resolved(server.address()));
+        CompletionStage<?> check =
+                server.isMaster() ? checkIfCopied(broker, isOwn) : requireCopy(broker, server, position, isOwn);
+        return check.thenRun(() -> requireGeneration(broker, generation));
+    }
 
-/** A master that a controller has replaced keeps its connections, and answers with copies from the new one. */
-private CompletionStage<?> checkIfCopied(Broker broker, boolean isOwn) {
-return isOwn ? CompletableFuture.completedStage(null) : checkIfInDoubt(broker, true);
-}
+    /** A master that a controller has replaced keeps its connections, and answers with copies from the new one. */
+    private CompletionStage<?> checkIfCopied(Broker broker, boolean isOwn) {
+        return isOwn ? CompletableFuture.completedStage(null) : checkIfInDoubt(broker, true);
+    }
 
-/** Beyond the mark, a slave may follow a master that has restarted, unless that is down or without doubt. */
-private CompletionStage<?> requireCopy(Broker broker, Replica slave, long position, boolean isOwn) {
-boolean isRemoved = !broker.hasMaster() && !broker.isMissing(); // then no other log is left
-CompletionStage<Boolean> isCopy;
-if (position < broker.mark()) {
-isCopy = CompletableFuture.completedStage(!isOwn || isRemoved);
-} else if (isOwn || broker.hasController()) {
-isCopy = CompletableFuture.completedStage(false);
-} else if (broker.hasMaster()) {
-isCopy = CompletableFuture.completedStage(broker.answers() && !broker.isSuspect());
-} else {
-isCopy = ping(broker.address()).handle((answer, fault) -> fault != null);
-}
-return isCopy.thenAccept(is -> {
-if (!is) {
-throw new GatewayException(Category.RETRY, broker + ": slave " + slave.id() + " may have messages of another master");
-}
-});
-}
+    /** Beyond the mark, a slave may follow a master that has restarted, unless that is down or without doubt. */
+    private CompletionStage<?> requireCopy(Broker broker, Replica slave, long position, boolean isOwn) {
+        boolean isRemoved = !broker.hasMaster() && !broker.isMissing(); // then no other log is left
+        CompletionStage<Boolean> isCopy;
+        if (position < broker.mark()) {
+            isCopy = CompletableFuture.completedStage(!isOwn || isRemoved);
+        } else if (isOwn || broker.hasController()) {
+            isCopy = CompletableFuture.completedStage(false);
+        } else if (broker.hasMaster()) {
+            isCopy = CompletableFuture.completedStage(broker.answers() && !broker.isSuspect());
+        } else {
+            isCopy = ping(broker.address()).handle((answer, fault) -> fault != null);
+        }
+        return isCopy.thenAccept(is -> {
+            if (!is) {
+                throw new GatewayException(
+                        Category.RETRY, broker + ": slave " + slave.id() + " may have messages of another master");
+            }
+        });
+    }
 
-/** Completes if a server answers a request that costs it next to nothing, with any code. */
-CompletionStage<?> ping(String address) {
-CommandCustomHeader header = RequestHeaders.maxOffset(TopicValidator.AUTO_CREATE_TOPIC_KEY_TOPIC, 0);
-return pulls.call(address, RequestCode.GET_MAX_OFFSET, header, null, PING_MILLIS);
-}
+    /** Completes if a server answers a request that costs it next to nothing, with any code. */
+    CompletionStage<?> ping(String address) {
+        CommandCustomHeader header = RequestHeaders.maxOffset(TopicValidator.AUTO_CREATE_TOPIC_KEY_TOPIC, 0);
+        return pulls.call(address, RequestCode.GET_MAX_OFFSET, header, null, PING_MILLIS);
+    }
 }

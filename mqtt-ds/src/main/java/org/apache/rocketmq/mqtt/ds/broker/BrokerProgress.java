@@ -35,9 +35,9 @@ public record BrokerProgress(long askedAtNanos, long end, long dispatchedTo, lon
     /** RocketMQ 5 also puts the answers to batches into this queue. It reports 0 while one is the first. */
     private static long oldestSendMillis(Map<String, String> figures) {
         if (RuntimeInfo.number(figures, "pageCacheLockTimeMills") > 0) {
-return IN_DOUBT; // sends that wait for the lock of the commit log have left the queue
-}
-long firstMillis = RuntimeInfo.number(figures, "sendThreadPoolQueueHeadWaitTimeMills");
+            return IN_DOUBT; // sends that wait for the lock of the commit log have left the queue
+        }
+        long firstMillis = RuntimeInfo.number(figures, "sendThreadPoolQueueHeadWaitTimeMills");
         return firstMillis == 0 && RuntimeInfo.number(figures, "sendThreadPoolQueueSize") > 0 ? IN_DOUBT : firstMillis;
     }
 

@@ -214,13 +214,18 @@ public final class CommitLogTracker {
             return Outcome.OUTDATED;
         }
         if (verdict == Verdict.NEW_GENERATION) {
-            listener.get().onLoss(broker);
+            onGeneration(broker);
         }
         if (isFirst) {
             save();
             listener.get().onAvailable(broker);
         }
         return Outcome.ANSWERED;
+    }
+
+    private void onGeneration(Broker broker) {
+        calls.sharedPulls.failOutdated();
+        listener.get().onLoss(broker);
     }
 
     private Outcome failed(Broker broker, Throwable fault) {
@@ -264,7 +269,7 @@ public final class CommitLogTracker {
 
     /** Takes over the state that other nodes stored. */
     private CompletionStage<Void> read(Collection<Broker> some) {
-        return store.adopt(some, owner).thenAccept(withLoss -> withLoss.forEach(listener.get()::onLoss));
+        return store.adopt(some, owner).thenAccept(withLoss -> withLoss.forEach(this::onGeneration));
     }
 
     void save() {

@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageExt;
@@ -95,15 +94,19 @@ public final class KeyIndex {
         return askSlave(broker, topic, key, true);
     }
 
-    private CompletionStage<Optional<Long>> askSlave(
-            Broker broker, String topic, String key, boolean needsCopy) {
+    private CompletionStage<Optional<Long>> askSlave(Broker broker, String topic, String key, boolean needsCopy) {
         Replica slave = broker.anySlave();
         return slave == null
                 ? CompletableFuture.completedStage(Optional.empty())
                 : connections
-                        .read(slave, broker, RequestCode.QUERY_MESSAGE, query(topic, key)).thenApply(response -> messageIn(response, broker, topic, key))
-.thenCompose(found -> needsCopy && found.isPresent() ? connections.requireKnownLog(broker, slave, found.get()).thenApply(known -> found) : CompletableFuture.completedStage(found))
-.thenApply(found -> found.map(message -> broker.positionOf(message.getCommitLogOffset())));
+                        .read(slave, broker, RequestCode.QUERY_MESSAGE, query(topic, key))
+                        .thenApply(response -> messageIn(response, broker, topic, key))
+                        .thenCompose(found -> needsCopy && found.isPresent()
+                                ? connections
+                                        .requireKnownLog(broker, slave, found.get())
+                                        .thenApply(known -> found)
+                                : CompletableFuture.completedStage(found))
+                        .thenApply(found -> found.map(message -> broker.positionOf(message.getCommitLogOffset())));
     }
 
     /** The latest messages with a key in their property KEYS that were stored before a time; at most {@link #MAX_LATEST}. */

@@ -87,10 +87,10 @@ final class ProgressCheck {
                 return CompletableFuture.completedStage(Outcome.UNANSWERED);
             }
             Long unanswered = broker.unansweredSendNanos;
-if (unanswered != null && !before.hasStartedSendsBefore(unanswered)) {
-return askRuntimeInfo(); // the recall passes a send that is stuck in another thread
-}
-long end = CommitLogState.offsetOf(mark);
+            if (unanswered != null && !before.hasStartedSendsBefore(unanswered)) {
+                return askRuntimeInfo(); // the recall passes a send that is stuck in another thread
+            }
+            long end = CommitLogState.offsetOf(mark);
             return indexedTo(end, before)
                     .thenComposeAsync(
                             indexed -> {

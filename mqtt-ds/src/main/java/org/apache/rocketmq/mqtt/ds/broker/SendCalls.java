@@ -191,8 +191,10 @@ public final class SendCalls {
                             CompletionStage<Void> unused = tryRight(broker);
                         }
                     } else {
-                        if (!AsyncRemotingClient.wasNotSent(fault)) { broker.unansweredSendNanos = connections.host.nanos(); }
-connections.unavailable.failed(broker, fault);
+                        if (!AsyncRemotingClient.wasNotSent(fault)) {
+                            broker.unansweredSendNanos = connections.host.nanos();
+                        }
+                        connections.unavailable.failed(broker, fault);
                     }
                 });
         // A master that becomes a slave confirms the sends that wait for its slaves, and then deletes them.

@@ -7,6 +7,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.topology.Replica;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 
@@ -35,5 +37,16 @@ final class SharedPulls {
             }
         });
         return own;
+    }
+
+    /** A former master would hold its pulls to their end, while the new one has messages. */
+    void failOutdated() {
+        held.entrySet().stream()
+                .filter(each -> each.getKey().logGeneration()
+                        != each.getKey().queue().broker().logGeneration())
+                .toList()
+                .forEach(each -> each.getValue()
+                        .completeExceptionally(new GatewayException(
+                                Category.RETRY, each.getKey().queue() + " is in a new log generation")));
     }
 }

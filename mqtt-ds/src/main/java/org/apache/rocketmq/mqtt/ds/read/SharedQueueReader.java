@@ -159,7 +159,8 @@ final class SharedQueueReader implements SharedQueue {
     }
 
     /** False if the reader is closed. For the parameters see {@link ArrivalListener}. */
-    boolean onArrival(long position, @Nullable Content content) {
+    boolean onArrival(long announced, @Nullable Content content) {
+        long position = isLost(announced) ? ArrivalListener.UNKNOWN : announced;
         hadArrival = true;
         latestAnnounced.accumulateAndGet(position, Math::max);
         if (loop == null) {
@@ -177,6 +178,11 @@ final class SharedQueueReader implements SharedQueue {
             readIfIdle(position, !isAvailable || window.messages().early().size() >= MAX_MESSAGES_PER_PULL);
         }
         return !closed; // read last: SubscribedQueue.remove closes the reader before it asks for the latest arrival
+    }
+
+    /** The reader and its subscribers must not wait for such a message. */
+    private boolean isLost(long position) {
+        return reader.queue().broker().isOfEarlierGeneration(position);
     }
 
     /** Log position of the latest message that was read or announced; {@link ArrivalListener#UNKNOWN} if none. */
@@ -312,6 +318,10 @@ final class SharedQueueReader implements SharedQueue {
     private void begin(Start start) {
         boolean isFirst = window.start() == null;
         window.startAt(start);
+        if (isLost(monitor.latest())) {
+            monitor.clear();
+            window.forgetAnnounced();
+        }
         if (isFirst) {
             queue.signalOlder(this, start.position());
         } else {

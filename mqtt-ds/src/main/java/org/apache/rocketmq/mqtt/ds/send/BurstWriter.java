@@ -298,7 +298,8 @@ final class BurstWriter {
                 publication.message(),
                 publication.original().queues(),
                 once == null ? null : new Once(once.key(), mayBeStored, once.permit()));
-        return senders.store(publication, copy).thenAccept(stored -> storedReferences.add(publication, original, stored));
+        return senders.store(publication, copy)
+                .thenAccept(stored -> storedReferences.add(publication, original, stored));
     }
 
     /**
@@ -338,15 +339,21 @@ final class BurstWriter {
                 .calls()
                 .messageAt(reference.broker(), reference.position())
                 .thenCompose(found -> {
-Reference content = found.map(Reference::decode).orElse(null);
-int number = content == null ? -1 : content.numberOf(Broker.uncounted(message.position()));
-if (content == null || number < 0) {
-return copy(publication, message, true);
-}
-List<QueueName> queues = publication.queues().stream().filter(queue -> content.numbersIn(queue.value()).contains(number)).toList();
-senders.announce(queues, reference.broker(), reference.position() + number, null);
-storedReferences.add(publication, message, reference); // its own gateway may not know that it is stored
-return senders.dropped().queuesWithout(reference).thenCompose(lacking -> senders.replaceEntries(publication, publication.original(), lacking));
-});
+                    Reference content = found.map(Reference::decode).orElse(null);
+                    int number = content == null ? -1 : content.numberOf(Broker.uncounted(message.position()));
+                    if (content == null || number < 0) {
+                        return copy(publication, message, true);
+                    }
+                    List<QueueName> queues = publication.queues().stream()
+                            .filter(queue -> content.numbersIn(queue.value()).contains(number))
+                            .toList();
+                    senders.announce(queues, reference.broker(), reference.position() + number, null);
+                    storedReferences.add(
+                            publication, message, reference); // its own gateway may not know that it is stored
+                    return senders.dropped()
+                            .queuesWithout(reference)
+                            .thenCompose(
+                                    lacking -> senders.replaceEntries(publication, publication.original(), lacking));
+                });
     }
 }

@@ -173,7 +173,11 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
         Map<Broker, Optional<QueueAddress>> ofTopic = new LinkedHashMap<>(brokers);
         ofTopic.replaceAll(
                 (broker, sentTo) -> sentTo.filter(queue -> queue.topic().equals(topic)));
-        return context.duplicates().find(queues, ofTopic, topic, hash(), sought);
+        return context.duplicates().find(queues, ofTopic, topic, hash(), sought).whenComplete((stored, fault) -> {
+            if (fault != null) {
+                context.topics().recheck(topic); // its route may lack a broker that has returned
+            }
+        });
     }
 
     /** Searches all brokers for a message with a unique key that this sender may have stored. */
@@ -184,7 +188,7 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
         return resolved.thenCompose(queues -> {
             Map<Broker, Optional<QueueAddress>> brokers = new LinkedHashMap<>();
             possibleBrokers(queues, likeliest).forEach(broker -> brokers.put(broker, Optional.empty()));
-            return context.duplicates().find(queues, brokers, key.parent(), hash(), sought);
+            return findIn(key.parent(), queues, brokers, sought);
         });
     }
 

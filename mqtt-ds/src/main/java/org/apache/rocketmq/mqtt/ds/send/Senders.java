@@ -183,41 +183,50 @@ record Senders(
             send.outgoing().identify(identityOf(publication, send));
             unconfirmed.addTo(send.outgoing(), publication.message().publisher());
         }
-        CompletionStage<Stored> answered = submit(send.sender(), send.outgoing()).whenComplete((stored, fault) -> {
-            // A subscriber could get an earlier copy after later messages.
-            boolean mustBeRead = send.outgoing().mayHaveCopy()
-                    || publication.hasCopies()
-                    || send.outgoing().namesEarlierMessages();
-            Content content = isAvailableEarly(publication, mustBeRead ? null : stored)
-                    ? new Content(publication.message(), OWN_STREAM)
-                    : null;
-            if (fault == null) {
-                long position = isOfOtherSender(send, stored) ? ArrivalListener.UNKNOWN : stored.position();
-announce(send.queues(), stored.broker(), position, content);
-} else if (GatewayException.of(fault).category() == Category.RETRY) { // a broker may have stored it
-cluster.brokers().forEach(each -> announce(send.queues(), each, ArrivalListener.UNKNOWN, null));
-}
-});
-return send.outgoing().key == null || send.queues().isEmpty() ? answered
-: answered.thenCompose(stored -> isOfOtherSender(send, stored) ? announceFound(send, stored) : answered);
-}
+        CompletionStage<Stored> answered = submit(send.sender(), send.outgoing())
+                .whenComplete((stored, fault) -> {
+                    // A subscriber could get an earlier copy after later messages.
+                    boolean mustBeRead = send.outgoing().mayHaveCopy()
+                            || publication.hasCopies()
+                            || send.outgoing().namesEarlierMessages();
+                    Content content = isAvailableEarly(publication, mustBeRead ? null : stored)
+                            ? new Content(publication.message(), OWN_STREAM)
+                            : null;
+                    if (fault == null) {
+                        long position = isOfOtherSender(send, stored) ? ArrivalListener.UNKNOWN : stored.position();
+                        announce(send.queues(), stored.broker(), position, content);
+                    } else if (GatewayException.of(fault).category() == Category.RETRY) { // a broker may have stored it
+                        cluster.brokers().forEach(each -> announce(send.queues(), each, ArrivalListener.UNKNOWN, null));
+                    }
+                });
+        return send.outgoing().key == null || send.queues().isEmpty()
+                ? answered
+                : answered.thenCompose(
+                        stored -> isOfOtherSender(send, stored) ? announceFound(send, stored) : answered);
+    }
 
-private static boolean isOfOtherSender(Send send, Stored stored) {
-return stored.wasFound() && send.outgoing().mayBeStored();
-}
+    private static boolean isOfOtherSender(Send send, Stored stored) {
+        return stored.wasFound() && send.outgoing().mayBeStored();
+    }
 
-/** It may be in other queues than it would be now, or in none. Readers would wait for an entry that never comes. */
-private CompletionStage<Stored> announceFound(Send send, Stored stored) {
-return context.calls().messageAt(stored.broker(), stored.position()).handle((found, fault) -> {
-if (fault != null) {
-LOG.debug("broker={} does not show the queues of a message: {}", stored.broker(), fault.toString());
-} else if (found.isPresent()) {
-Set<String> named = MessageCodec.queueNames(found.get());
-announce(send.queues().stream().filter(queue -> named.contains(queue.value())).toList(), stored.broker(), stored.position(), null);
-}
-return stored;
-});
-}
+    /** It may be in other queues than it would be now, or in none. Readers would wait for an entry that never comes. */
+    private CompletionStage<Stored> announceFound(Send send, Stored stored) {
+        return context.calls().messageAt(stored.broker(), stored.position()).handle((found, fault) -> {
+            if (fault != null) {
+                LOG.debug("broker={} does not show the queues of a message: {}", stored.broker(), fault.toString());
+            } else if (found.isPresent()) {
+                Set<String> named = MessageCodec.queueNames(found.get());
+                announce(
+                        send.queues().stream()
+                                .filter(queue -> named.contains(queue.value()))
+                                .toList(),
+                        stored.broker(),
+                        stored.position(),
+                        null);
+            }
+            return stored;
+        });
+    }
 
     /** The search for a copy misses an earlier one if the subscriptions have changed since, so readers look for that. */
     private static Outgoing.@Nullable Identity identityOf(Publication publication, Send send) {

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
-import org.jspecify.annotations.Nullable;
-import java.util.function.Function;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -13,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.Retry;
@@ -24,6 +23,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerListener;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,9 +47,10 @@ final class StoredReferences implements BrokerListener {
     private final List<Latest> latest = new CopyOnWriteArrayList<>();
 
     /** @param restore makes one attempt, and keeps in its argument whether an earlier one may be stored */
-private record Entry(String name, long position, long bytes, Function<AtomicBoolean, CompletionStage<Void>> restore) {}
+    private record Entry(
+            String name, long position, long bytes, Function<AtomicBoolean, CompletionStage<Void>> restore) {}
 
-private record Burst(Reference reference, List<Long> positions, Outgoing.@Nullable Identity identity) {}
+    private record Burst(Reference reference, List<Long> positions, Outgoing.@Nullable Identity identity) {}
 
     private static final class Latest {
         private final Deque<Entry> entries = new ArrayDeque<>();
@@ -87,18 +88,30 @@ private record Burst(Reference reference, List<Long> positions, Outgoing.@Nullab
 
     /** @param positions of its messages in the log; negative for those of QoS 0, which are not restored */
     void add(Reference reference, List<Long> positions, Outgoing sent, Outgoing.Stored stored) {
-Burst burst = new Burst(reference, positions, sent.identity());
-add(stored, new Entry(reference.id(), stored.position(), sent.body.length, again -> restore(stored.broker(), burst, again)));
-}
+        Burst burst = new Burst(reference, positions, sent.identity());
+        add(
+                stored,
+                new Entry(
+                        reference.id(),
+                        stored.position(),
+                        sent.body.length,
+                        again -> restore(stored.broker(), burst, again)));
+    }
 
-/** For the entry that has added a single message of a burst to its light queues. */
-void add(Publication publication, Outgoing.Stored original, Outgoing.Stored entry) {
-if (!publication.isAtMostOnce()) { // [MQTT-4.3.1-1]
-add(entry, new Entry(publication.message().topic().value(), entry.position(), publication.weight(), again -> copy(publication, original)));
-}
-}
+    /** For the entry that has added a single message of a burst to its light queues. */
+    void add(Publication publication, Outgoing.Stored original, Outgoing.Stored entry) {
+        if (!publication.isAtMostOnce()) { // [MQTT-4.3.1-1]
+            add(
+                    entry,
+                    new Entry(
+                            publication.message().topic().value(),
+                            entry.position(),
+                            publication.weight(),
+                            again -> copy(publication, original)));
+        }
+    }
 
-private void add(Outgoing.Stored stored, Entry entry) {
+    private void add(Outgoing.Stored stored, Entry entry) {
         SendLoop loop = senders.context().loops().ofCaller();
         loop.execute(() -> {
             Latest own = latestOf(stored.broker(), loop);
@@ -136,25 +149,26 @@ private void add(Outgoing.Stored stored, Entry entry) {
             retry.run(failures -> lost.restore().apply(mayBeStored)).whenComplete((done, fault) -> {
                 if (fault != null) {
                     givenUp.increment();
-                    LOG.error(
-                            "broker={} reference={} is lost: {}",
-                            known.broker, lost.name(),
-                            fault.toString());
+                    LOG.error("broker={} reference={} is lost: {}", known.broker, lost.name(), fault.toString());
                 }
             });
         }
     }
 
     private CompletionStage<Void> copy(Publication lost, Outgoing.Stored original) {
-if (original.isLost()) { return CompletableFuture.completedStage(null); }
-Outgoing.Once first = lost.deduplication();
-Outgoing.Once once = first == null ? null : new Outgoing.Once(first.key(), true, () -> true);
-Publication again = new Publication(lost.message(), lost.sends(), once, null, lost.done());
-return senders.store(again, senders.prepareCopy(lost.message(), lost.original().queues(), once))
-.thenAccept(stored -> add(lost, original, stored));
-}
+        if (original.isLost()) {
+            return CompletableFuture.completedStage(null);
+        }
+        Outgoing.Once first = lost.deduplication();
+        Outgoing.Once once = first == null ? null : new Outgoing.Once(first.key(), true, () -> true);
+        Publication again = new Publication(lost.message(), lost.sends(), once, null, lost.done());
+        return senders.store(
+                        again,
+                        senders.prepareCopy(lost.message(), lost.original().queues(), once))
+                .thenAccept(stored -> add(lost, original, stored));
+    }
 
-/** Fails only with RETRY: a broker that takes no messages now may do so later. */
+    /** Fails only with RETRY: a broker that takes no messages now may do so later. */
     private CompletionStage<Void> restore(Broker broker, Burst lost, AtomicBoolean mayBeStored) {
         long generation = broker.logGeneration();
         Reference reference = withoutLostMessages(broker, lost);
@@ -167,7 +181,7 @@ return senders.store(again, senders.prepareCopy(lost.message(), lost.original().
                 mayBeStored.get(),
                 () -> broker.logGeneration() == generation && !broker.mayHaveOtherLog());
         outgoing.identify(lost.identity());
-return senders.submit(reference, outgoing).handle((stored, fault) -> {
+        return senders.submit(reference, outgoing).handle((stored, fault) -> {
             if (fault != null) {
                 mayBeStored.set(outgoing.mayBeStored() || outgoing.isUnanswered());
                 throw new GatewayException(Category.RETRY, GatewayException.plainText(fault), fault);

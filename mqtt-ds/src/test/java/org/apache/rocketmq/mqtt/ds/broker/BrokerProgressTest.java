@@ -33,13 +33,14 @@ final class BrokerProgressTest {
                 .isTrue();
     }
 
-    @Test void isInDoubtWhileASendHoldsTheLockOfTheLog() {
-BrokerProgress progress = BrokerProgress.of(10 * MILLI, 0, Map.of("pageCacheLockTimeMills", "4000"), false);
+    @Test
+    void isInDoubtWhileASendHoldsTheLockOfTheLog() {
+        BrokerProgress progress = BrokerProgress.of(10 * MILLI, 0, Map.of("pageCacheLockTimeMills", "4000"), false);
 
-assertThat(progress.hasStartedSendsBefore(0)).isFalse();
-}
+        assertThat(progress.hasStartedSendsBefore(0)).isFalse();
+    }
 
-@Test
+    @Test
     void countsOnlyFlushedMessagesAsIndexedIfTheBrokerFlushesFirst() {
         Map<String, String> figures = Map.of("dispatchBehindBytes", "0", "remainHowManyDataToFlush", "300 B");
         assertThat(BrokerProgress.of(0, 10_000, figures, true).dispatchedTo()).isEqualTo(9_700);

@@ -356,16 +356,21 @@ final class MasterChangeTest {
         assertNewFrom(MARK, checked(gateway));
     }
 
-    @Test void letsNoSlaveSkipMessagesUnseen() throws Exception {
-firstMaster("");
-Cluster gateway = gateway();
-broker(gateway).listed(Map.of(1L, server.address()), false);
-server.answers(RequestCode.PULL_MESSAGE, request -> ScriptedServer.code(ResponseCode.SYSTEM_ERROR, "filter " + request.getExtFields().get("subscription")));
+    @Test
+    void letsNoSlaveSkipMessagesUnseen() throws Exception {
+        firstMaster("");
+        Cluster gateway = gateway();
+        broker(gateway).listed(Map.of(1L, server.address()), false);
+        server.answers(
+                RequestCode.PULL_MESSAGE,
+                request -> ScriptedServer.code(
+                        ResponseCode.SYSTEM_ERROR,
+                        "filter " + request.getExtFields().get("subscription")));
 
-assertFails(gateway.calls().pull(queueAt(gateway), new PullFilter("some", "TAG"), 0, 1, 0), "filter *");
-}
+        assertFails(gateway.calls().pull(queueAt(gateway), new PullFilter("some", "TAG"), 0, 1, 0), "filter *");
+    }
 
-@Test
+    @Test
     void readsAgainIfAGenerationBeginsDuringARead() throws Exception {
         Cluster gateway = beforeCheckOfCutLog();
         shows(message(BOOT, MARK, 1), RequestCode.QUERY_MESSAGE);

@@ -38,6 +38,19 @@ final class SharedPullsTest {
     }
 
     @Test
+    void endsThePullsOfAFormerLog() {
+        Brokers.endsAt(queue.broker(), 100);
+        CompletableFuture<RemotingCommand> former = pull(0, 7);
+        Brokers.endsAt(queue.broker(), 70);
+        CompletableFuture<RemotingCommand> present = pull(1, 7);
+
+        pulls.failOutdated();
+
+        assertThat(former).isCompletedExceptionally();
+        assertThat(present).isNotDone();
+    }
+
+    @Test
     void aReaderThatRepeatsAFailedPullAsksTheBrokerAgain() {
         CompletableFuture<RemotingCommand> repeated = pull(0, 7).exceptionallyCompose(fault -> pull(0, 7));
         sent.get(0).completeExceptionally(new IllegalStateException("closed"));

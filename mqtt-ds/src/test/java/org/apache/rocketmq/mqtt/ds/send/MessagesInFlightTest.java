@@ -208,7 +208,7 @@ final class MessagesInFlightTest {
                     .thenRun(() -> acknowledged.add(payload))
                     .toCompletableFuture());
         }
-        othersWait.complete(null);
+        cluster.calls().sends().loop().execute(() -> othersWait.complete(null)); // when the sender has them all
         return appended;
     }
 

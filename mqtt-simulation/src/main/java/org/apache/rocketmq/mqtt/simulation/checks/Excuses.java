@@ -55,7 +55,7 @@ record Excuses(History history, Limits limits, Disturbances faults) {
                                 || hitPublisher(
                                         message,
                                         from,
-                                        message.entryDestroyed + SWEEP,
+                                        message.lastEntryDestroyed + SWEEP,
                                         GATEWAY_CRASHED,
                                         GATEWAY_STOPPED))))
                 .or(() -> unfinished(message))
@@ -78,7 +78,11 @@ record Excuses(History history, Limits limits, Disturbances faults) {
 
     /** Without an acknowledgement, only a delivery from a light queue shows that a message was stored completely. */
     private Optional<Excuse> unfinished(Message message) {
-        return message.qos == 0 && message.isDirect() && message.deliveries.stream().allMatch(delivery -> Objects.requireNonNull(delivery.connection.session).hasReplay())
+        return message.qos == 0
+                        && message.isDirect()
+                        && message.deliveries.stream()
+                                .allMatch(delivery -> Objects.requireNonNull(delivery.connection.session)
+                                        .hasReplay())
                 ? noService(message.attempts.get(0).connection(), true, message.sent, storedBy(message))
                 : Optional.empty();
     }

@@ -99,6 +99,9 @@ public final class History {
     }
 
     public void entryDestroyed(byte[] body) {
-        find(body).ifPresent(message -> message.entryDestroyed = now());
+        find(body).ifPresent(message -> {
+            message.entryDestroyed = Math.min(message.entryDestroyed, now());
+            message.lastEntryDestroyed = now();
+        });
     }
 }

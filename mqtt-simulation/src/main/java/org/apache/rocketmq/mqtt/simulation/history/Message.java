@@ -52,6 +52,8 @@ public final class Message {
     /** When a broker lost an entry that added it to light queues. */
     public long entryDestroyed = NEVER;
 
+    public long lastEntryDestroyed = NEVER;
+
     Message(int number, Origin origin, String publisher, String topic, int qos) {
         this.number = number;
         this.origin = origin;

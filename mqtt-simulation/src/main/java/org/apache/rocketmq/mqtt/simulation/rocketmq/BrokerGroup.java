@@ -126,7 +126,7 @@ public final class BrokerGroup {
     }
 
     /** A message that no client has learned of excuses no loss: its sender has to repeat it. */
-    private void reportDestroyed(BrokerProcess master) {
+    void reportDestroyed(BrokerProcess master) {
         CommitLog log = master.server.log;
         if (roles.isCurrent(master) && master.epoch() > 1) {
             for (StoredMessage each : stored) {

@@ -57,6 +57,7 @@ final class BrokerProcess {
         master = asMaster ? new MasterRole(this) : null;
         if (asMaster) {
             server.log.beginEpoch(epoch);
+            group.reportDestroyed(this);
         }
         process.world()
                 .note(server.machine.name() + (asMaster ? " is master" : " is slave") + " in epoch " + epoch + " at "

@@ -28,7 +28,7 @@ import org.apache.rocketmq.remoting.protocol.ResponseCode;
 /** A name server and its brokers, and what a backend service or a checker can do with them. */
 public final class RocketMq {
     static final String CLUSTER = "DefaultCluster";
-private static final String DISPATCH_TOPIC = "MQTT_DISPATCH";
+    private static final String DISPATCH_TOPIC = "MQTT_DISPATCH";
 
     private static final Duration SEND_TIMEOUT = Duration.ofSeconds(5);
 
@@ -167,7 +167,10 @@ private static final String DISPATCH_TOPIC = "MQTT_DISPATCH";
         Reference reference = Reference.decode(lost.message);
         if (reference == null) {
             // A copy for light queues does not replace the message: consumers do not read it.
-boolean isCopy = messages().filter(each -> !each.topic().equals(DISPATCH_TOPIC) || lost.topic().equals(DISPATCH_TOPIC)).anyMatch(each -> Arrays.equals(each.body(), lost.body()));
+            boolean isCopy = messages()
+                    .filter(each ->
+                            !each.topic().equals(DISPATCH_TOPIC) || lost.topic().equals(DISPATCH_TOPIC))
+                    .anyMatch(each -> Arrays.equals(each.body(), lost.body()));
             (isCopy ? onEntryDestroyed : onDestroyed).accept(lost.body());
             return;
         }

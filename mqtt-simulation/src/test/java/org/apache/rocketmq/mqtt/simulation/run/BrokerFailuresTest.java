@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import org.apache.rocketmq.mqtt.simulation.clients.Action;
+import org.apache.rocketmq.mqtt.simulation.clients.ClientStep;
+import org.apache.rocketmq.mqtt.simulation.clients.Content;
+import org.apache.rocketmq.mqtt.simulation.cluster.Variant;
+import org.apache.rocketmq.mqtt.simulation.faults.NetworkFault;
+import org.apache.rocketmq.mqtt.simulation.faults.StorageFault;
+import org.apache.rocketmq.mqtt.simulation.faults.Target;
+import org.apache.rocketmq.mqtt.simulation.history.Connection;
+import org.apache.rocketmq.mqtt.simulation.history.Profile;
+import org.apache.rocketmq.mqtt.simulation.kernel.Plan;
+import org.apache.rocketmq.mqtt.simulation.kernel.Step;
+import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerFault;
+import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerSetup;
+import org.apache.rocketmq.mqtt.simulation.rocketmq.Flavour;
+import org.apache.rocketmq.mqtt.simulation.rocketmq.Replication;
+import org.junit.jupiter.api.Test;
+
+/** Short stories about brokers that fail. Times are in milliseconds. */
+final class BrokerFailuresTest {
+    private static final Profile WRITER = client("writer", 0);
+    private static final Profile READER = client("reader", 1);
+    private static final Action PUBLISH = new Action.Publish(WRITER, Content.of("a/x/0", 2));
+
+    private final List<Step> steps = new ArrayList<>(List.of(
+            new ClientStep(Plans.BEGIN, new Action.Subscribe(READER, "a/x/#", 2, List.of())),
+            new ClientStep(Plans.BEGIN.plusSeconds(1), PUBLISH)));
+
+    @Test
+    void aSearchWaitsForASendThatIsStuckInTheBroker() {
+        fault(7_000, BrokerFault.SLOW_SENDS, 6_000);
+        at(7_100, PUBLISH);
+
+        assertNoFindings(Replication.NONE);
+    }
+
+    @Test
+    void aReplacedMasterDeliversNoMessageOfTheNewOne() {
+        fault(11_900, BrokerFault.FAILOVER, 10);
+        at(13_500, new Action.Send(Content.of("a/x/0", 2)));
+
+        assertNoFindings(Replication.CONTROLLER_ASYNC);
+    }
+
+    @Test
+    void aSlaveDeliversNoMessageOfARestartedMasterBeforeItsCheck() {
+        steps.add(new NetworkFault(
+                Duration.ofSeconds(7),
+                Target.master(0),
+                List.of(Target.NAME_SERVER),
+                NetworkFault.How.PARTITION,
+                Duration.ofSeconds(15)));
+        fault(8_000, BrokerFault.RESTART, 4_000);
+        at(12_100, new Action.Send(Content.of("a/x/0", 2)));
+
+        assertNoFindings(Replication.ASYNC_SLAVE);
+    }
+
+    @Test
+    void aLostCopyOfABurstIsStoredAgain() {
+        at(6_500, new Action.Leave(READER, Connection.End.DISCONNECTED, 12_000, 0));
+        burstWithoutReference();
+        fault(7_000, BrokerFault.INDEX_LAG, 2_000); // the copies follow a search
+        fault(8_500, BrokerFault.REPLICATION_LAG, 4_000);
+        fault(11_000, BrokerFault.FAILOVER, 5_000);
+
+        assertThat(assertNoFindings(Replication.ASYNC_SLAVE).counts().get("mqtt_store_reference_copies"))
+                .isPositive();
+    }
+
+    @Test
+    void noReaderWaitsForARepeatedMessageThatItsQueueLacks() {
+        fault(7_000, BrokerFault.SLOW_SENDS, 500);
+        at(7_100, PUBLISH);
+        at(7_200, new Action.Subscribe(READER, "a/+/0", 1, List.of()));
+        at(7_300, new Action.Leave(WRITER, Connection.End.REPLACED, 0, 2));
+
+        assertThat(assertNoFindings(Replication.NONE).counts().getOrDefault("mqtt_pulls_given_up", 0L))
+                .isZero();
+    }
+
+    @Test
+    void noReaderWaitsForAMessageThatAFailoverHasLost() {
+        fault(7_000, BrokerFault.REPLICATION_LAG, 3_000);
+        fault(7_000, BrokerFault.INDEX_LAG, 3_000);
+        at(7_500, PUBLISH);
+        fault(8_000, BrokerFault.FAILOVER, 1_000);
+        at(16_000, new Action.Connect(READER));
+        Long untilNewMaster = assertNoFindings(Replication.ASYNC_SLAVE).counts().get("mqtt_pulls_given_up");
+        at(70_000, new Action.Connect(READER));
+
+        assertThat(assertNoFindings(Replication.ASYNC_SLAVE).counts())
+                .containsEntry("mqtt_pulls_given_up", untilNewMaster);
+    }
+
+    /** The writer leaves between the two steps of its burst, and repeats the messages at another gateway. */
+    private void burstWithoutReference() {
+        fault(7_000, BrokerFault.SLOW_SENDS, 500);
+        at(
+                7_100,
+                new Action.Publish(
+                        WRITER, new Content(List.of("a/x/0", "a/x/1", "a/x/0", "a/x/1"), 2, Content.Option.NONE, 0)));
+        at(7_200, new Action.Leave(WRITER, Connection.End.REPLACED, 0, 2));
+    }
+
+    private void at(long millis, Action action) {
+        steps.add(new ClientStep(Duration.ofMillis(millis), action));
+    }
+
+    private void fault(long millis, BrokerFault how, long lasts) {
+        steps.add(new StorageFault(Duration.ofMillis(millis), Target.master(0), how, Duration.ofMillis(lasts)));
+    }
+
+    private Outcome assertNoFindings(Replication replication) {
+        BrokerSetup broker = new BrokerSetup(Flavour.V5, replication, false, true, false);
+        Outcome outcome = Run.of(new Plan<>(1, new Variant(List.of(broker), new TreeMap<>()), steps));
+        assertThat(outcome.findings()).isEmpty();
+        return outcome;
+    }
+
+    private static Profile client(String name, int gateway) {
+        return new Profile(name, Profile.Protocol.MQTT5, gateway, Profile.LASTING, 60, 20, 0, 0);
+    }
+}
