@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
+import org.apache.rocketmq.mqtt.cs.PortCall;
 import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
@@ -165,10 +166,16 @@ public final class ConnectionRegistry {
             CompletionStage<Void> unused =
                     slot.permit.settled().whenComplete((done, fault) -> unsettled.remove(client, slot));
         }
-        slot.othersClosed.whenComplete((done, fault) -> { // until then, a later connection must find it
-            slots.remove(client, slot);
-            slot.closed.complete(null);
-        });
+        Runnable forget = () -> {
+slots.remove(client, slot);
+slot.closed.complete(null);
+};
+if (slot.othersClosed.toCompletableFuture().isDone()) {
+forget.run();
+} else {
+// Until then, a later connection must find it. The task limits the stack: thousands can wait for each other.
+slot.othersClosed.whenComplete((done, fault) -> PortCall.execute(slot.owner.executor(), forget));
+}
     }
 
     /** This node has lost its lease, and all its claims with it. */

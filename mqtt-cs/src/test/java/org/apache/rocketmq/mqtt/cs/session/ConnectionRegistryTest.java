@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
+import java.util.Objects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.ChannelHandlerContext;
@@ -80,8 +81,24 @@ final class ConnectionRegistryTest {
         registry.remove(second);
         assertThat(isAlone(third)).isFalse();
         registry.remove(first);
-        assertThat(isAlone(third)).isTrue();
-    }
+((EmbeddedChannel) ((ChannelOwner) second.owner()).channel()).runPendingTasks();
+assertThat(isAlone(third)).isTrue();
+}
+
+@Test
+void releasesThousandsOfConnectionsThatHaveWaitedForAnotherNode() {
+EmbeddedChannel channel = new EmbeddedChannel();
+ChannelOwner owner = new ChannelOwner(channel);
+CompletableFuture<Void> elsewhere = new CompletableFuture<>();
+for (long epoch = 1; epoch <= 20_000; epoch++) {
+registry.remove(Objects.requireNonNull(registry.register(new Claim(CLIENT, epoch), owner, epoch == 1 ? elsewhere : CompletableFuture.completedStage(null))));
+}
+
+elsewhere.complete(null);
+channel.runPendingTasks();
+
+assertThat(registry.size()).isZero();
+}
 
     @Test
     void removesClosedConnections() {
