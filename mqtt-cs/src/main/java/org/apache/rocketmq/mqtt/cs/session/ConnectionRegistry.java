@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
-import org.apache.rocketmq.mqtt.cs.PortCall;
 import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
@@ -14,6 +13,7 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.cs.ChannelOwner;
 import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
+import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.SessionOwner;
 import org.jspecify.annotations.Nullable;
 
@@ -167,15 +167,16 @@ public final class ConnectionRegistry {
                     slot.permit.settled().whenComplete((done, fault) -> unsettled.remove(client, slot));
         }
         Runnable forget = () -> {
-slots.remove(client, slot);
-slot.closed.complete(null);
-};
-if (slot.othersClosed.toCompletableFuture().isDone()) {
-forget.run();
-} else {
-// Until then, a later connection must find it. The task limits the stack: thousands can wait for each other.
-slot.othersClosed.whenComplete((done, fault) -> PortCall.execute(slot.owner.executor(), forget));
-}
+            slots.remove(client, slot);
+            slot.closed.complete(null);
+        };
+        if (slot.othersClosed.toCompletableFuture().isDone()) {
+            forget.run();
+        } else {
+            // Until then, a later connection must find it. The task limits the stack: thousands can wait for each
+            // other.
+            slot.othersClosed.whenComplete((done, fault) -> PortCall.execute(slot.owner.executor(), forget));
+        }
     }
 
     /** This node has lost its lease, and all its claims with it. */

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
-import java.util.Objects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.ChannelHandlerContext;
@@ -9,6 +8,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -81,24 +81,25 @@ final class ConnectionRegistryTest {
         registry.remove(second);
         assertThat(isAlone(third)).isFalse();
         registry.remove(first);
-((EmbeddedChannel) ((ChannelOwner) second.owner()).channel()).runPendingTasks();
-assertThat(isAlone(third)).isTrue();
-}
+        ((EmbeddedChannel) ((ChannelOwner) second.owner()).channel()).runPendingTasks();
+        assertThat(isAlone(third)).isTrue();
+    }
 
-@Test
-void releasesThousandsOfConnectionsThatHaveWaitedForAnotherNode() {
-EmbeddedChannel channel = new EmbeddedChannel();
-ChannelOwner owner = new ChannelOwner(channel);
-CompletableFuture<Void> elsewhere = new CompletableFuture<>();
-for (long epoch = 1; epoch <= 20_000; epoch++) {
-registry.remove(Objects.requireNonNull(registry.register(new Claim(CLIENT, epoch), owner, epoch == 1 ? elsewhere : CompletableFuture.completedStage(null))));
-}
+    @Test
+    void releasesThousandsOfConnectionsThatHaveWaitedForAnotherNode() {
+        EmbeddedChannel channel = new EmbeddedChannel();
+        ChannelOwner owner = new ChannelOwner(channel);
+        CompletableFuture<Void> elsewhere = new CompletableFuture<>();
+        for (long epoch = 1; epoch <= 20_000; epoch++) {
+            registry.remove(Objects.requireNonNull(registry.register(
+                    new Claim(CLIENT, epoch), owner, epoch == 1 ? elsewhere : CompletableFuture.completedStage(null))));
+        }
 
-elsewhere.complete(null);
-channel.runPendingTasks();
+        elsewhere.complete(null);
+        channel.runPendingTasks();
 
-assertThat(registry.size()).isZero();
-}
+        assertThat(registry.size()).isZero();
+    }
 
     @Test
     void removesClosedConnections() {

@@ -159,9 +159,9 @@ final class CommitLogCheck {
 
     private CompletionStage<Result> findChange(@Nullable Map<String, String> settings, Map<String, String> info) {
         long bootMillis = RuntimeInfo.bootMillis(info);
-        // Other gateways may have read further in the former log.
-        boolean isMarkComplete =
-                isOnlyGateway && (broker.progress() != null || store.isLastMark(broker.name(), known.mark()));
+        // Other gateways may have read further in the former log. That must not cost old messages their positions.
+        boolean isMarkComplete = (isOnlyGateway || !known.hasSpareStarts(RuntimeInfo.logStart(info)))
+                && (broker.progress() != null || store.isLastMark(broker.name(), known.mark()));
         MasterChange change = new MasterChange(
                 calls.admin().masterOf(broker),
                 nameServer,
@@ -188,12 +188,13 @@ final class CommitLogCheck {
             return CompletableFuture.completedStage(Verdict.OUTDATED);
         }
         long end = RuntimeInfo.logEnd(info);
-        CommitLogState next = stateToStore(change, end);
+        boolean wasContinued = isContinued(change.term());
+        CommitLogState next = stateToStore(change, end, wasContinued);
         if (next == null && change.term().equals(known.term())) {
             accept(change.term(), end, info);
             return CompletableFuture.completedStage(Verdict.NOTHING_LOST);
         }
-        return commit(next, change.term(), end)
+        return commit(next, change.term(), end, wasContinued)
                 .thenApplyAsync(
                         isStored -> {
                             if (!isStored || (next == null && isOutdated())) {
@@ -210,10 +211,11 @@ final class CommitLogCheck {
     }
 
     /** Stores the next state, or else only the term. False if another node knows more. */
-    private CompletionStage<Boolean> commit(@Nullable CommitLogState next, MasterTerm term, long end) {
+    private CompletionStage<Boolean> commit(
+            @Nullable CommitLogState next, MasterTerm term, long end, boolean wasContinued) {
         return adopt.get()
                 .thenCompose(adopted -> {
-                    if (isOutdated() || broker.mark() != markBefore) {
+                    if (isOutdated() || broker.mark() != markBefore || isContinued(term) != wasContinued) {
                         return CompletableFuture.completedStage(false);
                     }
                     long now = calls.host().millis();
@@ -231,14 +233,23 @@ final class CommitLogCheck {
                 });
     }
 
+    /** Whether another gateway reads this master in the known generation. A new one would repeat its messages. */
+    private boolean isContinued(MasterTerm term) {
+        CommitLogState stored = store.find(broker.name());
+        return stored != null
+                && stored.generation() == known.generation()
+                && stored.term().equals(term);
+    }
+
     /** The first state or the next generation, which all nodes must agree on; null if there is none. */
-    private @Nullable CommitLogState stateToStore(Result change, long end) {
+    private @Nullable CommitLogState stateToStore(Result change, long end, boolean isContinued) {
         long now = calls.host().millis();
         if (known.firstMark() < 0) {
             return broker.logState().inTerm(change.term(), now).firstAt(end, now);
         }
         CommitLogState inTerm = known.inTerm(change.term(), now);
         return change.newFrom().isPresent()
+                        && !(isContinued && reachesMark(change.newFrom().getAsLong()))
                 ? inTerm.nextGeneration(Math.min(change.newFrom().getAsLong(), end), end, now)
                 : inTerm.lossAt(end, markBefore, now);
     }

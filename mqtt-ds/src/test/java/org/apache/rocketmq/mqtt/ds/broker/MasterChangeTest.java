@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,6 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.common.message.MessageAccessor;
+import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.message.MessageQueue;
@@ -240,6 +242,66 @@ final class MasterChangeTest {
         queue(messages, BOOT + 1);
 
         assertNewFrom(7_000, checked(gateway));
+    }
+
+    /** RocketMQ keeps the store host when it stores a delayed message in its topic. */
+    @ParameterizedTest
+    @ValueSource(strings = {RUNNING, JUST_STARTED})
+    void findsOwnMessagesAmongDelayedOnesOfTheFormerMaster(String uptime) throws Exception {
+        firstMaster("");
+        Cluster gateway = gateway();
+        newMaster("brokerIP1=127.0.0.1\nlistenPort=2", uptime, END - 7_000);
+        long earlier = uptime.equals(RUNNING) ? BOOT + 1 : BOOT - 1;
+        long later = BOOT + Duration.ofHours(25).toMillis();
+        queue(
+                List.of(
+                        delayed(earlier, 6_800),
+                        message(earlier, 6_900, 1),
+                        delayed(later, 7_000),
+                        message(later, 7_100, 2),
+                        delayed(later, 7_200)),
+                later);
+
+        assertNewFrom(7_000, checked(gateway));
+    }
+
+    private static byte[] delayed(long storedMillis, long commitLogOffset) throws Exception {
+        MessageExt message = MessageDecoder.decode(ByteBuffer.wrap(message(storedMillis, commitLogOffset, 1)));
+        MessageAccessor.putProperty(message, MessageConst.PROPERTY_REAL_TOPIC, "t");
+        message.setStoreSize(0);
+        return MessageDecoder.encode(message, false);
+    }
+
+    /** Release 9dc8cae3 decides like an only gateway. */
+    @Test
+    void startsNoGenerationAsAPrecautionAfterAnotherGatewayHasContinuedTheLog() throws Exception {
+        firstMaster(CONTROLLER);
+        Cluster former = gateway();
+        Cluster upgraded = gateway();
+        upgraded.commitLogs().shareWith(() -> true);
+        newMaster(CONTROLLER, RUNNING, END);
+        epochs(0, MARK);
+
+        assertThat(checked(former).mark()).isEqualTo(END);
+        assertThat(checked(upgraded).mark()).isEqualTo(END);
+    }
+
+    @Test
+    void messagesKeepTheirPositionsThroughManyRestarts() throws Exception {
+        firstMaster("");
+        Cluster gateway = gateway();
+        gateway.commitLogs().shareWith(() -> true);
+        for (int restart = 1; restart <= 70; restart++) {
+            server.reports(runtimeInfo(MARK, BOOT + restart, JUST_STARTED, 0), "");
+            queue(1, 8_800, 2, 8_900);
+            assertThat(checked(gateway).positionOf(8_900)).isEqualTo(8_900);
+        }
+        long generation = broker(gateway).logGeneration();
+        Map<String, String> expired = new HashMap<>(runtimeInfo(END, 2 * BOOT, JUST_STARTED, 0));
+        expired.put("commitLogMinOffset", Long.toString(MARK));
+        server.reports(expired, "");
+
+        assertThat(checked(gateway).logGeneration()).isEqualTo(generation + 1);
     }
 
     @Test

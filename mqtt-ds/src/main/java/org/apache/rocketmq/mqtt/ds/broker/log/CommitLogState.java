@@ -61,6 +61,11 @@ public record CommitLogState(
                 : positionOf(starts.stream().limit(losses).min(Long::compare).orElseThrow());
     }
 
+    /** Whether the messages of a log that begins at this offset leave half of the starts for real losses. */
+    public boolean hasSpareStarts(long logStart) {
+        return starts.stream().skip(MAX_STARTS / 2).allMatch(start -> start <= logStart);
+    }
+
     /** Whether a generation may start although no loss is certain. */
     boolean hasSpareGenerations() {
         return generation < MANY_GENERATIONS;

@@ -11,7 +11,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.rocketmq.common.MixAll;
+import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.common.sysflag.MessageSysFlag;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;
@@ -42,6 +44,7 @@ final class FirstMessageSearch {
 
     private final MasterCalls broker;
     private final long sinceMillis;
+    private final long afterMarkMillis;
     private final @Nullable SocketAddress storeHost;
     private final Deque<Supplier<CompletionStage<Void>>> steps = new ArrayDeque<>();
     private final CompletableFuture<Long> result = new CompletableFuture<>();
@@ -50,9 +53,12 @@ final class FirstMessageSearch {
     /**
      * @param sinceMillis by the broker's clock
      * @param storeHost null for any
+     * @param afterMarkMillis replaces the store host for messages that a broker has stored a second time
      * @param end of the log; the result if there is no such message
      */
-    FirstMessageSearch(MasterCalls broker, long sinceMillis, @Nullable SocketAddress storeHost, long end) {
+    FirstMessageSearch(
+            MasterCalls broker, long sinceMillis, @Nullable SocketAddress storeHost, long afterMarkMillis, long end) {
+        this.afterMarkMillis = afterMarkMillis;
         this.storeHost = storeHost;
 
         this.broker = broker;
@@ -160,7 +166,16 @@ final class FirstMessageSearch {
 
     private boolean isOwn(MessageExt message) {
         return message.getStoreTimestamp() >= sinceMillis
-                && (storeHost == null || storeHost.equals(message.getStoreHost()));
+                && (storeHost == null
+                        || storeHost.equals(message.getStoreHost())
+                        || (wasHeldBack(message) && message.getStoreTimestamp() >= afterMarkMillis));
+    }
+
+    /** A delayed or transactional message keeps the store host of the master that has received it. */
+    private static boolean wasHeldBack(MessageExt message) {
+        return message.getProperty(MessageConst.PROPERTY_REAL_TOPIC) != null
+                || message.getProperty(MessageConst.PROPERTY_TIMER_DEQUEUE_MS) != null
+                || MessageSysFlag.getTransactionValue(message.getSysFlag()) == MessageSysFlag.TRANSACTION_COMMIT_TYPE;
     }
 
     /** Skips a topic that this broker lacks, or that the gateway cannot read: it delivers no message of it. */

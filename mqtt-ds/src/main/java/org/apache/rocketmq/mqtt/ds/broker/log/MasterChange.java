@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 public record MasterChange(
         MasterCalls broker, NameServerCalls nameServer, CommitLogState known, boolean isMarkComplete, long nowMillis) {
 
+    /** The uptime is rounded to seconds, and the clocks of two masters differ a little. No failover is faster. */
+    private static final long CLOCK_MARGIN_MILLIS = 2_000;
+
     /** @param newFrom the offset at which a log generation starts; empty if the new master has all known messages */
     public record Result(MasterTerm term, OptionalLong newFrom) {}
 
@@ -61,7 +64,8 @@ public record MasterChange(
             return CompletableFuture.completedStage(OptionalLong.empty());
         }
         boolean usesDLedger = isOn(settings, "enableDLegerCommitLog");
-        boolean ranAtMark = RuntimeInfo.uptimeMillis(runtimeInfo, nowMillis) > nowMillis - known.markedMillis();
+        long uptimeAtMark = RuntimeInfo.uptimeMillis(runtimeInfo, nowMillis) - (nowMillis - known.markedMillis());
+        boolean ranAtMark = uptimeAtMark > 0;
         if (ranAtMark && term.epoch() > 0 && term.epoch() < before.epoch()) {
             throw new GatewayException(
                     Category.RETRY, broker + " is in epoch " + term.epoch() + " (expected: " + before.epoch() + ")");
@@ -81,8 +85,9 @@ public record MasterChange(
             }
         }
         long indexedTo = usesDLedger ? end : end - RuntimeInfo.notIndexedBytes(runtimeInfo);
+        long afterMarkMillis = term.bootMillis() + (ranAtMark ? uptimeAtMark + CLOCK_MARGIN_MILLIS : 0);
         FirstMessageSearch search =
-                new FirstMessageSearch(broker, term.bootMillis(), storeHost(settings, ranAtMark), end);
+                new FirstMessageSearch(broker, term.bootMillis(), storeHost(settings, ranAtMark), afterMarkMillis, end);
         // A restart that has lost no known message must not depend on the name server.
         boolean mayEstimate = isCounted && known.positionOf(counted) >= known.mark();
         return search.run(nameServer, mayEstimate ? OptionalLong.of(counted) : OptionalLong.empty())
