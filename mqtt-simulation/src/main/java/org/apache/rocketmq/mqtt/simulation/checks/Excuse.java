@@ -12,6 +12,7 @@ enum Excuse {
     GATEWAY_SUSPENDED,
     NO_METADATA,
     LEASE_LOST,
+    LATE_SEND,
     PEERS_APART,
     ROUTE_COPY,
     PATH_BROKEN,

@@ -207,8 +207,15 @@ record Excuses(History history, Limits limits, Disturbances faults) {
                         message.qos == 2 && later.qos < 2 && hitPublisher(message, message.sent, to, META_CUT)));
     }
 
+    /** RocketMQ cannot refuse a send that a gateway's link has held until after the search for it (docs/adr/010). */
     Optional<Excuse> storedTwice(Message message) {
-        return Excuse.GATEWAY_SUSPENDED.when(hitPublisher(message, message.due(), storedBy(message), GATEWAY_PAUSED));
+        long held = message.lateSends.stream()
+                .filter(sent -> faults.during(ANY, sent, sent + SECOND, BROKER_FAILED)
+                        .anyMatch(fault -> fault.gateway() != ANY))
+                .count();
+        return Excuse.GATEWAY_SUSPENDED
+                .when(hitPublisher(message, message.due(), storedBy(message), GATEWAY_PAUSED))
+                .or(() -> Excuse.LATE_SEND.when(held > 0 && message.copies() - held <= 1));
     }
 
     /** For a second arrival that is not the resend of an unacknowledged message. A rejection counts only with its dead letter. */

@@ -59,14 +59,19 @@ public final class Scenes {
         if (oneIn(isLong && address == gateway ? 2 : 8)) {
             wills(from, address);
         }
-        if (to + RECOVERED_MILLIS < length && !oneIn(3)) {
-            roamingPublisher(to + RECOVERED_MILLIS);
-        }
+
         switch (random.nextInt(isLong ? 5 : 15)) {
             case 0 -> publisher(from, to, address);
             case 1 -> subscriber(from, to, address);
             case 2 -> group(from, to, address);
             default -> {}
+        }
+    }
+
+    /** What a fault has left behind must not hinder later clients. */
+    public void addAfterFaults(long lastEnd) {
+        if (lastEnd + RECOVERED_MILLIS < length || oneIn(3)) {
+            roamingPublisher(lastEnd + RECOVERED_MILLIS);
         }
     }
 

@@ -39,9 +39,10 @@ public final class FaultChoice {
     private Family family() {
         boolean hasController = variant.brokers().stream()
                 .anyMatch(broker -> broker.replication().hasController());
-        return random.nextInt(6) == 0
-                ? oneOf(Family.LEASE, hasController ? Family.FAILOVER : Family.LEASE)
-                : oneOf(Family.values());
+        if (hasController && random.nextInt(5) == 0) {
+            return Family.FAILOVER;
+        }
+        return random.nextInt(7) == 0 ? Family.LEASE : oneOf(Family.values());
     }
 
     /** The faults begin within the given time. Many begin during the previous one, or while the cluster recovers from it. */
@@ -179,7 +180,7 @@ public final class FaultChoice {
 
     /** A master that only the controller cannot reach is replaced while it still takes messages. */
     private List<Fault> failover(Duration at, Target master, Duration lasts) {
-        Duration lag = Duration.ofMillis(random.nextInt(10, oneOf(3_000, 6_000)));
+        Duration lag = Duration.ofMillis(random.nextInt(10, 6_000));
         return List.of(
                 new StorageFault(at, master, BrokerFault.REPLICATION_LAG, lag.multipliedBy(2)),
                 random.nextInt(4) == 0

@@ -68,6 +68,14 @@ public final class History {
                 : Optional.empty();
     }
 
+    /** A broker is about to store a copy that a gateway sent at this time. */
+    public void arrives(String topic, byte[] body, long sent) {
+        original(topic, body)
+                .filter(message ->
+                        now() - sent > Times.SECOND && message.stored.stream().anyMatch(other -> other > sent))
+                .ifPresent(message -> message.lateSends.add(sent));
+    }
+
     public void stored(String topic, Map<String, String> properties, byte[] body) {
         original(topic, body).ifPresent(message -> message.stored.add(now()));
         if (properties.containsKey("deadReason")) {

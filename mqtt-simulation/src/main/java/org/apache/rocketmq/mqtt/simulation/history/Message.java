@@ -29,6 +29,9 @@ public final class Message {
     /** When brokers stored it for consumers of the parent topic. */
     public final List<Long> stored = new ArrayList<>();
 
+    /** When those copies were sent that took more than a second to their broker, and were overtaken by another. */
+    public final List<Long> lateSends = new ArrayList<>();
+
     public boolean retain;
     /** An empty message removes a retained one. It has no number on the wire, so its deliveries are unknown. */
     public boolean empty;

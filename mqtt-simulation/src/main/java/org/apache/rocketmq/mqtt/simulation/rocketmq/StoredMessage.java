@@ -43,6 +43,11 @@ public final class StoredMessage {
         return message.getBody();
     }
 
+    /** On the wall clock of the sender. */
+    public long sentMillis() {
+        return message.getBornTimestamp();
+    }
+
     long offset() {
         return message.getCommitLogOffset();
     }

@@ -51,6 +51,10 @@ public final class Plans {
             load.addAll(workload.during(from, from.plus(fault.lasts())));
             scenes.addForFault(from.toMillis(), from.plus(fault.lasts()).toMillis(), fault.gateway());
         }
+        faults.stream()
+                .mapToLong(fault -> fault.at().plus(fault.lasts()).minus(BEGIN).toMillis())
+                .max()
+                .ifPresent(scenes::addAfterFaults);
         load.addAll(scenes.steps());
         List<Duration> begins =
                 faults.stream().map(fault -> fault.at().minus(BEGIN)).toList();

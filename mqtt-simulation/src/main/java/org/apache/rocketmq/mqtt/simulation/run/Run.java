@@ -24,6 +24,7 @@ import org.apache.rocketmq.mqtt.simulation.faults.FaultLog;
 import org.apache.rocketmq.mqtt.simulation.faults.StorageFault;
 import org.apache.rocketmq.mqtt.simulation.history.History;
 import org.apache.rocketmq.mqtt.simulation.kernel.Failure;
+import org.apache.rocketmq.mqtt.simulation.kernel.Machine;
 import org.apache.rocketmq.mqtt.simulation.kernel.Plan;
 import org.apache.rocketmq.mqtt.simulation.kernel.SimProcess;
 import org.apache.rocketmq.mqtt.simulation.kernel.Step;
@@ -154,7 +155,14 @@ public final class Run {
         Clients clients = new Clients(process, cluster.network().of(process), cluster.endpoints(), rocketMq::send);
         History history = clients.history();
         rocketMq.onDestroyed(history::destroyed, history::entryDestroyed);
-        rocketMq.onStored(message -> history.stored(message.topic(), message.properties(), message.body()));
+        rocketMq.onStored(message -> {
+            history.arrives(
+                    message.topic(),
+                    message.body(),
+                    Duration.ofMillis(message.sentMillis() - Machine.START_MILLIS)
+                            .toNanos());
+            history.stored(message.topic(), message.properties(), message.body());
+        });
         rocketMq.onLost((message, isLost) -> history.lost(message.topic(), message.body(), isLost));
         cluster.metadata().onLeaseEnd(history.leaseEnds::add);
         return clients;

@@ -143,6 +143,20 @@ class ConnectionChecksTest {
     }
 
     @Test
+    void excusesOnlyTheCopyThatALinkHasHeld() {
+        story.fault(Disturbance.Kind.BROKER_FAILED, 0, 10);
+        long sent = story.history.now();
+        story.pass(5);
+        Message message = story.publish("a/1", 2);
+        story.history.arrives("a", message.payload(), sent);
+        story.store(message);
+        assertThat(story.findings()).isEmpty();
+        story.history.arrives("a", message.payload(), story.history.now());
+        story.store(message);
+        assertThat(story.findings()).containsExactly("stored-twice");
+    }
+
+    @Test
     void wantsAWillOnce() {
         Connection client = withWill(0);
         story.reconnect(client, End.CLOSED, 0);
