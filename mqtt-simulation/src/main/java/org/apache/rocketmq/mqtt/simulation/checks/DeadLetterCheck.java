@@ -2,8 +2,9 @@
 package org.apache.rocketmq.mqtt.simulation.checks;
 
 import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
+import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 
-import org.apache.rocketmq.mqtt.simulation.history.Delivery;
+import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.History;
 import org.apache.rocketmq.mqtt.simulation.history.Message;
 import org.apache.rocketmq.mqtt.simulation.history.Profile;
@@ -22,16 +23,24 @@ record DeadLetterCheck(History history, Excuses excuses, Verdict verdict) {
             } else {
                 verdict.check(
                         "false-dead-letter",
-                        !message.hasDeadLetter || message.deliveries.stream().anyMatch(DeadLetterCheck::isIgnored),
+                        !message.hasDeadLetter
+                                || history.connections.stream()
+                                        .anyMatch(connection -> mayHaveIgnored(connection, message)),
                         () -> message + " became a dead letter, but no client has ignored or rejected it");
             }
         }
     }
 
-    private static boolean isIgnored(Delivery delivery) {
-        return delivery.qos == 1
-                && delivery.connection.client.protocol() == Profile.Protocol.MQTT3
-                && delivery.connection.stalls.stream()
-                        .anyMatch(stall -> stall.reads() && stall.from() <= delivery.at && delivery.at <= stall.to());
+    /** A device that still pings is alive, even if it does not read. */
+    private static boolean mayHaveIgnored(Connection connection, Message message) {
+        return connection.client.protocol() == Profile.Protocol.MQTT3
+                && connection.session != null
+                && connection.session.subscriptions.stream().anyMatch(subscription -> subscription.matches(message))
+                && connection.stalls.stream()
+                        .anyMatch(stall -> stall.to() > message.sent
+                                && (stall.reads()
+                                        || connection.requests.stream()
+                                                .anyMatch(request -> request.sent > stall.from()
+                                                        && request.sent < stall.to() - SECOND / 10)));
     }
 }

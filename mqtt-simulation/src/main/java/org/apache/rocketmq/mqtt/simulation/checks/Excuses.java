@@ -59,6 +59,7 @@ record Excuses(History history, Limits limits, Disturbances faults) {
                                         GATEWAY_CRASHED,
                                         GATEWAY_STOPPED))))
                 .or(() -> unfinished(message))
+                .or(() -> mayBeReplaced(message) ? noWorker(message.firstStored(), to) : Optional.empty())
                 .or(() -> Excuse.LEASE_LOST.when(mayBeEarlierWill(message, subscription)))
                 .or(() -> Excuse.LEASE_LOST.when(!limits.routeRequests() && mayLackRoute(message, subscription)))
                 .or(() -> Excuse.LEASE_LOST.when(!subscription.connection.isPersistent()
@@ -85,6 +86,16 @@ record Excuses(History history, Limits limits, Disturbances faults) {
                                         .hasReplay())
                 ? noService(message.attempts.get(0).connection(), true, message.sent, storedBy(message))
                 : Optional.empty();
+    }
+
+    /** A will with RETAIN is given up, also half stored, if its client has retained another one since (docs/adr/008). */
+    boolean mayBeReplaced(Message will) {
+        return will.origin == Message.Origin.WILL
+                && will.retain
+                && history.messages.stream()
+                        .anyMatch(later -> later.number > will.number
+                                && later.topic.equals(will.topic)
+                                && !later.stored.isEmpty());
     }
 
     /** A will is due at the end of its gateway's lease, even if the client still gets answers there. */
@@ -373,7 +384,9 @@ record Excuses(History history, Limits limits, Disturbances faults) {
                 .filter(message -> message.origin == Message.Origin.CLIENT)
                 .flatMap(message -> message.attempts.stream())
                 .anyMatch(attempt -> attempt.connection() == connection && attempt.at() < sent);
-        return publishes ? brokerAway(connection.gateway, sent, to) : Optional.empty();
+        return publishes && to - sent <= connection.client.keepAliveSeconds() * SECOND / 2
+                ? brokerAway(connection.gateway, sent, to)
+                : Optional.empty();
     }
 
     private Optional<Excuse> heldBack(Connection connection, long sent, long to) {

@@ -76,7 +76,7 @@ record WillCheck(History history, Excuses excuses, Verdict verdict) {
             verdict.await(
                     "will-missing",
                     stored != NEVER,
-                    () -> (delay == 0 || isSessionEnded) && !mayBeReplaced(will)
+                    () -> (delay == 0 || isSessionEnded) && !excuses.mayBeReplaced(will)
                             ? Optional.empty()
                             : excuses.lateWill(connection, due),
                     published);
@@ -117,14 +117,5 @@ record WillCheck(History history, Excuses excuses, Verdict verdict) {
             next = next.next;
         }
         return next != null && next.cleanStart ? next.opened : NEVER;
-    }
-
-    /** A late will with RETAIN is dropped if its client has retained another one since (docs/adr/008). */
-    private boolean mayBeReplaced(Message will) {
-        return will.retain
-                && history.messages.stream()
-                        .anyMatch(later -> later.number > will.number
-                                && later.topic.equals(will.topic)
-                                && !later.stored.isEmpty());
     }
 }
