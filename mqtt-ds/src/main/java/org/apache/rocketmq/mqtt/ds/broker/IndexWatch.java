@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogState;
@@ -108,7 +109,8 @@ final class IndexWatch {
             return CompletableFuture.completedStage(null);
         }
         long askedAtNanos = broker.host().nanos();
-        return calls.maxOffset(new QueueAddress(broker, itsTopic, target.queueId()))
+        QueueAddress queue = new QueueAddress(broker, itsTopic, target.queueId());
+        return (MixAll.isLmq(itsTopic) ? calls.readableEnd(queue) : calls.maxOffset(queue))
                 .handleAsync(
                         (end, fault) -> {
                             if (fault == null) {

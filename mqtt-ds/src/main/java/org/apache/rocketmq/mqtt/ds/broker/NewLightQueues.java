@@ -159,7 +159,7 @@ final class NewLightQueues {
         misses = found.isEmpty() && goesOn ? misses + 1 : 0;
         long pauseMillis = hasAll ? 0 : PAUSES.pauseMillis(misses);
         if (goesOn && !hasAll) {
-            doubt(waiting.getLast(), now - waiting.getFirst().sinceNanos());
+            doubt(waiting.getFirst(), waiting.getLast(), now);
         }
         if (goesOn) {
             scheduler.after(pauseMillis, this::askOldest);
@@ -168,9 +168,10 @@ final class NewLightQueues {
         givenUp.forEach(each -> each.exists().complete(false));
     }
 
-    private void doubt(Waiting newest, long waitedNanos) {
-        if (waitedNanos > DOUBT_NANOS && newest.position() >= 0) {
-            broker.index.stored(new Target(newest.position(), newest.sinceNanos()));
+    /** The missing queue shows the end of a stall sooner than the progress, which is asked for rarely. */
+    private void doubt(Waiting missing, Waiting newest, long nowNanos) {
+        if (nowNanos - missing.sinceNanos() > DOUBT_NANOS && newest.position() >= 0) {
+            broker.index.stored(new Target(newest.position(), missing.queue(), 0, 0, newest.sinceNanos()));
         }
     }
 }

@@ -84,6 +84,7 @@ final class Outgoing {
     private boolean hadTurn;
     private boolean wasSearchedFor;
     private @Nullable Broker lastBroker;
+    private int connectionsEnded; // to the last broker, before the last send
     private long copiesFrom; // a log position of the last broker
 
     private long notStoredAt; // no broker had the message at this time of the PauseDetector
@@ -152,6 +153,7 @@ final class Outgoing {
         if (!needsLightQueues()) {
             return;
         }
+        connectionsEnded = broker.interruptedSends().connectionsEnded();
         if (!broker.equals(lastBroker)) {
             lastBroker = broker;
             copiesFrom = Math.max(0, identity == null ? broker.mark() : identity.since.at(broker.name()));
@@ -202,6 +204,14 @@ final class Outgoing {
     void unanswered(QueueAddress queue) {
         mayHaveCopy = true;
         unanswered.put(queue.broker(), queue);
+    }
+
+    /** The queue of a send for subscribers that may still be on its way, in a connection that has ended; else null. */
+    @Nullable
+    QueueAddress interruptedAt() {
+        return lastBroker != null && lastBroker.interruptedSends().connectionsEnded() != connectionsEnded
+                ? unanswered.get(lastBroker)
+                : null;
     }
 
     /** The broker has the message, and gets it again behind an earlier one. */

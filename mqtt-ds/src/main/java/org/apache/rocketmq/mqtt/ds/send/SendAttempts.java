@@ -146,11 +146,23 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
                                 return acknowledged(
                                         message, home, stored.get(), !at.hasMaster() || at.showsOnlyCopiedMessages());
                             }
+                            QueueAddress next = afterSearch(message, queues, home);
                             message.notFound(search.startedAt());
                             message.ignoreTimeSince(waitsSince);
-                            return sendAlone(message, home);
+                            return sendAlone(message, next);
                         },
                         context.loops().ofCaller());
+    }
+
+    /** Readers skip a late send only if the same broker has both. It has just answered, even if it is still left out. */
+    private static QueueAddress afterSearch(Outgoing message, TopicQueues queues, QueueAddress home) {
+        QueueAddress first = message.interruptedAt();
+        return first != null
+                        && first.broker().answers()
+                        && first.broker().delivers()
+                        && queues.writable().contains(first)
+                ? first
+                : home;
     }
 
     private Search search(Outgoing message, String sought, TopicQueues queues, QueueAddress home) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 import org.apache.rocketmq.mqtt.simulation.clients.Action;
@@ -101,6 +102,30 @@ final class BrokerFailuresTest {
                 .containsEntry("mqtt_pulls_given_up", untilNewMaster);
     }
 
+    @Test
+    void subscribersGetALateSendOnceWithTwoBrokers() {
+        steps.add(new NetworkFault(
+                Duration.ofSeconds(7),
+                Target.gateway(0),
+                List.of(Target.master(0)),
+                NetworkFault.How.LATE_REQUESTS,
+                Duration.ofSeconds(22)));
+        at(10_800, PUBLISH);
+
+        assertThat(run(Replication.NONE, 2).findings())
+                .noneMatch(finding -> finding.kind().equals("qos2-twice"));
+    }
+
+    @Test
+    void aStallEndsWhenTheMissingQueueAppears() {
+        at(6_500, new Action.Subscribe(READER, "a/y/0", 1, List.of()));
+        fault(7_000, BrokerFault.INDEX_LAG, 27_000);
+        at(7_100, new Action.Publish(WRITER, Content.of("a/y/0", 1)));
+        at(45_000, PUBLISH);
+
+        assertNoFindings(Replication.NONE);
+    }
+
     /** The writer leaves between the two steps of its burst, and repeats the messages at another gateway. */
     private void burstWithoutReference() {
         fault(7_000, BrokerFault.SLOW_SENDS, 500);
@@ -119,9 +144,13 @@ final class BrokerFailuresTest {
         steps.add(new StorageFault(Duration.ofMillis(millis), Target.master(0), how, Duration.ofMillis(lasts)));
     }
 
-    private Outcome assertNoFindings(Replication replication) {
+    private Outcome run(Replication replication, int brokers) {
         BrokerSetup broker = new BrokerSetup(Flavour.V5, replication, false, true, false);
-        Outcome outcome = Run.of(new Plan<>(1, new Variant(List.of(broker), new TreeMap<>()), steps));
+        return Run.of(new Plan<>(1, new Variant(Collections.nCopies(brokers, broker), new TreeMap<>()), steps));
+    }
+
+    private Outcome assertNoFindings(Replication replication) {
+        Outcome outcome = run(replication, 1);
         assertThat(outcome.findings()).isEmpty();
         return outcome;
     }
