@@ -281,27 +281,30 @@ record Excuses(History history, Limits limits, Disturbances faults) {
                             && second.dup
                             && faults.hitPath(connection, first.at, second.at)));
         }
+        // A client that does not read sees a message long after it was sent.
+        long sent = connection.stalls.stream()
+                .filter(stall -> !stall.reads() && stall.to() >= first.at)
+                .mapToLong(Connection.Stall::from)
+                .reduce(first.at, Math::min);
         // Any gateway may read a group, and each connection in between had the progress of a session.
         int gateway = shared || connection.next != second.connection ? ANY : connection.gateway;
         long committed = first.isConfirmed()
                 ? Math.min(
                         second.at, first.acknowledged + limits.commitInterval().toNanos() + SECOND)
                 : second.at;
-        boolean handedOver =
-                !faults.hit(gateway, first.at, second.at, GATEWAY_CRASHED, GATEWAY_PAUSED, META_CUT, PEER_CUT);
+        boolean handedOver = !faults.hit(gateway, sent, second.at, GATEWAY_CRASHED, GATEWAY_PAUSED, META_CUT, PEER_CUT);
         // A gateway that only lacks the metadata still tells the next one what its client has acknowledged.
         boolean isReachable = !shared
                 && connection.next == second.connection
-                && !faults.hit(
-                        gateway, first.at, second.at, GATEWAY_CRASHED, GATEWAY_PAUSED, GATEWAY_STOPPED, PEER_CUT);
+                && !faults.hit(gateway, sent, second.at, GATEWAY_CRASHED, GATEWAY_PAUSED, GATEWAY_STOPPED, PEER_CUT);
         return Excuse.GATEWAY_AWAY
-                .when(!isReachable && faults.hitLease(gateway, first.at, committed))
+                .when(!isReachable && faults.hitLease(gateway, sent, committed))
                 .or(() -> Excuse.EARLIER_RELEASE.when(!limits.features().contains(Feature.SENT_AHEAD)
                         && connection != second.connection
                         && second.qos == 1))
-                .or(() -> Excuse.PEERS_APART.when(faults.hit(gateway, first.at, committed, PEER_CUT)))
-                .or(() -> Excuse.PATH_BROKEN.when(
-                        (shared || !handedOver) && faults.hitPath(connection, first.at, committed)))
+                .or(() -> Excuse.PEERS_APART.when(faults.hit(gateway, sent, committed, PEER_CUT)))
+                .or(() ->
+                        Excuse.PATH_BROKEN.when((shared || !handedOver) && faults.hitPath(connection, sent, committed)))
                 .or(() -> Excuse.CLIENT_STALLED.when(
                         (shared || !connection.client.isMqtt5()) && isOverdue(first, second)));
     }
@@ -328,6 +331,9 @@ record Excuses(History history, Limits limits, Disturbances faults) {
                 && message.topic.equals(later.message.topic);
         return Excuse.BROKER_AWAY
                 .when(!mustWait && faults.hit(ANY, message.sent, to, BROKER_FAILED))
+                // Sessions merge their queues when they read, so the broker can also fail then.
+                .or(() -> Excuse.BROKER_AWAY.when(!message.topic.equals(later.message.topic)
+                        && faults.hit(later.connection.gateway, later.at, later.at, BROKER_FAILED)))
                 .or(() -> Excuse.BROKER_AWAY.when(hasStalledIndex(message.sent, to)))
                 .or(() -> Excuse.BROKER_LOST_ENTRY.when(message.entryDestroyed < overtaken.at))
                 .or(() -> Excuse.ROUTE_COPY.when(mayBeCopy(overtaken)))

@@ -57,6 +57,7 @@ record OrderCheck(History history, Excuses excuses, Verdict verdict) {
                 // A subscription that began between two attempts gets only the second copy. At QoS 0, so does a
                 // connection.
                 boolean ordered = !precedes(message, later.message)
+                        || (!message.topic.equals(later.message.topic) && hasWaitedWithAnotherQos(session, delivery))
                         || (message.stored.size() > 1
                                 && ((delivery.qos == 0 && message.firstStored() < delivery.connection.accepted)
                                         || session.subscriptions.stream()
@@ -76,5 +77,16 @@ record OrderCheck(History history, Excuses excuses, Verdict verdict) {
             return message.topic;
         }
         return limits.brokers() > 1 ? message.topic.substring(0, message.topic.indexOf('/')) : "";
+    }
+
+    /** Messages of different QoS can overtake each other, also if a SUBSCRIBE makes their QoS equal afterwards. */
+    private static boolean hasWaitedWithAnotherQos(Session session, Delivery delivery) {
+        return session.subscriptions.stream()
+                .filter(subscription -> subscription.explains(delivery))
+                .anyMatch(subscription -> subscription
+                                .qosSince(delivery.message, delivery.at)
+                                .distinct()
+                                .count()
+                        > 1);
     }
 }
