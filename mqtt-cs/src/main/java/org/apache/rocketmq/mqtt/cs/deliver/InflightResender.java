@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import java.util.LinkedHashMap;
+import java.util.HashSet;
+import java.util.Set;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,8 +27,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends the in-flight messages of a resumed session again, in the order in which they were first sent [MQTT-4.4.0-1]
- * [MQTT-4.6.0-1], before any new message. A message that cannot be read at the first attempt is retried later and does
- * not delay the others. If the client accepts fewer messages than were in flight, the rest waits for acknowledgements,
+ * [MQTT-4.6.0-1], before any new message. A message that cannot be read at the first attempt is retried later. It delays
+ * only those of its broker, unless that has failed. If the client accepts fewer messages than were in flight, the rest waits for acknowledgements,
  * and new messages of QoS 1 and 2 wait behind it. So they do while its socket is full.
  *
  * <p>Event loop only; done when all messages are sent or the session ends.
@@ -46,7 +50,11 @@ final class InflightResender {
     /** How many messages may be sent before the client acknowledges one [MQTT5-3.3.4-9]. */
     private final int window;
 
-    private int reads;
+    /** Brokers at which a read must be repeated. */
+private Set<String> unreadAt = Set.of();
+
+private final Map<MessageSource, Runnable> heldUp = new LinkedHashMap<>(0);
+private int reads;
     private boolean sending;
     private boolean waitsForRetry;
     private boolean waitsForWindow;
@@ -102,7 +110,9 @@ final class InflightResender {
                 .filter(each -> !found.containsKey(each.packetId()))
                 .toList();
         reads = unread.size();
-        if (reads == 0) {
+Set<String> failedAt = new HashSet<>(0);
+if (reads == 0) {
+unreadAt = failedAt;
             sendRead();
             return;
         }
@@ -115,11 +125,14 @@ final class InflightResender {
                         if (context.isClosed() || !inflight.isUnchanged(delivery)) {
                             forget(delivery);
                         }
-                        readDone();
-                    },
+readDone(failedAt);
+},
                     fault -> {
                         LOG.debug("delivery={} cannot be read yet", delivery, fault);
-                        readDone();
+if (delivery.source() instanceof Delivery.Queued queued && GatewayException.of(fault).category() == GatewayException.Category.RETRY) {
+failedAt.add(queued.broker());
+}
+readDone(failedAt);
                     });
         }
     }
@@ -147,8 +160,22 @@ final class InflightResender {
         return waitsForOutlet || waitsForPayload;
     }
 
-    private void readDone() {
-        if (--reads == 0 && !context.isClosed()) {
+    /** Whether new messages must wait for earlier ones of their broker [MQTT-4.6.0-5]. Then it wakes their source. */
+boolean holdsUp(MessageSource source, String broker, Runnable wake) {
+boolean mustWait = awaitsRead(broker);
+if (mustWait) {
+heldUp.put(source, wake);
+}
+return mustWait;
+}
+
+private boolean awaitsRead(String broker) {
+return unreadAt.contains(broker) && !pending.isEmpty() && !context.loop.queues.hasFailed(broker);
+}
+
+private void readDone(Set<String> failedAt) {
+if (--reads == 0 && !context.isClosed()) {
+unreadAt = failedAt;
             sendRead();
         }
     }
@@ -190,7 +217,8 @@ final class InflightResender {
             pending.removeIf(this::isAcknowledged);
             for (Delivery delivery : List.copyOf(pending)) {
                 Optional<Found> message = found.get(delivery.packetId()); // null if it could not be read
-                if (message != null && !trySend(delivery, message.orElse(null))) {
+                boolean mustWait = delivery.source() instanceof Delivery.Queued queued && awaitsRead(queued.broker());
+if (message != null && !mustWait && !trySend(delivery, message.orElse(null))) {
                     break;
                 }
             }
@@ -200,7 +228,9 @@ final class InflightResender {
         if (isDelayed()) {
             return;
         }
-        onRoom.run();
+        heldUp.values().forEach(Runnable::run);
+heldUp.clear();
+onRoom.run();
         Runnable then = onFirstAttempt;
         onFirstAttempt = null;
         if (then != null) {

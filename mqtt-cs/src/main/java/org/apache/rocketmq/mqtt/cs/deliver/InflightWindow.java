@@ -67,7 +67,12 @@ final class InflightWindow {
         return inflight == null ? size : inflight.room(unsent);
     }
 
-    /** Whether a message may be sent that must stay in memory until it is acknowledged. */
+    /** Null unless an earlier connection has left messages in flight. */
+@Nullable InflightResender resender() {
+return resender;
+}
+
+/** Whether a message may be sent that must stay in memory until it is acknowledged. */
     boolean hasMemoryFor(Delivery.Held message) {
         return inflight == null || inflight.hasMemoryFor(message);
     }

@@ -101,7 +101,12 @@ final class QueueMerge extends MessageSource {
 
     @Override
     int deliver(int max) {
-        int delivered = 0;
+        InflightResender resender = window.resender();
+if (resender != null && resender.holdsUp(this, broker, this::ready)) {
+stopReason = StopReason.IDLE;
+return 0;
+}
+int delivered = 0;
         if (isQosChanged) {
             isQosChanged = false;
             update(false).forEach(this::changed);

@@ -126,7 +126,8 @@ final class FlowControl5ConformanceTest {
     }
 
     @Test
-    void anUnreadableMessageDelaysNoNewOne() {
+    void aMessageOfAFailedBrokerDelaysNoNewOne() {
+fakes.brokersHaveFailed = true;
         TestClient client = StoredSession5.begin(gateway);
         subscribe(client, "a", 1);
         gateway.store("a", "1", 1);
