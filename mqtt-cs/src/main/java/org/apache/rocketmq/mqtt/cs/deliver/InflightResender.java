@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
-import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
-import java.util.LinkedHashMap;
-import java.util.HashSet;
-import java.util.Set;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import org.apache.rocketmq.mqtt.common.internal.Receipts;
@@ -19,6 +18,7 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Omission;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.memory.CachedMessage;
 import org.apache.rocketmq.mqtt.cs.memory.MessageCache;
 import org.jspecify.annotations.Nullable;
@@ -51,10 +51,10 @@ final class InflightResender {
     private final int window;
 
     /** Brokers at which a read must be repeated. */
-private Set<String> unreadAt = Set.of();
+    private Set<String> unreadAt = Set.of();
 
-private final Map<MessageSource, Runnable> heldUp = new LinkedHashMap<>(0);
-private int reads;
+    private final Map<MessageSource, Runnable> heldUp = new LinkedHashMap<>(0);
+    private int reads;
     private boolean sending;
     private boolean waitsForRetry;
     private boolean waitsForWindow;
@@ -110,9 +110,9 @@ private int reads;
                 .filter(each -> !found.containsKey(each.packetId()))
                 .toList();
         reads = unread.size();
-Set<String> failedAt = new HashSet<>(0);
-if (reads == 0) {
-unreadAt = failedAt;
+        Set<String> failedAt = new HashSet<>(0);
+        if (reads == 0) {
+            unreadAt = failedAt;
             sendRead();
             return;
         }
@@ -125,14 +125,15 @@ unreadAt = failedAt;
                         if (context.isClosed() || !inflight.isUnchanged(delivery)) {
                             forget(delivery);
                         }
-readDone(failedAt);
-},
+                        readDone(failedAt);
+                    },
                     fault -> {
                         LOG.debug("delivery={} cannot be read yet", delivery, fault);
-if (delivery.source() instanceof Delivery.Queued queued && GatewayException.of(fault).category() == GatewayException.Category.RETRY) {
-failedAt.add(queued.broker());
-}
-readDone(failedAt);
+                        if (delivery.source() instanceof Delivery.Queued queued
+                                && GatewayException.of(fault).category() == GatewayException.Category.RETRY) {
+                            failedAt.add(queued.broker());
+                        }
+                        readDone(failedAt);
                     });
         }
     }
@@ -161,21 +162,21 @@ readDone(failedAt);
     }
 
     /** Whether new messages must wait for earlier ones of their broker [MQTT-4.6.0-5]. Then it wakes their source. */
-boolean holdsUp(MessageSource source, String broker, Runnable wake) {
-boolean mustWait = awaitsRead(broker);
-if (mustWait) {
-heldUp.put(source, wake);
-}
-return mustWait;
-}
+    boolean holdsUp(MessageSource source, String broker, Runnable wake) {
+        boolean mustWait = awaitsRead(broker);
+        if (mustWait) {
+            heldUp.put(source, wake);
+        }
+        return mustWait;
+    }
 
-private boolean awaitsRead(String broker) {
-return unreadAt.contains(broker) && !pending.isEmpty() && !context.loop.queues.hasFailed(broker);
-}
+    private boolean awaitsRead(String broker) {
+        return unreadAt.contains(broker) && !pending.isEmpty() && !context.loop.queues.hasFailed(broker);
+    }
 
-private void readDone(Set<String> failedAt) {
-if (--reads == 0 && !context.isClosed()) {
-unreadAt = failedAt;
+    private void readDone(Set<String> failedAt) {
+        if (--reads == 0 && !context.isClosed()) {
+            unreadAt = failedAt;
             sendRead();
         }
     }
@@ -218,7 +219,7 @@ unreadAt = failedAt;
             for (Delivery delivery : List.copyOf(pending)) {
                 Optional<Found> message = found.get(delivery.packetId()); // null if it could not be read
                 boolean mustWait = delivery.source() instanceof Delivery.Queued queued && awaitsRead(queued.broker());
-if (message != null && !mustWait && !trySend(delivery, message.orElse(null))) {
+                if (message != null && !mustWait && !trySend(delivery, message.orElse(null))) {
                     break;
                 }
             }
@@ -229,8 +230,8 @@ if (message != null && !mustWait && !trySend(delivery, message.orElse(null))) {
             return;
         }
         heldUp.values().forEach(Runnable::run);
-heldUp.clear();
-onRoom.run();
+        heldUp.clear();
+        onRoom.run();
         Runnable then = onFirstAttempt;
         onFirstAttempt = null;
         if (then != null) {

@@ -68,11 +68,12 @@ final class InflightWindow {
     }
 
     /** Null unless an earlier connection has left messages in flight. */
-@Nullable InflightResender resender() {
-return resender;
-}
+    @Nullable
+    InflightResender resender() {
+        return resender;
+    }
 
-/** Whether a message may be sent that must stay in memory until it is acknowledged. */
+    /** Whether a message may be sent that must stay in memory until it is acknowledged. */
     boolean hasMemoryFor(Delivery.Held message) {
         return inflight == null || inflight.hasMemoryFor(message);
     }

@@ -102,11 +102,11 @@ final class QueueMerge extends MessageSource {
     @Override
     int deliver(int max) {
         InflightResender resender = window.resender();
-if (resender != null && resender.holdsUp(this, broker, this::ready)) {
-stopReason = StopReason.IDLE;
-return 0;
-}
-int delivered = 0;
+        if (resender != null && resender.holdsUp(this, broker, this::ready)) {
+            stopReason = StopReason.IDLE;
+            return 0;
+        }
+        int delivered = 0;
         if (isQosChanged) {
             isQosChanged = false;
             update(false).forEach(this::changed);

@@ -127,7 +127,7 @@ final class FlowControl5ConformanceTest {
 
     @Test
     void aMessageOfAFailedBrokerDelaysNoNewOne() {
-fakes.brokersHaveFailed = true;
+        fakes.brokersHaveFailed = true;
         TestClient client = StoredSession5.begin(gateway);
         subscribe(client, "a", 1);
         gateway.store("a", "1", 1);

@@ -360,24 +360,26 @@ final class PersistentSessionTest {
 
     @Test
     void oneFailedReadChangesNoOrder() {
-TestClient client = fresh();
-client.subscribe("a", 1);
-gateway.store("a", "m1", 1);
-gateway.store("a", "m2", 1);
-client.drop();
-gateway.store("a", "m3", 1);
-fakes.reads.shut();
-TestClient again = connectAs("c");
-fakes.reads.fail(0);
-fakes.reads.open();
-gateway.run();
-gateway.pass(Duration.ofSeconds(1));
-assertThat(again.received()).containsExactly(PRESENT, "PUBLISH q1 id=1 dup a m1", "PUBLISH q1 id=2 dup a m2", "PUBLISH q1 id=3 a m3");
-}
+        TestClient client = fresh();
+        client.subscribe("a", 1);
+        gateway.store("a", "m1", 1);
+        gateway.store("a", "m2", 1);
+        client.drop();
+        gateway.store("a", "m3", 1);
+        fakes.reads.shut();
+        TestClient again = connectAs("c");
+        fakes.reads.fail(0);
+        fakes.reads.open();
+        gateway.run();
+        gateway.pass(Duration.ofSeconds(1));
+        assertThat(again.received())
+                .containsExactly(
+                        PRESENT, "PUBLISH q1 id=1 dup a m1", "PUBLISH q1 id=2 dup a m2", "PUBLISH q1 id=3 a m3");
+    }
 
-@Test
-void messageOfAFailedBrokerDoesNotDelayOthers() {
-fakes.brokersHaveFailed = true;
+    @Test
+    void messageOfAFailedBrokerDoesNotDelayOthers() {
+        fakes.brokersHaveFailed = true;
         TestClient client = fresh();
         client.subscribe("a", 1);
         gateway.store("a", "m1", 1);

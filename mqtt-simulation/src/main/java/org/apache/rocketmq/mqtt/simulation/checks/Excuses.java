@@ -129,7 +129,8 @@ record Excuses(History history, Limits limits, Disturbances faults) {
     /** For a message that a client did not get in a time in which it was receiving. */
     Optional<Excuse> delay(Message message, Subscription subscription, Connection receiver, long from, long to) {
         return Excuse.PATH_BROKEN
-                .when(faults.hitPath(receiver, from, to))
+                .when(faults.hitPath(receiver, from, to)
+                        || crashOf(receiver, to).isPresent())
                 .or(() -> Excuse.PLANNED_STOP.when(faults.hit(receiver.gateway, from, to, GATEWAY_STOPPED)))
                 .or(() -> brokerAway(ANY, from, to))
                 .or(() -> message.origin == Message.Origin.SERVICE || subscription.type == Subscription.Type.REPLAY

@@ -57,7 +57,8 @@ record StoreCheck(History history, Excuses excuses, Verdict verdict) {
     /** A packet takes effect even if it gets no answer, or the connection ends right after it. */
     private void unacknowledged(Message message) {
         Connection connection = message.attempts.get(0).connection();
-        if (message.qos == 2 && connection.isPersistent() && connection.mayBeOvertaken()) {
+        boolean needsClaim = (message.qos == 2 && connection.isPersistent()) || (message.qos > 0 && message.retain);
+        if (needsClaim && connection.mayBeOvertaken()) {
             return; // the takeover withdraws it, because only the next connection may store it
         }
         if (connection.heard > message.sent
