@@ -8,6 +8,8 @@ import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.rocketmq.mqtt.common.internal.ClaimBarrier;
 import org.apache.rocketmq.mqtt.common.internal.LargeSessions;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
@@ -46,6 +48,9 @@ final class Departure extends ChannelInboundHandlerAdapter {
     private boolean isWriting;
     /** Null when the front knows that the session runs here. */
     private @Nullable Future<?> confirmation;
+
+    /** Parking cannot be undone, so a move that is optional first asks whether the metadata and all gateways answer. */
+    private @Nullable CompletableFuture<Boolean> clusterAnswers;
 
     private long begunAt;
     /** Grows when a move is given up, so that its callbacks have no effect. */
@@ -132,6 +137,13 @@ final class Departure extends ChannelInboundHandlerAdapter {
             step = Step.AWAITS_CLIENT;
             node.meters().leaving.up();
             begunAt = now();
+            if (!isRequired
+                    && !node.settings().restarts().movesAfterEachPacket()
+                    && node.ports().sessions() instanceof ClaimBarrier store) {
+                clusterAnswers = store.claimsKnownToAll()
+                        .handle((done, fault) -> fault == null)
+                        .toCompletableFuture();
+            }
             delivery().pauseGroups();
             checkRegularly();
         }
@@ -209,6 +221,7 @@ final class Departure extends ChannelInboundHandlerAdapter {
         // After that time, other members get the messages, as they do when a member is silent.
         boolean owesNothing = !delivery().owesGroups() || isUrgent();
         return owesNothing
+                && (isRequired || clusterAnswers == null || clusterAnswers.getNow(false))
                 && !handler.isLoggingIn()
                 && !delivery().holdsGroupMessages()
                 && node.ports().nodes().isLeaseSure();

@@ -426,4 +426,15 @@ final class MoveTest {
 
         assertThat(device.receivedBytes()).as("no topic, alias 1").isEqualTo("300700000323000162");
     }
+
+    @Test
+    void staysIfTheMetadataIsSilentAlthoughTheLeaseIsStillSure() {
+        TestClient device = device(true);
+        fakes.claimBarriers.shut();
+
+        device.fire(MoveRequest.IF_EASY);
+        old.pass(Duration.ofSeconds(1));
+
+        assertThat(device.stays()).isOne();
+    }
 }
