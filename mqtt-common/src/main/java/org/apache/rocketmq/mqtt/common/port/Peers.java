@@ -66,7 +66,7 @@ public interface Peers {
         SUCCESSION(22),
         /** Asks whether the caller's lease has ended. Older gateways do not know it. */
         LEASE(23),
-        /** Is answered when a connection that was taken over has finished its messages of QoS 2. Older gateways do not know it. */
+        /** Asks whether a closed connection still sends messages of QoS 2. Older gateways do not know it. */
         LAST_SENDS(24);
 
         private final int number;

@@ -33,7 +33,7 @@ final class PeerClientHandler extends PeerHandler {
 
     /** These requests decide which gateway has a session, so a gateway that is only slow must not make them fail. */
     private static final Set<Service> UNTIMED =
-            EnumSet.of(Service.TAKEOVER, Service.GROUPS, Service.QUEUES, Service.LEASE, Service.LAST_SENDS);
+            EnumSet.of(Service.TAKEOVER, Service.GROUPS, Service.QUEUES, Service.LEASE);
 
     private final PeerLink link;
     private final AtomicInteger pendingBytes = new AtomicInteger();

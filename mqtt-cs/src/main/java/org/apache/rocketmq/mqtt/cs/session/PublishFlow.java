@@ -65,6 +65,7 @@ final class PublishFlow {
     private final SessionMeters meters;
     private final PauseDetector pauses;
     private final Nodes nodes;
+private final EarlierSends earlierSends;
     private final Origin.Published origin;
     private final PublishStore store;
     private final Permissions permissions;
@@ -80,6 +81,9 @@ final class PublishFlow {
     private final PublishHistory history = new PublishHistory();
     private PublishPermit permit;
     private long keys;
+
+/** Null until the client repeats a message of an earlier connection. */
+private @Nullable CompletableFuture<Void> earlierSent;
     /** Null until a persistent session publishes at QoS 2. */
     private @Nullable RecordQueue records;
     /** Waiting messages that are being retained: see {@link #retainAhead}. Null while there was none. */
@@ -116,7 +120,8 @@ final class PublishFlow {
         this.store = node.store();
         this.permissions = node.permissions();
         this.nodes = node.ports().nodes();
-        this.pauses = node.ports().pauses();
+        this.earlierSends = node.takeovers().sends;
+this.pauses = node.ports().pauses();
         this.tracer = node.ports().tracer();
         this.pubAcks = new AckQueue(connection, PacketType.PUBACK);
         this.pubRecs = new AckQueue(connection, PacketType.PUBREC);
@@ -257,7 +262,7 @@ final class PublishFlow {
     private RecordQueue records() {
         if (records == null) {
             records = new RecordQueue(
-                    connection, settings.metadataTimeout(), () -> nodes.isLeaseSure() && !permit.isWaiting());
+                    connection, settings.metadataTimeout(), () -> nodes.isLeaseSure() && (earlierSent == null || earlierSent.isDone()));
         }
         return records;
     }
@@ -332,7 +337,9 @@ final class PublishFlow {
         if (writer.isStored()) {
             if (isNew) {
                 writer.add(new SessionChange.Received(packetId, key));
-            }
+} else if (earlierSent == null) {
+earlierSent = earlierSends.await(origin.claim(), permit, connection.executor()).toCompletableFuture();
+}
             CompletionStage<Void> recorded = isNew ? writer.flush() : CompletableFuture.completedStage(null);
             storeAndAcknowledge(
                     publish,

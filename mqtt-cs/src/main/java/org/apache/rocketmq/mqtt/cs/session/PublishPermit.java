@@ -15,7 +15,6 @@ final class PublishPermit {
 
     private final CompletableFuture<Void> settled = new CompletableFuture<>();
     private volatile boolean ended;
-    private volatile boolean isWaiting;
     private int storing;
 
     /** An attempt that has permission as long as the permit has not ended. */
@@ -77,20 +76,6 @@ final class PublishPermit {
      */
     StoreAttempt attempt(String key, boolean mayBeStored, long receivedAt) {
         return new StoreAttempt(key, mayBeStored, receivedAt);
-    }
-
-    /** A search would miss what the client's earlier connection is still sending. The next permit waits for that too. */
-    void follow(CompletionStage<?> earlierSends) {
-        StoreAttempt earlier = attempt("", true, 0);
-        isWaiting = earlier.begin();
-        CompletionStage<?> unused = earlierSends.whenComplete((done, fault) -> {
-            isWaiting = false;
-            earlier.finished();
-        });
-    }
-
-    boolean isWaiting() {
-        return isWaiting;
     }
 
     /** May be called again. */

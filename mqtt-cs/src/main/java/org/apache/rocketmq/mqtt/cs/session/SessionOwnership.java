@@ -265,14 +265,9 @@ public final class SessionOwnership {
         answered.complete(null);
         CompletionStage<LastChanges> elsewhere = node.takeovers().disconnectElsewhere(claimed, loop);
         inherited = node.takeovers().inherited(claimed, elsewhere);
-        CompletionStage<?> lastSends =
-                claimed.state().received().isEmpty() ? null : node.takeovers().lastSends(claimed);
         // even if this connection has ended, it ends the older ones, and later ones must wait for them
         ConnectionSlot registered = node.registry().register(claimed.claim(), owner, elsewhere.thenAccept(last -> {}));
         slot = registered;
-        if (registered != null && lastSends != null) {
-            registered.permit.follow(lastSends);
-        }
         if (ended || registered == null) {
             CompletionStage<Void> unused =
                     publishWillOfLastConnection(claimed, othersClosed().thenCompose(closed -> elsewhere));

@@ -61,12 +61,14 @@ public final class Takeovers implements RouteListener {
     /** A node without a lease has no rights, so a client need not wait longer for its changes. */
     private static final Duration LONGEST_WAIT_WITHOUT_LEASE = Duration.ofSeconds(3);
 
-    private static final Logger LOG = LoggerFactory.getLogger(Takeovers.class);
+    
+
+private static final Logger LOG = LoggerFactory.getLogger(Takeovers.class);
 
     final UnwrittenChanges unwritten;
+final EarlierSends sends;
     private final Host host;
-    private final Duration patience;
-    private final SessionStore sessions;
+        private final SessionStore sessions;
     private final Peers peers;
     private final Nodes nodes;
     private final ConnectionRegistry registry;
@@ -77,7 +79,7 @@ public final class Takeovers implements RouteListener {
 
     Takeovers(Host host, Ports ports, ConnectionRegistry registry, WillPublisher wills, Duration patience) {
         this.host = host;
-        this.patience = patience;
+        this.sends = new EarlierSends(ports.peers(), ports.nodes(), registry, patience);
         this.sessions = ports.sessions();
         this.peers = ports.peers();
         this.nodes = ports.nodes();
@@ -86,43 +88,20 @@ public final class Takeovers implements RouteListener {
         Meters meters = ports.meters();
         this.requested = meters.counter("mqtt_takeovers");
         this.unanswered = meters.counter("mqtt_takeovers_unanswered");
-        this.changesLost = meters.discard("takeover_changes");
+        Counter unusedSeries = meters.discard("takeover_forgotten"); // earlier releases export it
+this.changesLost = meters.discard("takeover_changes");
         this.unwritten = new UnwrittenChanges(
                 Math.min(MAX_KEPT_BYTES, Runtime.getRuntime().maxMemory() / 32));
         peers.serve(Service.TAKEOVER, (node, request) -> answer(decode(request), node));
-        peers.serve(Service.LAST_SENDS, (node, request) -> lastSendsHere(decode(request)));
-    }
-
-    /** Completes when the client's earlier connection has finished its messages of QoS 2. Fails if its node cannot tell. */
-    CompletionStage<Payload> lastSends(Claimed claimed) {
-        String node = claimed.previousNode();
-        return node == null ? lastSendsHere(claimed.claim()) : ask(node, Service.LAST_SENDS, claimed.claim());
-    }
-
-    private CompletionStage<Payload> lastSendsHere(Claim later) {
-        ConnectionSlot last = registry.before(later);
-        return last == null
-                ? CompletableFuture.completedStage(Payload.EMPTY)
-                : last.permit.settled().thenApply(done -> Payload.EMPTY);
-    }
-
-    /** Lets the last messages precede those of the next connection, but a slow broker must not keep the client out. */
-    private CompletionStage<?> awaitSendsBriefly(Claim later) {
-        CompletableFuture<Payload> done = lastSendsHere(later).toCompletableFuture();
-        ConnectionSlot last = registry.before(later);
-        if (last != null && !done.isDone()) {
-            Future<?> unused = last.owner()
-                    .executor()
-                    .schedule(() -> done.complete(Payload.EMPTY), patience.toNanos(), TimeUnit.NANOSECONDS);
         }
-        return done;
-    }
+
+
 
     private CompletionStage<Payload> answer(Claim asked, String node) {
         boolean endsAll = asked.epoch() == LEASE_ENDED && !nodes.isLeaseSure(); // it may have a new lease
         Claim claim = endsAll ? new Claim(asked.client(), Long.MAX_VALUE) : asked;
         return registry.disconnectOlder(claim, node)
-                .thenCompose(closed -> awaitSendsBriefly(claim))
+                .thenCompose(closed -> sends.awaitBriefly(claim))
                 .thenCombine(unwritten.before(claim), (closed, last) -> {
                     long disconnected = wills.discardedEpoch(claim.client());
                     Payload answer = new LastChanges(last.epoch(), last.changes(), disconnected).encode();
@@ -178,7 +157,7 @@ public final class Takeovers implements RouteListener {
 
     /** The store ignores the changes unless their claim is the latest. */
     private CompletionStage<Void> releaseFor(String node, ClientId client) {
-        return host.within(LONGEST_WAIT_WITHOUT_LEASE, ask(node, Service.TAKEOVER, new Claim(client, LEASE_ENDED)))
+        return host.within(LONGEST_WAIT_WITHOUT_LEASE, askToRelease(node, new Claim(client, LEASE_ENDED)))
                 .handle((answer, fault) -> changesIn(answer))
                 .thenCompose(last -> last.changes().isEmpty()
                         ? CompletableFuture.completedStage(null)
@@ -202,7 +181,7 @@ public final class Takeovers implements RouteListener {
         Retry retry = Retry.on(loop, PAUSES)
                 .asLongAs(() ->
                         !done.isDone() && run.isPresent() && nodes.find(node).equals(run) && !peers.hasStopped(node));
-        CompletionStage<Payload> unused = retry.run(failures -> ask(node, Service.TAKEOVER, claimed.claim())
+        CompletionStage<Payload> unused = retry.run(failures -> askToRelease(node, claimed.claim())
                         .whenComplete((answer, fault) -> {
                             // The first failure may be a reset, after which the node can still pass its changes on.
                             if (fault != null && failures == 1 && sessions instanceof ClaimBarrier store) {
@@ -214,8 +193,8 @@ public final class Takeovers implements RouteListener {
         return done.thenApply(this::changesIn);
     }
 
-    private CompletionStage<Payload> ask(String node, Service service, Claim claim) {
-        return PortCall.invoke(() -> peers.ask(node, service, encode(claim)));
+    private CompletionStage<Payload> askToRelease(String node, Claim claim) {
+        return PortCall.invoke(() -> peers.ask(node, Service.TAKEOVER, encode(claim)));
     }
 
     private LastChanges changesIn(@Nullable Payload answer) {
