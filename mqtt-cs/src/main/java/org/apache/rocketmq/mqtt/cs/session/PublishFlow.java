@@ -65,7 +65,7 @@ final class PublishFlow {
     private final SessionMeters meters;
     private final PauseDetector pauses;
     private final Nodes nodes;
-private final EarlierSends earlierSends;
+    private final EarlierSends earlierSends;
     private final Origin.Published origin;
     private final PublishStore store;
     private final Permissions permissions;
@@ -82,8 +82,8 @@ private final EarlierSends earlierSends;
     private PublishPermit permit;
     private long keys;
 
-/** Null until the client repeats a message of an earlier connection. */
-private @Nullable CompletableFuture<Void> earlierSent;
+    /** Null until the client repeats a message of an earlier connection. */
+    private @Nullable CompletableFuture<Void> earlierSent;
     /** Null until a persistent session publishes at QoS 2. */
     private @Nullable RecordQueue records;
     /** Waiting messages that are being retained: see {@link #retainAhead}. Null while there was none. */
@@ -121,7 +121,7 @@ private @Nullable CompletableFuture<Void> earlierSent;
         this.permissions = node.permissions();
         this.nodes = node.ports().nodes();
         this.earlierSends = node.takeovers().sends;
-this.pauses = node.ports().pauses();
+        this.pauses = node.ports().pauses();
         this.tracer = node.ports().tracer();
         this.pubAcks = new AckQueue(connection, PacketType.PUBACK);
         this.pubRecs = new AckQueue(connection, PacketType.PUBREC);
@@ -262,7 +262,9 @@ this.pauses = node.ports().pauses();
     private RecordQueue records() {
         if (records == null) {
             records = new RecordQueue(
-                    connection, settings.metadataTimeout(), () -> nodes.isLeaseSure() && (earlierSent == null || earlierSent.isDone()));
+                    connection,
+                    settings.metadataTimeout(),
+                    () -> nodes.isLeaseSure() && (earlierSent == null || earlierSent.isDone()));
         }
         return records;
     }
@@ -337,9 +339,11 @@ this.pauses = node.ports().pauses();
         if (writer.isStored()) {
             if (isNew) {
                 writer.add(new SessionChange.Received(packetId, key));
-} else if (earlierSent == null) {
-earlierSent = earlierSends.await(origin.claim(), permit, connection.executor()).toCompletableFuture();
-}
+            } else if (earlierSent == null) {
+                earlierSent = earlierSends
+                        .await(origin.claim(), permit, connection.executor())
+                        .toCompletableFuture();
+            }
             CompletionStage<Void> recorded = isNew ? writer.flush() : CompletableFuture.completedStage(null);
             storeAndAcknowledge(
                     publish,

@@ -9,8 +9,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.ClaimBarrier;
@@ -61,14 +59,12 @@ public final class Takeovers implements RouteListener {
     /** A node without a lease has no rights, so a client need not wait longer for its changes. */
     private static final Duration LONGEST_WAIT_WITHOUT_LEASE = Duration.ofSeconds(3);
 
-    
-
-private static final Logger LOG = LoggerFactory.getLogger(Takeovers.class);
+    private static final Logger LOG = LoggerFactory.getLogger(Takeovers.class);
 
     final UnwrittenChanges unwritten;
-final EarlierSends sends;
+    final EarlierSends sends;
     private final Host host;
-        private final SessionStore sessions;
+    private final SessionStore sessions;
     private final Peers peers;
     private final Nodes nodes;
     private final ConnectionRegistry registry;
@@ -89,13 +85,11 @@ final EarlierSends sends;
         this.requested = meters.counter("mqtt_takeovers");
         this.unanswered = meters.counter("mqtt_takeovers_unanswered");
         Counter unusedSeries = meters.discard("takeover_forgotten"); // earlier releases export it
-this.changesLost = meters.discard("takeover_changes");
+        this.changesLost = meters.discard("takeover_changes");
         this.unwritten = new UnwrittenChanges(
                 Math.min(MAX_KEPT_BYTES, Runtime.getRuntime().maxMemory() / 32));
         peers.serve(Service.TAKEOVER, (node, request) -> answer(decode(request), node));
-        }
-
-
+    }
 
     private CompletionStage<Payload> answer(Claim asked, String node) {
         boolean endsAll = asked.epoch() == LEASE_ENDED && !nodes.isLeaseSure(); // it may have a new lease

@@ -524,8 +524,8 @@ final class TakeoverTest {
         assertThat(fakes.lookedFor).hasValue(0);
 
         fakes.appendAnswers.open();
-second.pass(PATIENCE);
-second.pass(PATIENCE);
+        second.pass(PATIENCE);
+        second.pass(PATIENCE);
         assertThat(young.received()).containsExactly("PUBREC 1");
         assertThat(stored()).containsExactly("m");
         young.drop();

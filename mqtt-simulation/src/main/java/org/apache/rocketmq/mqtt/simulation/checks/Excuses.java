@@ -404,7 +404,22 @@ record Excuses(History history, Limits limits, Disturbances faults) {
                 sent < connection.accepted || withMetadata.stream().anyMatch(each -> !each.packet.startsWith("PUB"));
         return noService(connection, needsCluster, sent, to)
                 .or(() -> Excuse.NO_METADATA.when(
-                        !withMetadata.isEmpty() && faults.hit(connection.gateway, sent, to, META_CUT)));
+                        !withMetadata.isEmpty() && faults.hit(connection.gateway, sent, to, META_CUT)))
+                .or(() -> earlierAttemptOpen(connection, sent, to));
+    }
+
+    /** A repeated message of QoS 2 waits for the broker that may have it from another gateway, and later packets with it. */
+    private Optional<Excuse> earlierAttemptOpen(Connection connection, long sent, long to) {
+        return history.messages.stream()
+                .filter(message -> message.qos == 2
+                        && message.isDirect()
+                        && message.acknowledged > sent
+                        && message.attempts.stream()
+                                .anyMatch(each -> each.connection() == connection && each.at() <= sent))
+                .flatMap(message -> message.attempts.stream())
+                .filter(earlier -> earlier.at() < sent)
+                .flatMap(earlier -> brokerAway(earlier.connection().gateway, sent, to).stream())
+                .findFirst();
     }
 
     /** @param needsCluster whether the packet waits for the metadata and for other gateways, as a SUBSCRIBE does */
