@@ -109,7 +109,7 @@ public sealed interface Command {
     /** Marks a live claim as drained. Has no effect on other claims. */
     record DelayWill(Claim claim, long millis) implements Command {}
 
-    /** Deletes the will of a claim, whether that is live, waits for its delay or is due. */
+    /** Deletes the will of a claim, whether that is live, waits for its delay or is due, unless it may be retained already. */
     record DiscardWill(Claim claim) implements Command {}
 
     /** The due will of a claim was stored as a message. */

@@ -31,6 +31,14 @@ record DueWillRows(StateTransaction transaction) {
         }
     }
 
+    /** A node that is told of a will retains it without asking. That replaces earlier wills, so it must be stored too. */
+    void discard(long epoch) {
+        DueWillRow due = transaction.get(Table.DUE, Keys.of(epoch));
+        if (due != null && !(due.mustTell() && due.will().will().retain())) {
+            published(epoch);
+        }
+    }
+
     boolean isDue(long epoch, String node) {
         DueWillRow due = transaction.get(Table.DUE, Keys.of(epoch));
         return due != null && due.node().equals(node);

@@ -364,7 +364,7 @@ record SessionRows(
     Result discardWill(Claim claim) {
         ClaimRow row = claims.latest(claim.client());
         if (row == null || row.epoch() != claim.epoch() || row.will() == null) {
-            wills.published(claim.epoch());
+            wills.discard(claim.epoch());
             return Result.DONE;
         }
         if (!row.isLive()) {

@@ -72,4 +72,18 @@ final class DiscardWillTest extends StateTestBase {
 
         assertThat(state.nextDueMillis()).isEqualTo(Long.MAX_VALUE);
     }
+
+    @Test
+    void keepsAWillThatAnotherNodeMayHaveRetained() {
+        Will retained = new Will(new TopicName("t"), Payload.ofUtf8("gone"), Qos.AT_LEAST_ONCE, true);
+        Claim kept = writer.claim("n1", "c", true, retained).claim();
+        Claim deleted = writer.claim("n1", "d", true, will(0)).claim();
+        writer.done("leader", new Command.ExpireNodes(Long.MAX_VALUE));
+        writer.join("n2", 1);
+
+        writer.done("n1", new Command.DiscardWill(kept));
+        writer.done("n1", new Command.DiscardWill(deleted));
+
+        assertThat(List.of(isDue(kept, "n2", 1), isDue(deleted, "n2", 1))).containsExactly(true, false);
+    }
 }
