@@ -197,10 +197,7 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
     /** Whether a message in flight was sent for this subscription, or may have been if it is a retained message. */
     boolean isSourceOf(Delivery delivery) {
         if (delivery.source() instanceof Delivery.Held held) {
-            Message retained = held.message();
-            return filter != null
-                    && filter.matches(retained.topic())
-                    && retained.qos().min(granted) == delivery.qos();
+            return filter != null && filter.matches(held.message().topic());
         }
         return queue.equals(((Delivery.Queued) delivery.source()).queue());
     }

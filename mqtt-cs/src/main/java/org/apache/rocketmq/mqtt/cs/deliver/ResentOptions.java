@@ -62,6 +62,10 @@ final class ResentOptions implements InflightResender.Options {
         if (sources.isEmpty()) {
             return replayOf(delivery).map(replay -> replay.options).orElseGet(() -> shared.optionsOf(delivery));
         }
+        List<QueueSubscription> withItsQos = sources.stream()
+                .filter(each -> message.qos().min(each.granted) == delivery.qos())
+                .toList();
+        sources = withItsQos.isEmpty() ? sources : withItsQos; // a SUBSCRIBE may have changed the QoS since
         int copy = sources.size() == 1 ? 0 : copies.merge(message.topic(), 1, Integer::sum) - 1;
         QueueSubscription source = sources.get(copy % sources.size());
         // the positions of a resumed session are behind its messages in flight

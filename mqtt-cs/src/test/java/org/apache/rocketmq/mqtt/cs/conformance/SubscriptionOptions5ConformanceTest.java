@@ -222,4 +222,18 @@ final class SubscriptionOptions5ConformanceTest {
                 .asString()
                 .endsWith("a m {subscriptionIdentifier=5}");
     }
+
+    @Test
+    void aResentRetainedMessageHasItsIdentifierAfterAChangeOfTheQos() {
+        publisher.send(Bytes.frame(0x33, Bytes.text("a"), new byte[] {0, 1, 0}, Bytes.utf8("m")));
+        TestClient client = StoredSession5.begin(gateway);
+        client.send(subscribe(1, "a", 1, subscriptionIdentifier(5)));
+        client.send(subscribe(2, "a", 0, subscriptionIdentifier(5)));
+        client.drop();
+
+        assertThat(StoredSession5.afterConnAck(StoredSession5.resume(gateway)))
+                .singleElement()
+                .asString()
+                .endsWith("a m {subscriptionIdentifier=5}");
+    }
 }
