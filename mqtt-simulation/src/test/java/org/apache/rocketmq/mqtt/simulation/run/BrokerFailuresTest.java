@@ -120,10 +120,11 @@ final class BrokerFailuresTest {
     void aStallEndsWhenTheMissingQueueAppears() {
         at(6_500, new Action.Subscribe(READER, "a/y/0", 1, List.of()));
         fault(7_000, BrokerFault.INDEX_LAG, 27_000);
-        at(7_100, new Action.Publish(WRITER, Content.of("a/y/0", 1)));
-        at(45_000, PUBLISH);
+        at(7_100, new Action.Publish(WRITER, Content.of("a/y/0", 0)));
+        Long ofTheStall = assertNoFindings(Replication.NONE).counts().get("mqtt_store_retries");
+at(37_000, PUBLISH);
 
-        assertNoFindings(Replication.NONE);
+assertThat(assertNoFindings(Replication.NONE).counts().get("mqtt_store_retries")).isEqualTo(ofTheStall);
     }
 
     /** The writer leaves between the two steps of its burst, and repeats the messages at another gateway. */
