@@ -241,6 +241,7 @@ public final class Cluster implements AutoCloseable {
         CompletionStage<Void> unused = refresh().whenComplete((done, fault) -> {
             if (fault != null) {
                 LOG.warn("the name server does not answer, using the known brokers: {}", brokers.all(), fault);
+                CompletionStage<Void> unusedRead = commitLogs.adopt(brokers.all()); // others may know a new master
             }
         });
     }

@@ -122,9 +122,25 @@ final class BrokerFailuresTest {
         fault(7_000, BrokerFault.INDEX_LAG, 27_000);
         at(7_100, new Action.Publish(WRITER, Content.of("a/y/0", 0)));
         Long ofTheStall = assertNoFindings(Replication.NONE).counts().get("mqtt_store_retries");
-at(37_000, PUBLISH);
+        at(37_000, PUBLISH);
 
-assertThat(assertNoFindings(Replication.NONE).counts().get("mqtt_store_retries")).isEqualTo(ofTheStall);
+        assertThat(assertNoFindings(Replication.NONE).counts().get("mqtt_store_retries"))
+                .isEqualTo(ofTheStall);
+    }
+
+    @Test
+    void aGatewayWithoutTheNameServerStartsSubscriptionsInTheNewLog() {
+        steps.add(new NetworkFault(
+                Duration.ofSeconds(7),
+                Target.gateway(2),
+                List.of(Target.NAME_SERVER),
+                NetworkFault.How.PARTITION,
+                Duration.ofSeconds(40)));
+        fault(8_000, BrokerFault.FAILOVER, 1_000);
+        at(17_000, PUBLISH);
+        at(40_000, new Action.Subscribe(client("late", 2), "a/x/#", 1, List.of()));
+
+        assertNoFindings(Replication.ASYNC_SLAVE);
     }
 
     /** The writer leaves between the two steps of its burst, and repeats the messages at another gateway. */
