@@ -236,7 +236,13 @@ public final class WillPublisher {
     }
 
     private Attempt attempt(DueWill will, boolean mayBeStored) {
-        return new LeasedAttempt(will.key(), mayBeStored, pauses.now(), fence() == null ? () -> true : presentLease());
+        int losses = leaseLosses.get();
+        boolean beginsInDoubt = fence() == null && !nodes.isLeaseSure();
+        return new LeasedAttempt(
+                will.key(),
+                mayBeStored,
+                pauses.now(),
+                beginsInDoubt ? () -> leaseLosses.get() == losses : presentLease());
     }
 
     /**

@@ -92,4 +92,21 @@ final class FencedWillTest {
 
         assertThat(fakes.store.appended()).hasSize(1);
     }
+
+    @Test
+    void searchesAgainAfterALostLeaseEvenWithoutTheFence() {
+        fakes.fencesWills = false;
+        fakes.appends.shut();
+        device.drop();
+        gateway.run();
+
+        fakes.metadata.takenForDead();
+        fakes.appends.open();
+        gateway.run();
+        assertThat(fakes.store.appended()).isEmpty();
+
+        gateway.pass(Duration.ofSeconds(1));
+        assertThat(fakes.lookedFor).hasValue(1);
+        assertThat(fakes.store.appended()).hasSize(1);
+    }
 }
