@@ -42,8 +42,8 @@ record Excuses(History history, Limits limits, Disturbances faults) {
 
     /** A copy that is stored again after the loss must be delivered. */
     Optional<Excuse> destroyed(Message message) {
-        return Excuse.BROKER_LOST_MESSAGE.when(
-                message.destroyed && (message.copies() == 0 || message.stored.size() == 1));
+        return Excuse.BROKER_LOST_MESSAGE.when(message.destroyed
+                && (message.copies() == 0 || message.stored.size() <= Math.max(1, message.storedUntilLoss)));
     }
 
     Optional<Excuse> loss(Message message, Subscription subscription) {

@@ -103,7 +103,10 @@ public final class History {
     }
 
     public void destroyed(byte[] body) {
-        find(body).ifPresent(message -> message.destroyed = true);
+        find(body).ifPresent(message -> {
+            message.destroyed = true;
+            message.storedUntilLoss = message.stored.size();
+        });
     }
 
     public void entryDestroyed(byte[] body) {

@@ -57,6 +57,9 @@ public final class Message {
 
     public long lastEntryDestroyed = NEVER;
 
+    /** How often it had been stored when it was destroyed. */
+    public int storedUntilLoss;
+
     Message(int number, Origin origin, String publisher, String topic, int qos) {
         this.number = number;
         this.origin = origin;

@@ -167,7 +167,12 @@ public final class RocketMq {
         Reference reference = Reference.decode(lost.message);
         if (reference == null) {
             // A copy for light queues does not replace the message: consumers do not read it.
+            // Nor does an unanswered attempt of its burst, which no reference names.
+            String burst = Reference.idIn(lost.message);
             boolean isCopy = messages()
+                    .filter(each -> burst == null
+                            || each.offset() >= lost.offset()
+                            || !burst.equals(Reference.idIn(each.message)))
                     .filter(each ->
                             !each.topic().equals(DISPATCH_TOPIC) || lost.topic().equals(DISPATCH_TOPIC))
                     .anyMatch(each -> Arrays.equals(each.body(), lost.body()));
