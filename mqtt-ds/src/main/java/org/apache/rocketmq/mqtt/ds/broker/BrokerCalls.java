@@ -121,12 +121,13 @@ public final class BrokerCalls {
     /** Like a held {@link #pull}, but the answer may be that to the same request of another reader. */
     public CompletionStage<PullResponse> pullTogether(
             QueueAddress queue, PullFilter filter, long offset, int max, long holdMillis) {
-        Broker broker = queue.broker();
-        Replica server = broker.forPulls();
-        if (holdMillis == 0) {
-            return pull(queue, filter, offset, max, holdMillis);
-        }
-        PullFilter supported = supported(filter, broker, server);
+        return holdMillis == 0 ? pull(queue, filter, offset, max, holdMillis) : hold(queue.broker().forPulls(), queue, filter, offset, max, holdMillis);
+}
+
+/** Fails when a new log generation begins: the offset may be far behind the end of the queue then. */
+private CompletionStage<PullResponse> hold(Replica server, QueueAddress queue, PullFilter filter, long offset, int max, long holdMillis) {
+Broker broker = queue.broker();
+PullFilter supported = supported(filter, broker, server);
         return sharedPulls
                 .join(
                         new SharedPulls.Pull(server, broker.logGeneration(), queue, supported, offset, max),
@@ -142,8 +143,8 @@ public final class BrokerCalls {
     /** Reads a queue from one server, for readers who compare the answers for several queues. */
     public CompletionStage<PullResponse> pullAt(
             ReadSource source, QueueAddress queue, long offset, int max, long holdMillis) {
-        return pullFrom(
-                new Replica(source.serverId(), source.address()), queue, PullFilter.ALL, offset, max, holdMillis);
+        Replica server = new Replica(source.serverId(), source.address());
+return holdMillis == 0 ? pullFrom(server, queue, PullFilter.ALL, offset, max, 0) : hold(server, queue, PullFilter.ALL, offset, max, holdMillis);
     }
 
     /** Reads a queue from the master only, which has all messages. */
