@@ -93,7 +93,8 @@ record WillCheck(History history, Excuses excuses, Verdict verdict) {
     /** The latest time at which the cluster knows that the connection has ended. */
     private long noticed(Connection connection, long returned) {
         long seen = switch (Objects.requireNonNull(connection.end)) {
-            case SILENT -> Math.min(returned, connection.ended + Excuses.silence(connection));
+            case SILENT ->
+                Math.min(returned, Math.max(connection.ended, connection.moved) + Excuses.silence(connection));
             case REPLACED -> returned;
             default -> connection.ended;
         };

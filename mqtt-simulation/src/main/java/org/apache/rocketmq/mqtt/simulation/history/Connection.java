@@ -49,6 +49,9 @@ public final class Connection {
     public boolean sessionPresent;
     /** The server has answered a packet of this time, so it has read all earlier ones. */
     public long heard;
+    /** When the front last moved it to another gateway, where the keep-alive starts anew; 0 if never. */
+    public long moved;
+
     /** When the client stopped using it. */
     public long ended = NEVER;
 

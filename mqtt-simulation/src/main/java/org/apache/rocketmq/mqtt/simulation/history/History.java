@@ -115,4 +115,12 @@ public final class History {
             message.lastEntryDestroyed = now();
         });
     }
+
+    /** A gateway has taken the latest connection of a client over from another one. */
+    public void moved(String client) {
+        connections.stream()
+                .filter(each -> each.client.name().equals(client) && each.accepted != Times.NEVER)
+                .reduce((earlier, later) -> later)
+                .ifPresent(latest -> latest.moved = now());
+    }
 }

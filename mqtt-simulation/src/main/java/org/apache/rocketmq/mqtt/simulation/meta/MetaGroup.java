@@ -13,6 +13,7 @@ import org.apache.rocketmq.mqtt.meta.client.MemberLink;
 import org.apache.rocketmq.mqtt.meta.client.MemberNetwork;
 import org.apache.rocketmq.mqtt.meta.client.Metadata;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
+import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Entry;
 import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.command.Reply;
@@ -129,6 +130,15 @@ public final class MetaGroup {
 
     public void onLeaseEnd(Consumer<LeaseEnd> listener) {
         checks.onLeaseEnd(listener);
+    }
+
+    /** Reports the client of each connection that arrives at its next gateway. */
+    public void onMove(Consumer<String> listener) {
+        checks.onCommit((entry, reply) -> entry.commands().forEach(command -> {
+            if (command instanceof Command.UnparkSession unpark) {
+                listener.accept(unpark.parked().client().value());
+            }
+        }));
     }
 
     /** Tells each entry once, when the first member has applied it. */
