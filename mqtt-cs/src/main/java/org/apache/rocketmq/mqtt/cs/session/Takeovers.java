@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.ClaimBarrier;
@@ -56,8 +58,10 @@ public final class Takeovers implements RouteListener {
     /** In place of an epoch: the lease of the called node has ended. Earlier releases find no claim before it. */
     private static final long LEASE_ENDED = -1;
 
-    /** A node without a lease has no rights, so a client need not wait longer for its changes. */
-    private static final Duration LONGEST_WAIT_WITHOUT_LEASE = Duration.ofSeconds(3);
+    /** For the changes of a node that has no right to the client any longer, or knows of the new claim. */
+    private static final Duration LONGEST_WAIT_FOR_CHANGES = Duration.ofSeconds(3);
+    /** After this time, the metadata is asked too. */
+    private static final Duration SLOW_ANSWER = Duration.ofSeconds(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(Takeovers.class);
 
@@ -151,7 +155,7 @@ public final class Takeovers implements RouteListener {
 
     /** The store ignores the changes unless their claim is the latest. */
     private CompletionStage<Void> releaseFor(String node, ClientId client) {
-        return host.within(LONGEST_WAIT_WITHOUT_LEASE, askToRelease(node, new Claim(client, LEASE_ENDED)))
+        return host.within(LONGEST_WAIT_FOR_CHANGES, askToRelease(node, new Claim(client, LEASE_ENDED)))
                 .handle((answer, fault) -> changesIn(answer))
                 .thenCompose(last -> last.changes().isEmpty()
                         ? CompletableFuture.completedStage(null)
@@ -175,16 +179,37 @@ public final class Takeovers implements RouteListener {
         Retry retry = Retry.on(loop, PAUSES)
                 .asLongAs(() ->
                         !done.isDone() && run.isPresent() && nodes.find(node).equals(run) && !peers.hasStopped(node));
+        Runnable giveUpChanges = () -> done.complete(null);
+        // A link may be silent for longer than a client waits. A node that has only hung answers when it knows the
+        // claim.
+        unlessDone(
+                done,
+                loop,
+                SLOW_ANSWER,
+                () -> whenClaimIsKnown(retry, () -> unlessDone(done, loop, LONGEST_WAIT_FOR_CHANGES, giveUpChanges)));
         CompletionStage<Payload> unused = retry.run(failures -> askToRelease(node, claimed.claim())
                         .whenComplete((answer, fault) -> {
                             // The first failure may be a reset, after which the node can still pass its changes on.
-                            if (fault != null && failures == 1 && sessions instanceof ClaimBarrier store) {
-                                CompletionStage<Void> unusedBarrier = retry.run(again -> store.claimsKnownToAll())
-                                        .thenRun(() -> done.complete(null));
+                            if (fault != null && failures == 1) {
+                                whenClaimIsKnown(retry, giveUpChanges);
                             }
                         }))
                 .whenComplete((answer, fault) -> done.complete(answer));
         return done.thenApply(this::changesIn);
+    }
+
+    private void whenClaimIsKnown(Retry retry, Runnable task) {
+        if (sessions instanceof ClaimBarrier store) {
+            CompletionStage<Void> unused =
+                    retry.run(again -> store.claimsKnownToAll()).thenRun(task);
+        }
+    }
+
+    private static void unlessDone(CompletionStage<?> done, EventExecutor loop, Duration delay, Runnable task) {
+        if (!loop.isShuttingDown()) {
+            Future<?> timer = loop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+            CompletionStage<?> unused = done.whenComplete((answer, fault) -> timer.cancel(false));
+        }
     }
 
     private CompletionStage<Payload> askToRelease(String node, Claim claim) {

@@ -121,7 +121,28 @@ final class TakeoverTest {
     }
 
     @Test
+    void sendsConnackIfTheMetadataHasToldANodeWhoseLinkIsSilent() {
+        fakes.claimBarriers.shut();
+        thereAnswers();
+        answer = new CompletableFuture<>();
+        TestClient client = connectFromThere();
+        here.pass(PATIENCE);
+        here.pass(PATIENCE.multipliedBy(4));
+        fakes.claimBarriers.open();
+        here.run();
+        assertThat(client.received())
+                .as("a node that has only hung answers now")
+                .isEmpty();
+
+        here.pass(PATIENCE.multipliedBy(3));
+
+        assertThat(client.received()).containsExactly("CONNACK 0");
+        assertThat(unanswered()).isOne();
+    }
+
+    @Test
     void waitsForANodeThatIsSlow() {
+        fakes.claimBarriers.shut();
         thereAnswers();
         answer = new CompletableFuture<>();
         TestClient client = connectFromThere();
@@ -137,6 +158,7 @@ final class TakeoverTest {
 
     @Test
     void refusesAConnectThatHasWaitedTooLongAndLetsTheNextOneWaitToo() {
+        fakes.claimBarriers.shut();
         thereAnswers();
         answer = new CompletableFuture<>();
         fakes.metadata.claimedElsewhere(C, "there");
