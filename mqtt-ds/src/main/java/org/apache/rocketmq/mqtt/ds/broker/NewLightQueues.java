@@ -42,7 +42,12 @@ final class NewLightQueues {
     private static final int MOST_KNOWN = 200_000;
 
     private record Waiting(
-            String queue, long hash, long position, long sinceNanos, CompletableFuture<Boolean> exists) {}
+            String queue,
+            long hash,
+            long position,
+            long generation,
+            long sinceNanos,
+            CompletableFuture<Boolean> exists) {}
 
     private final Broker broker;
     private final Function<QueueAddress, CompletionStage<Long>> ends;
@@ -85,16 +90,21 @@ final class NewLightQueues {
                         queues.substring(from, to),
                         hash,
                         position,
+                        broker.logGeneration(),
                         broker.host().nanos(),
                         new CompletableFuture<>());
-                long generation = broker.logGeneration(); // the queue of a later log does not show this message
-                all = all.thenCombine(
-                        queue.exists(), (others, exists) -> others && exists && broker.logGeneration() == generation);
+
+                all = all.thenCombine(queue.exists(), (others, exists) -> others && exists && !isOfFormerLog(queue));
                 scheduler.after(PAUSES.firstMillis(), () -> add(queue));
             }
             from = to + 1;
         }
         return all;
+    }
+
+    /** The queue of a later log does not show this message, and may never appear. */
+    private boolean isOfFormerLog(Waiting queue) {
+        return queue.generation() != broker.logGeneration();
     }
 
     private void add(Waiting queue) {
@@ -151,7 +161,10 @@ final class NewLightQueues {
             givenUp.addAll(waiting);
             waiting.clear();
         }
-        while (!hasAll && !waiting.isEmpty() && now - waiting.getFirst().sinceNanos() > PATIENCE_NANOS) {
+        while (!hasAll
+                && !waiting.isEmpty()
+                && (isOfFormerLog(waiting.getFirst())
+                        || now - waiting.getFirst().sinceNanos() > PATIENCE_NANOS)) {
             givenUp.add(waiting.removeFirst());
         }
         boolean goesOn = !waiting.isEmpty();
