@@ -344,7 +344,9 @@ final class PublishFlow {
                         .await(origin.claim(), permit, connection.executor())
                         .toCompletableFuture();
             }
-            CompletionStage<Void> recorded = isNew ? writer.flush() : CompletableFuture.completedStage(null);
+            CompletionStage<Void> recorded = isNew
+                    ? writer.flush().exceptionallyCompose(PublishFlow::withdrawn)
+                    : CompletableFuture.completedStage(null);
             storeAndAcknowledge(
                     publish,
                     ack,
@@ -364,6 +366,12 @@ final class PublishFlow {
                     message -> inOrder(() -> store.store(
                             message, origin, attempt, null, connection.client().person())));
         }
+    }
+
+    /** Not a failure of the store: the client sends the message again on its next connection. */
+    private static CompletionStage<Void> withdrawn(Throwable sessionEnded) {
+        return CompletableFuture.failedStage(
+                new GatewayException(Category.UNWANTED, "the packet id is not recorded", sessionEnded));
     }
 
     /** Frees the packet id [MQTT-4.3.3-2]. An unknown id is answered too, because the first PUBCOMP may be lost. */

@@ -95,6 +95,8 @@ final class FuzzedGateway implements AutoCloseable {
             awaitClose(clients);
         }
         writers.forEach(ClientWriter::end);
+        clients.forEach(TestClient::drop); // the end of one leaves tasks on the loops of its successors
+        gateway.run();
         clients.forEach(gateway::forget);
         scenarios++;
         check();
