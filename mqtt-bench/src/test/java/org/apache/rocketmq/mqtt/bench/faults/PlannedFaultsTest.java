@@ -95,13 +95,20 @@ final class PlannedFaultsTest {
         return FaultTest.schedule(options, FaultTest.setup(options, FaultTest.kinds(options)), 7);
     }
 
+    private static List<String> othersIn(List<Fault> faults) {
+        return faults.stream()
+                .filter(fault -> !fault.kind().isPlanned())
+                .map(Fault::toString)
+                .toList();
+    }
+
     @Test
     void addsSeriesOfAllPlannedFaultsToTheFaultsOfTheSeed() throws UsageException {
         List<Fault> mixed = schedule("--faults all --front");
 
-        assertThat(mixed.stream().filter(fault -> !fault.kind().isPlanned()).map(Fault::toString))
-                .containsExactlyElementsOf(
-                        schedule("--faults all").stream().map(Fault::toString).toList());
+        assertThat(othersIn(mixed))
+                .containsExactlyElementsOf(othersIn(schedule("--faults all --front --planned drain")))
+                .anyMatch(fault -> fault.contains("front"));
         assertThat(mixed).filteredOn(fault -> fault.kind().isPlanned()).hasSize(16);
         assertThat(mixed.subList(0, 4))
                 .extracting(Fault::type)
