@@ -20,7 +20,7 @@ final class MessageCalls {
 
     /** They have no clients. Every other module is searched, also a new one. */
     private static final Set<String> OTHER_MODULES =
-            Set.of("mqtt-ds", "mqtt-meta", "mqtt-embedded", "mqtt-example", "mqtt-bench");
+            Set.of("mqtt-ds", "mqtt-meta", "mqtt-embedded", "mqtt-example", "mqtt-bench", "mqtt-simulation");
 
     /** None of these asks the authorizer, so their callers must. */
     private static final List<String> UNCHECKED = List.of(
