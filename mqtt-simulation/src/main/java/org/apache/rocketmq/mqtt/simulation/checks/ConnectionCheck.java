@@ -62,7 +62,7 @@ record ConnectionCheck(History history, Excuses excuses, Verdict verdict) {
                     && request.sent > connection.accepted
                     && until - request.sent <= Checks.PROMPT) {
                 verdict.check(
-                        "publish-slow",
+                        "publish-late",
                         until - request.sent < SECOND,
                         () -> excuses.slow(connection, request.sent, until),
                         () -> "The " + request + " waited until " + Times.text(until) + " in a healthy cluster");

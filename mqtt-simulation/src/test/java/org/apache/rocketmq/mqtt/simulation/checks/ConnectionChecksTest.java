@@ -129,7 +129,7 @@ class ConnectionChecksTest {
         Request request = story.publisher.ask("PUBLISH", false, story.history.now());
         story.pass(1);
         request.answer(story.history.now());
-        assertThat(story.findings()).containsExactly("publish-slow");
+        assertThat(story.findings()).containsExactly("publish-late");
     }
 
     @Test
