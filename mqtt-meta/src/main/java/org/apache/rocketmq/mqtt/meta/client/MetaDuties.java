@@ -220,7 +220,11 @@ final class MetaDuties implements Duties, AutoCloseable {
             long run = incarnation;
             CompletionStage<Outcome> unused = new Retry(
                             PAUSES, scheduler::after, () -> !closed && lease.incarnation() == run)
-                    .run(failures -> client.send(release))
+                    .run(failures -> client.send(release).whenComplete((outcome, fault) -> {
+                        if (fault != null && !closed && lease.incarnation() == run) {
+                            LOG.warn("duty not released duty={}", name, fault);
+                        }
+                    }))
                     .whenComplete((outcome, fault) -> later(() -> phase = Phase.NOT_HELD));
         }
     }
