@@ -173,8 +173,8 @@ public final class ConnectionRegistry {
         if (slot.othersClosed.toCompletableFuture().isDone()) {
             forget.run();
         } else {
-            // Until then, a later connection must find it. The task limits the stack: thousands can wait for each
-            // other.
+            // A later connection must find this slot until the older ones are closed.
+            // A direct call could overflow the stack, because thousands of slots can wait in a chain.
             slot.othersClosed.whenComplete((done, fault) -> PortCall.execute(slot.owner.executor(), forget));
         }
     }

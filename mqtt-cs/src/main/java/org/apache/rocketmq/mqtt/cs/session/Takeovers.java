@@ -180,8 +180,7 @@ public final class Takeovers implements RouteListener {
                 .asLongAs(() ->
                         !done.isDone() && run.isPresent() && nodes.find(node).equals(run) && !peers.hasStopped(node));
         Runnable giveUpChanges = () -> done.complete(null);
-        // A link may be silent for longer than a client waits. A node that has only hung answers when it knows the
-        // claim.
+        // A silent peer link can outlast connectTimeoutMs, so the metadata is asked too.
         unlessDone(
                 done,
                 loop,

@@ -33,8 +33,8 @@ import org.apache.rocketmq.mqtt.simulation.history.Subscription;
 
 /** The only place in which a fault excuses a broken rule. Each method follows the manual's words for its rule. */
 record Excuses(History history, Limits limits, Disturbances faults) {
-    /** A message whose notice is lost waits for the next sweep. */
-    private static final long SWEEP = 30 * SECOND;
+    /** The time in which a gateway must restore a light-queue entry that a broker has lost. */
+    private static final long RESTORE_TIME = 30 * SECOND;
 
     private static final long INDEX_STALL = 4 * SECOND;
     /** Half of {@code maxUnansweredPublishes}: below it, a gateway reads its client again. */
@@ -55,7 +55,7 @@ record Excuses(History history, Limits limits, Disturbances faults) {
                                 || hitPublisher(
                                         message,
                                         from,
-                                        message.lastEntryDestroyed + SWEEP,
+                                        message.lastEntryDestroyed + RESTORE_TIME,
                                         GATEWAY_CRASHED,
                                         GATEWAY_STOPPED))))
                 .or(() -> unfinished(message))
