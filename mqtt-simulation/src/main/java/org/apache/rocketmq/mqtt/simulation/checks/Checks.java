@@ -27,7 +27,7 @@ public final class Checks {
     }
     /** Only when the run is settled or has had its time. What is still outstanding is a finding. */
     public Verdict judge() {
-        Excuses excuses = new Excuses(history, limits, new Disturbances(disturbances.get()));
+        Excuses excuses = Excuses.of(history, limits, new Disturbances(disturbances.get()));
         Verdict verdict = new Verdict();
         new ConnectionCheck(history, excuses, verdict).run();
         new StoreCheck(history, excuses, verdict).run();

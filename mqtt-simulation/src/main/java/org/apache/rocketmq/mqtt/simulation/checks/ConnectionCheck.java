@@ -23,7 +23,7 @@ record ConnectionCheck(History history, Excuses excuses, Verdict verdict) {
             verdict.check(
                     "connection-lost",
                     connection.end != Connection.End.LOST,
-                    () -> excuses.lostConnection(connection),
+                    () -> excuses.connections().lostConnection(connection),
                     () -> connection + " ended at " + Times.text(connection.ended) + ": " + connection.reason);
             if (connection.next == null) {
                 verdict.await(
@@ -51,7 +51,7 @@ record ConnectionCheck(History history, Excuses excuses, Verdict verdict) {
                         Optional::empty,
                         () -> "The " + request + " has no answer");
             }
-            Supplier<Optional<Excuse>> excuse = () -> excuses.noAnswer(request, until);
+            Supplier<Optional<Excuse>> excuse = () -> excuses.connections().noAnswer(request, until);
             verdict.check("refused", !request.refused, excuse, () -> "The " + request + " was refused");
             verdict.check(
                     "answer-late",
@@ -64,7 +64,7 @@ record ConnectionCheck(History history, Excuses excuses, Verdict verdict) {
                 verdict.check(
                         "publish-late",
                         until - request.sent < SECOND,
-                        () -> excuses.slow(connection, request.sent, until),
+                        () -> excuses.delays().slow(connection, request.sent, until),
                         () -> "The " + request + " waited until " + Times.text(until) + " in a healthy cluster");
             }
         }
@@ -75,7 +75,7 @@ record ConnectionCheck(History history, Excuses excuses, Verdict verdict) {
             verdict.check(
                     "two-connections",
                     older.heard < newer.accepted + SECOND || older.heard > newer.ended,
-                    () -> excuses.secondConnection(older),
+                    () -> excuses.connections().secondConnection(older),
                     () -> older + " still worked at " + Times.text(older.heard) + ", although " + newer
                             + " was accepted at " + Times.text(newer.accepted));
         }
@@ -94,7 +94,9 @@ record ConnectionCheck(History history, Excuses excuses, Verdict verdict) {
                 verdict.check(
                         "session-kept",
                         !newer.sessionPresent,
-                        () -> older.endsSession ? excuses.endUnseen(older) : excuses.lateConnect(older),
+                        () -> older.endsSession
+                                ? excuses.connections().endUnseen(older)
+                                : excuses.connections().lateConnect(older),
                         () -> newer + " found a session that had ended with its connection");
             }
         } else if (newer.accepted < older.heard + lifetime - SECOND) {
@@ -103,18 +105,22 @@ record ConnectionCheck(History history, Excuses excuses, Verdict verdict) {
                     newer.sessionPresent,
                     () -> newer.client.sessionSeconds() == Profile.LASTING
                             ? Optional.empty()
-                            : excuses.endUnseen(older).or(() -> excuses.clocks(older.heard, newer.accepted)),
+                            : excuses.connections()
+                                    .endUnseen(older)
+                                    .or(() -> excuses.causes().clocks(older.heard, newer.accepted)),
                     () -> newer + " did not find its session");
         } else if (older.next == newer
                 && newer.opened
                         > older.ended
-                                + (older.end == Connection.End.SILENT ? Excuses.silence(older) : 0)
+                                + (older.end == Connection.End.SILENT ? Causes.silence(older) : 0)
                                 + lifetime
                                 + Checks.PROMPT) {
             verdict.check(
                     "session-kept",
                     !newer.sessionPresent,
-                    () -> excuses.endUnseen(older).or(() -> excuses.lateTimer(older.ended, newer.accepted)),
+                    () -> excuses.connections()
+                            .endUnseen(older)
+                            .or(() -> excuses.delays().lateTimer(older.ended, newer.accepted)),
                     () -> newer + " found a session that had expired");
         }
     }

@@ -18,7 +18,7 @@ record DeadLetterCheck(History history, Excuses excuses, Verdict verdict) {
                 verdict.await(
                         "dead-letter-missing",
                         message.hasDeadLetter,
-                        () -> excuses.notResent(message),
+                        () -> excuses.losses().notResent(message),
                         () -> message + " was rejected, but is no dead letter");
             } else {
                 verdict.check(

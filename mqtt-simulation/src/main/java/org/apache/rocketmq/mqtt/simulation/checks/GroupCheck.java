@@ -54,7 +54,7 @@ record GroupCheck(History history, Excuses excuses, Verdict verdict) {
                 verdict.await(
                         subject + "-lost",
                         deliveries.stream().anyMatch(delivery -> delivery.qos == 2 || delivery.acknowledged != NEVER),
-                        () -> excuses.groupLoss(message, members),
+                        () -> excuses.losses().groupLoss(message, members),
                         () -> "No consumer of " + founder.filter + " could acknowledge " + message);
             }
             for (int i = 1; i < deliveries.size(); i++) {
@@ -68,7 +68,7 @@ record GroupCheck(History history, Excuses excuses, Verdict verdict) {
                     verdict.check(
                             subject + "-out-of-order",
                             earlier.at < later.at,
-                            () -> excuses.disorder(earlier, later),
+                            () -> excuses.order().disorder(earlier, later),
                             () -> earlier + ", after " + later);
                 }
             }
@@ -97,14 +97,17 @@ record GroupCheck(History history, Excuses excuses, Verdict verdict) {
         verdict.check(
                 subject + (first.qos == 2 ? "-qos2-twice" : "-repeated"),
                 returned,
-                () -> excuses.repeat(first, second, true)
-                        .or(() -> first.qos == 2 ? Optional.empty() : excuses.heldUp(second)),
+                () -> excuses.repeats()
+                        .repeat(first, second, true)
+                        .or(() -> first.qos == 2
+                                ? Optional.empty()
+                                : excuses.delays().heldUp(second)),
                 () -> second + ", although " + first.connection + " got it at " + Times.text(first.at));
         if (subject.equals("queue") && first.message.stored.size() == 1) {
             verdict.check(
                     "queue-repeat-unmarked",
                     first.dup || second.dup,
-                    () -> excuses.secondCopy(second),
+                    () -> excuses.repeats().secondCopy(second),
                     () -> second + " a second time, without `redelivered`");
         }
     }

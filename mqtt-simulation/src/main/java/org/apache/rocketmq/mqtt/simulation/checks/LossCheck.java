@@ -65,7 +65,7 @@ record LossCheck(History history, Excuses excuses, Verdict verdict) {
                         || connection.accepted < message.sent
                         || (message.isDirect() && message.isSentOnlyOn(connection)))
                 .toList();
-        Supplier<Optional<Excuse>> excuse = () -> excuses.loss(message, subscription);
+        Supplier<Optional<Excuse>> excuse = () -> excuses.losses().loss(message, subscription);
         if (message.expirySeconds == 0
                 && subscription.until() == NEVER
                 && (kept || connections.stream().anyMatch(connection -> connection.end == null))) {
@@ -88,7 +88,8 @@ record LossCheck(History history, Excuses excuses, Verdict verdict) {
                 verdict.check(
                         "delivery-late",
                         arrived <= to,
-                        () -> excuse.get().or(() -> excuses.delay(message, subscription, connection, from, to)),
+                        () -> excuse.get()
+                                .or(() -> excuses.delays().delay(message, subscription, connection, from, to)),
                         () -> message + " was due for " + subscription + " at " + Times.text(from) + ", and came at "
                                 + Times.text(arrived));
                 return;
@@ -116,7 +117,7 @@ record LossCheck(History history, Excuses excuses, Verdict verdict) {
                         .or(() -> later.flatMap(next -> {
                             Delivery missing = new Delivery(message, next.connection, next.qos, NEVER);
                             missing.subscriptionId = next.subscriptionId;
-                            return excuses.disorder(missing, next);
+                            return excuses.order().disorder(missing, next);
                         })),
                 () -> message + " never reached " + subscription + ", but " + later.orElseThrow());
     }

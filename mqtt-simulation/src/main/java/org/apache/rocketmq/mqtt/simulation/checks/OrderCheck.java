@@ -65,7 +65,7 @@ record OrderCheck(History history, Excuses excuses, Verdict verdict) {
                 verdict.check(
                         "out-of-order",
                         ordered,
-                        () -> excuses.disorder(delivery, later),
+                        () -> excuses.order().disorder(delivery, later),
                         () -> delivery + ", after " + later.message);
             }
         }

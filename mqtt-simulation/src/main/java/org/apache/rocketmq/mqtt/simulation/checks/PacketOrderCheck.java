@@ -46,7 +46,7 @@ record PacketOrderCheck(History history, Excuses excuses, Verdict verdict) {
                 verdict.check(
                         "stored-out-of-order",
                         earlier.firstStored() < message.firstStored(),
-                        () -> excuses.storedLater(earlier, message),
+                        () -> excuses.order().storedLater(earlier, message),
                         () -> earlier + " was stored after " + message);
             }
         }
@@ -59,7 +59,9 @@ record PacketOrderCheck(History history, Excuses excuses, Verdict verdict) {
                 verdict.check(
                         "will-overtakes",
                         message.firstStored() < will.firstStored(),
-                        () -> excuses.storedLater(message, will).or(() -> excuses.endUnseen(connection)),
+                        () -> excuses.order()
+                                .storedLater(message, will)
+                                .or(() -> excuses.connections().endUnseen(connection)),
                         () -> message + " was stored after the " + will);
             }
         }
@@ -86,8 +88,9 @@ record PacketOrderCheck(History history, Excuses excuses, Verdict verdict) {
             verdict.check(
                     "answer-overtakes",
                     LossCheck.arrival(message, subscription) < answered,
-                    () -> excuses.loss(message, subscription)
-                            .or(() -> excuses.notAwaited(connection, requested, answered)),
+                    () -> excuses.losses()
+                            .loss(message, subscription)
+                            .or(() -> excuses.order().notAwaited(connection, requested, answered)),
                     () -> message + " had not arrived when " + subscription + " was changed or ended at "
                             + Times.text(answered));
         }
@@ -114,9 +117,10 @@ record PacketOrderCheck(History history, Excuses excuses, Verdict verdict) {
                         verdict.check(
                                 "retained-overtakes",
                                 arrived < retained.get().at,
-                                () -> excuses.addedLater(message, subscription)
-                                        .or(() ->
-                                                excuses.notAwaited(connection, connection.accepted, retained.get().at)),
+                                () -> excuses.causes()
+                                        .addedLater(message, subscription)
+                                        .or(() -> excuses.order()
+                                                .notAwaited(connection, connection.accepted, retained.get().at)),
                                 () -> retained.get() + " as retained, before the waiting " + message);
                     }
                 }
@@ -142,8 +146,9 @@ record PacketOrderCheck(History history, Excuses excuses, Verdict verdict) {
                 verdict.await(
                         "subscribe-ignored",
                         LossCheck.arrival(message, subscription) != NEVER,
-                        () -> excuses.loss(message, subscription)
-                                .or(() -> excuses.noService(connection, true, subscription.requested, begun)),
+                        () -> excuses.losses()
+                                .loss(message, subscription)
+                                .or(() -> excuses.causes().noService(connection, true, subscription.requested, begun)),
                         () -> message + " never reached " + subscription + ", whose SUBSCRIBE preceded a DISCONNECT");
             }
         }

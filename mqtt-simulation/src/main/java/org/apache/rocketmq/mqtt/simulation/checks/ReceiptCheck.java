@@ -21,7 +21,7 @@ record ReceiptCheck(History history, Excuses excuses, Verdict verdict) {
             verdict.await(
                     "receipt-missing",
                     !message.receipts.isEmpty(),
-                    () -> excuses.destroyed(message),
+                    () -> excuses.causes().destroyed(message),
                     () -> message + " has neither a receiver nor a receipt");
         }
         for (Delivery delivery : message.deliveries) {
@@ -29,7 +29,7 @@ record ReceiptCheck(History history, Excuses excuses, Verdict verdict) {
                 verdict.await(
                         "receipt-missing",
                         message.receipts.stream().anyMatch(receipt -> confirms(receipt, delivery)),
-                        () -> excuses.lostReceipt(delivery),
+                        () -> excuses.losses().lostReceipt(delivery),
                         () -> delivery + " and was acknowledged, but its receipts are " + message.receipts);
             }
         }

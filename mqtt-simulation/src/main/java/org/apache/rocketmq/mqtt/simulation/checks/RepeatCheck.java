@@ -46,7 +46,7 @@ record RepeatCheck(History history, Excuses excuses, Verdict verdict) {
                 verdict.await(
                         "not-resent",
                         done,
-                        () -> excuses.notResent(delivery.message),
+                        () -> excuses.losses().notResent(delivery.message),
                         () -> delivery + ", was not acknowledged, and did not come again");
             }
         }
@@ -58,7 +58,7 @@ record RepeatCheck(History history, Excuses excuses, Verdict verdict) {
             verdict.pass(kind);
             return;
         }
-        Supplier<Optional<Excuse>> excuse = () -> excuses.repeat(first, second, false);
+        Supplier<Optional<Excuse>> excuse = () -> excuses.repeats().repeat(first, second, false);
         String before =
                 "it came at " + Times.text(first.at) + " and was acknowledged at " + Times.text(first.acknowledged);
         if (first.qos == 1 && first.connection != second.connection && !first.isConfirmed()) {

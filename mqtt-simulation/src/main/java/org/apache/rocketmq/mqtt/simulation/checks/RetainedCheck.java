@@ -85,11 +85,11 @@ record RetainedCheck(History history, Excuses excuses, Verdict verdict) {
                 arrived,
                 () -> possible.stream()
                         .filter(write -> !isRetainedBy(write, requested))
-                        .flatMap(write -> excuses.destroyed(write).stream())
+                        .flatMap(write -> excuses.causes().destroyed(write).stream())
                         .findFirst()
                         .or(() -> cancelled == NEVER
                                 ? Optional.empty()
-                                : excuses.noRoom(subscription.connection, requested, cancelled)),
+                                : excuses.order().noRoom(subscription.connection, requested, cancelled)),
                 () -> subscription + " did not get the retained " + possible.get(0) + " for its SUBSCRIBE of "
                         + Times.text(requested));
     }
@@ -107,7 +107,7 @@ record RetainedCheck(History history, Excuses excuses, Verdict verdict) {
     private boolean isRetainedBy(Message write, long time) {
         return write.origin == Message.Origin.SERVICE
                 ? write.acknowledged + Checks.PROMPT < time
-                        && excuses.unread(write, time).isEmpty()
+                        && excuses.delays().unread(write, time).isEmpty()
                 : LossCheck.published(write) < time;
     }
 
@@ -115,7 +115,7 @@ record RetainedCheck(History history, Excuses excuses, Verdict verdict) {
         if (write.origin == Message.Origin.SERVICE || later.origin == Message.Origin.SERVICE) {
             // Wall clocks decide, in whole milliseconds.
             return write.acknowledged + SECOND / 100 < later.sent
-                    && excuses.clocks(write.sent, later.acknowledged).isEmpty();
+                    && excuses.causes().clocks(write.sent, later.acknowledged).isEmpty();
         }
         // A message of QoS 2 takes effect once, even if its client sends it again [MQTT-4.3.3-2].
         boolean isStoredOnce = write.qos == 2 && write.stored.size() == 1 && write.lostCopies == 0;

@@ -25,7 +25,7 @@ record StoreCheck(History history, Excuses excuses, Verdict verdict) {
             verdict.await(
                     "not-stored",
                     message.copies() > 0,
-                    () -> excuses.notStored(message),
+                    () -> excuses.losses().notStored(message),
                     () -> message + " was acknowledged, but no broker has it");
         } else if (message.isDirect()) {
             unacknowledged(message);
@@ -34,7 +34,7 @@ record StoreCheck(History history, Excuses excuses, Verdict verdict) {
             verdict.check(
                     message.origin == Message.Origin.WILL ? "will-twice" : "stored-twice",
                     message.copies() <= 1,
-                    () -> excuses.storedTwice(message),
+                    () -> excuses.repeats().storedTwice(message),
                     () -> message + " was stored at "
                             + message.stored.stream().map(Times::text).toList());
         }
@@ -45,12 +45,14 @@ record StoreCheck(History history, Excuses excuses, Verdict verdict) {
             verdict.check(
                     "delayed-early",
                     stored > message.due() - SECOND,
-                    () -> excuses.clocks(message.sent, stored),
+                    () -> excuses.causes().clocks(message.sent, stored),
                     sentence);
             verdict.check(
                     "delayed-late",
                     stored < message.acknowledged + (message.delaySeconds + 2) * SECOND,
-                    () -> excuses.lateTimer(message.due(), stored).or(() -> excuses.clocks(message.sent, stored)),
+                    () -> excuses.delays()
+                            .lateTimer(message.due(), stored)
+                            .or(() -> excuses.causes().clocks(message.sent, stored)),
                     sentence);
         }
     }
@@ -67,7 +69,7 @@ record StoreCheck(History history, Excuses excuses, Verdict verdict) {
             verdict.await(
                     "publish-ignored",
                     !message.stored.isEmpty(),
-                    () -> excuses.noService(connection, true, message.sent, message.sent + Checks.PROMPT),
+                    () -> excuses.causes().noService(connection, true, message.sent, message.sent + Checks.PROMPT),
                     () -> message + " reached its gateway, but no broker stored it");
         }
     }

@@ -31,7 +31,7 @@ record SubscriptionCheck(History history, Excuses excuses, Verdict verdict) {
         verdict.check(
                 "older-than-subscription",
                 message.retain || matching.stream().anyMatch(subscription -> !beganAfter(subscription, message)),
-                () -> excuses.olderMessage(message, matching.get(0)),
+                () -> excuses.order().olderMessage(message, matching.get(0)),
                 () -> delivery + ", although it is older than " + matching.get(0));
         verdict.check(
                 "wrong-qos",
@@ -49,7 +49,7 @@ record SubscriptionCheck(History history, Excuses excuses, Verdict verdict) {
             verdict.check(
                     "qos0-kept",
                     message.firstStored() + SECOND / 10 > delivery.connection.opened,
-                    () -> excuses.olderThanConnection(delivery, matching.get(0)),
+                    () -> excuses.order().olderThanConnection(delivery, matching.get(0)),
                     () -> delivery + ", although it is older than this connection");
         }
         if (message.qos > 0
@@ -67,7 +67,9 @@ record SubscriptionCheck(History history, Excuses excuses, Verdict verdict) {
             verdict.check(
                     "expired",
                     delivery.at < expired,
-                    () -> excuses.clocks(message.sent, delivery.at).or(() -> excuses.heldUp(delivery)),
+                    () -> excuses.causes()
+                            .clocks(message.sent, delivery.at)
+                            .or(() -> excuses.delays().heldUp(delivery)),
                     () -> delivery + ", after its lifetime of " + message.expirySeconds + " s");
         }
     }
@@ -85,8 +87,9 @@ record SubscriptionCheck(History history, Excuses excuses, Verdict verdict) {
                         matching.stream()
                                 .anyMatch(each -> each.type != Subscription.Type.PLAIN
                                         || each.qosSince(message, skipped).anyMatch(qos -> qos > 0)),
-                        () -> excuses.slow(earlier, message.sent, delivery.at)
-                                .or(() -> excuses.noRoom(earlier, earlier.accepted, skipped)),
+                        () -> excuses.delays()
+                                .slow(earlier, message.sent, delivery.at)
+                                .or(() -> excuses.order().noRoom(earlier, earlier.accepted, skipped)),
                         () -> delivery + ", although " + earlier + " has skipped it");
             }
         }

@@ -32,8 +32,8 @@ record WillCheck(History history, Excuses excuses, Verdict verdict) {
     private void checkLease(LeaseEnd lease) {
         verdict.check(
                 "lease-late",
-                lease.ended() < lease.renewed() + excuses.lease() + SECOND / 2,
-                () -> excuses.lateLease(lease),
+                lease.ended() < lease.renewed() + excuses.causes().lease() + SECOND / 2,
+                () -> excuses.wills().lateLease(lease),
                 () -> "The lease of " + lease.node() + " was renewed at " + Times.text(lease.renewed())
                         + ", and ended at " + Times.text(lease.ended()));
     }
@@ -50,7 +50,11 @@ record WillCheck(History history, Excuses excuses, Verdict verdict) {
         }
         if (connection.end == Connection.End.DISCONNECTED) {
             if (!connection.mayBeOvertaken()) {
-                verdict.check("false-will", stored == NEVER, () -> excuses.endUnseen(connection), published);
+                verdict.check(
+                        "false-will",
+                        stored == NEVER,
+                        () -> excuses.connections().endUnseen(connection),
+                        published);
             }
             return;
         }
@@ -63,8 +67,9 @@ record WillCheck(History history, Excuses excuses, Verdict verdict) {
         long returned = returned(connection);
         boolean isSessionEnded =
                 connection.next != null && connection.next.cleanStart && connection.next.accepted != NEVER;
-        Supplier<Optional<Excuse>> early = () -> excuses.endUnseen(connection)
-                .or(() -> delay > 0 ? excuses.clocks(connection.heard, stored) : Optional.empty());
+        Supplier<Optional<Excuse>> early = () -> excuses.connections()
+                .endUnseen(connection)
+                .or(() -> delay > 0 ? excuses.causes().clocks(connection.heard, stored) : Optional.empty());
         verdict.check("will-early", stored > earliest, early, published);
         long noticed = noticed(connection, returned);
         long due = Math.min(noticed + delay, isSessionEnded ? Math.max(noticed, returned) : NEVER) + MARGIN;
@@ -76,16 +81,17 @@ record WillCheck(History history, Excuses excuses, Verdict verdict) {
             verdict.await(
                     "will-missing",
                     stored != NEVER,
-                    () -> (delay == 0 || isSessionEnded) && !excuses.mayBeReplaced(will)
+                    () -> (delay == 0 || isSessionEnded) && !excuses.causes().mayBeReplaced(will)
                             ? Optional.empty()
-                            : excuses.lateWill(connection, due),
+                            : excuses.wills().lateWill(connection, due),
                     published);
             if (stored != NEVER) {
                 verdict.check(
                         "will-late",
                         stored <= due,
-                        () -> excuses.lateWill(connection, due)
-                                .flatMap(reason -> excuses.willStillHeld(connection, stored)),
+                        () -> excuses.wills()
+                                .lateWill(connection, due)
+                                .flatMap(reason -> excuses.wills().willStillHeld(connection, stored)),
                         () -> published.get() + ", so it was due at " + Times.text(due));
             }
         }
@@ -94,12 +100,15 @@ record WillCheck(History history, Excuses excuses, Verdict verdict) {
     private long noticed(Connection connection, long returned) {
         long seen = switch (Objects.requireNonNull(connection.end)) {
             case SILENT ->
-                Math.min(returned, Math.max(connection.ended, connection.moved) + Excuses.silence(connection));
+                Math.min(returned, Math.max(connection.ended, connection.moved) + Causes.silence(connection));
             case REPLACED -> returned;
             default -> connection.ended;
         };
-        return excuses.crashOf(connection, seen + MARGIN)
-                .map(crash -> Math.max(connection.gateway == ANY ? seen : 0, crash.from() + excuses.lease()))
+        return excuses.causes()
+                .crashOf(connection, seen + MARGIN)
+                .map(crash -> Math.max(
+                        connection.gateway == ANY ? seen : 0,
+                        crash.from() + excuses.causes().lease()))
                 .orElse(seen);
     }
 

@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.checks;
+
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.ANY;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.BROKER_FAILED;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.CLOCK_SKEW;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_CRASHED;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_PAUSED;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_STOPPED;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.INDEX_LAG;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.META_CUT;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.MISSED_WAKE_UPS;
+import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
+import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
+
+import java.util.Objects;
+import java.util.Optional;
+import org.apache.rocketmq.mqtt.simulation.history.Connection;
+import org.apache.rocketmq.mqtt.simulation.history.Delivery;
+import org.apache.rocketmq.mqtt.simulation.history.History;
+import org.apache.rocketmq.mqtt.simulation.history.Message;
+import org.apache.rocketmq.mqtt.simulation.history.Subscription;
+
+/** What the faults may have done to a message or a connection. Excuses of several subjects rest on it. */
+record Causes(History history, Limits limits, Disturbances faults) {
+    private static final long INDEX_STALL = 4 * SECOND;
+
+    /** A copy that is stored again after the loss must be delivered. */
+    Optional<Excuse> destroyed(Message message) {
+        return Excuse.BROKER_LOST_MESSAGE.when(message.destroyed
+                && (message.copies() == 0 || message.stored.size() <= Math.max(1, message.storedUntilLoss)));
+    }
+
+    /** A will with RETAIN is given up, also half stored, if its client has retained another one since (docs/adr/008). */
+    boolean mayBeReplaced(Message will) {
+        return will.origin == Message.Origin.WILL
+                && will.retain
+                && history.messages.stream()
+                        .anyMatch(later -> later.number > will.number
+                                && later.topic.equals(will.topic)
+                                && !later.stored.isEmpty());
+    }
+
+    /** For a message that may have come into a light queue after its acknowledgement. */
+    Optional<Excuse> addedLater(Message message, Subscription subscription) {
+        return Excuse.ROUTE_COPY
+                .when(mayLackRoute(message, subscription))
+                .or(() -> Excuse.BROKER_LOST_ENTRY.when(message.entryDestroyed != NEVER));
+    }
+
+    boolean mayBeCopy(Delivery delivery) {
+        return limits.routeRequests()
+                && Objects.requireNonNull(delivery.connection.session).subscriptions.stream()
+                        .anyMatch(subscription ->
+                                subscription.explains(delivery) && mayLackRoute(delivery.message, subscription));
+    }
+
+    /** Whether the publisher's gateway has been without metadata since before the subscription was granted. */
+    boolean mayLackRoute(Message message, Subscription subscription) {
+        return hitPublisher(message, message.due(), storedBy(message), META_CUT)
+                && hitPublisher(
+                        message,
+                        Math.min(subscription.requested, message.due()),
+                        subscription.granted,
+                        META_CUT,
+                        GATEWAY_PAUSED);
+    }
+
+    /** The messages of a broker that has restarted or changed its master wait for the metadata too. */
+    Optional<Excuse> brokerAway(int gateway, long from, long to) {
+        long since = faults.during(gateway, from, to, META_CUT)
+                .mapToLong(Disturbance::from)
+                .reduce(from, Math::min);
+        return Excuse.BROKER_AWAY.when(
+                faults.hitRocketMq(gateway, from, to) || faults.hit(gateway, since, to, BROKER_FAILED));
+    }
+
+    /** With several brokers, one whose index stands still counts as failed: its topics move. */
+    boolean hasStalledIndex(long from, long to) {
+        return limits.brokers() > 1
+                && faults.during(ANY, from, to, INDEX_LAG)
+                        .anyMatch(lag -> Math.min(to, lag.to()) - lag.from() > INDEX_STALL);
+    }
+
+    /** No notice tells the reader of a parent topic that its held pull has missed a message. */
+    Optional<Excuse> topicReadLate(long from, long to) {
+        return Excuse.BROKER_AWAY.when(faults.hit(ANY, from, to, MISSED_WAKE_UPS));
+    }
+
+    Optional<Excuse> noWorker(long from, long to) {
+        return brokerAway(ANY, from, to)
+                .or(() -> topicReadLate(from, to))
+                .or(() -> Excuse.GATEWAY_AWAY.when(
+                        faults.hitLease(ANY, from, to) || faults.hit(ANY, from, to, GATEWAY_STOPPED)));
+    }
+
+    /** @param needsCluster whether the packet waits for the metadata and for other gateways, as a SUBSCRIBE does */
+    Optional<Excuse> noService(Connection connection, boolean needsCluster, long from, long to) {
+        return unreachable(connection, from, to)
+                .or(() -> brokerAway(connection.gateway, from, to))
+                .or(() -> Excuse.NO_METADATA.when(needsCluster && faults.hitCluster(from, to)));
+    }
+
+    Optional<Excuse> unreachable(Connection connection, long from, long to) {
+        return Excuse.PATH_BROKEN
+                .when(faults.hitPath(connection, from, to))
+                .or(() -> Excuse.PLANNED_STOP.when(faults.hit(connection.gateway, from, to, GATEWAY_STOPPED)))
+                .or(() -> Excuse.CLIENT_STALLED.when(!connection.reads(from, to)));
+    }
+
+    Optional<Disturbance> crashOf(Connection connection, long until) {
+        return faults.during(connection.gateway, connection.heard, until, GATEWAY_CRASHED)
+                .filter(crash -> crash.from() > connection.heard)
+                .findFirst();
+    }
+
+    boolean mayLoseLease(int gateway, long from, long to) {
+        long without = faults.during(gateway, from - lease(), to, META_CUT, GATEWAY_PAUSED)
+                .mapToLong(fault -> fault.to() - fault.from())
+                .sum();
+        // The last renewal was before the fault, and the next one may have to find the leader.
+        return without > lease() / 3 && faults.hit(gateway, from, to, META_CUT, GATEWAY_PAUSED);
+    }
+
+    Optional<Excuse> clocks(long from, long to) {
+        return Excuse.CLOCKS_DIFFER.when(faults.hit(ANY, from, to, CLOCK_SKEW));
+    }
+
+    boolean hitPublisher(Message message, long from, long to, Disturbance.Kind... kinds) {
+        return message.isDirect()
+                ? message.attempts.stream()
+                        .anyMatch(attempt -> faults.hit(attempt.connection().gateway, from, to, kinds))
+                : faults.hit(ANY, from, to, kinds);
+    }
+
+    static long storedBy(Message message) {
+        long last = message.stored.isEmpty() ? message.due() : message.stored.get(message.stored.size() - 1);
+        return message.acknowledged == NEVER ? last + SECOND : Math.max(last, message.acknowledged);
+    }
+
+    /** The time without packets after which the server ends a connection [MQTT-3.1.2-24]. */
+    static long silence(Connection connection) {
+        return connection.client.keepAliveSeconds() * SECOND * 3 / 2;
+    }
+
+    long lease() {
+        return limits.lease().toNanos();
+    }
+}

@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.checks;
+
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.ANY;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_PAUSED;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_STOPPED;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.LINK_CUT;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.META_CUT;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.PEER_CUT;
+import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
+import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
+
+import java.util.List;
+import java.util.Optional;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+import org.apache.rocketmq.mqtt.simulation.history.Connection;
+import org.apache.rocketmq.mqtt.simulation.history.History;
+import org.apache.rocketmq.mqtt.simulation.history.Message;
+import org.apache.rocketmq.mqtt.simulation.history.Request;
+
+/** When a client may lack answers, lose its connection, or have two. */
+record ConnectionExcuses(History history, Limits limits, Disturbances faults, Causes causes) {
+    /** Half of {@code maxUnansweredPublishes}: below it, a gateway reads its client again. */
+    private static final int FEW_REQUESTS = 32;
+
+    /** For a request that was refused or answered late. It waits behind earlier ones, unless it is a PINGREQ. */
+    Optional<Excuse> noAnswer(Request request, long to) {
+        Connection connection = request.connection;
+        return request.isPing()
+                ? causes.unreachable(connection, request.sent, to).or(() -> notRead(connection, request.sent, to))
+                : heldBack(connection, request.sent, to);
+    }
+
+    /** A gateway that cannot finish packets reads their clients more slowly (docs/limits.md). */
+    private Optional<Excuse> notRead(Connection connection, long sent, long to) {
+        if (connection.requests.stream()
+                        .filter(each -> each.sent < sent && each.answered > sent)
+                        .count()
+                >= FEW_REQUESTS) {
+            return heldBack(connection, sent, to);
+        }
+        boolean publishes = history.messages.stream()
+                .filter(message -> message.origin == Message.Origin.CLIENT)
+                .flatMap(message -> message.attempts.stream())
+                .anyMatch(attempt -> attempt.connection() == connection && attempt.at() < sent);
+        return publishes && to - sent <= connection.client.keepAliveSeconds() * SECOND / 2
+                ? causes.brokerAway(connection.gateway, sent, to)
+                : Optional.empty();
+    }
+
+    private Optional<Excuse> heldBack(Connection connection, long sent, long to) {
+        List<Request> withMetadata = connection.requests.stream()
+                .filter(each -> each.needsMetadata && each.sent <= sent && each.answered > sent)
+                .toList();
+        boolean needsCluster =
+                sent < connection.accepted || withMetadata.stream().anyMatch(each -> !each.packet.startsWith("PUB"));
+        return causes.noService(connection, needsCluster, sent, to)
+                .or(() -> Excuse.NO_METADATA.when(
+                        !withMetadata.isEmpty() && faults.hit(connection.gateway, sent, to, META_CUT)))
+                .or(() -> earlierAttemptOpen(connection, sent, to));
+    }
+
+    /** A repeated message of QoS 2 waits for the broker that may have it from another gateway, and later packets with it. */
+    private Optional<Excuse> earlierAttemptOpen(Connection connection, long sent, long to) {
+        return history.messages.stream()
+                .filter(message -> message.qos == 2
+                        && message.isDirect()
+                        && message.acknowledged > sent
+                        && message.attempts.stream()
+                                .anyMatch(each -> each.connection() == connection && each.at() <= sent))
+                .flatMap(message -> message.attempts.stream())
+                .filter(earlier -> earlier.at() < sent)
+                .flatMap(earlier -> causes.brokerAway(earlier.connection().gateway, sent, to).stream())
+                .findFirst();
+    }
+
+    /** For a connection that the server refused, closed or left without answers. */
+    Optional<Excuse> lostConnection(Connection connection) {
+        long from = connection.heard;
+        long to = connection.ended;
+        if (connection.accepted == NEVER) {
+            return causes.noService(connection, true, from, to).or(() -> lateConnect(connection));
+        }
+        return Excuse.PATH_BROKEN
+                .when(faults.hitPath(connection, from, to))
+                .or(() -> Excuse.PLANNED_STOP.when(faults.hit(connection.gateway, from, to, GATEWAY_STOPPED)
+                        && (connection.gateway != ANY || cannotMove(from, to))))
+                .or(() -> Excuse.CLIENT_STALLED.when(!connection.reads(from, to)))
+                .or(() -> Excuse.LEASE_LOST.when(causes.mayLoseLease(connection.gateway, from, to)))
+                .or(() -> openRequest(connection, to))
+                .or(() -> lateConnect(connection));
+    }
+
+    /** A packet that cannot be finished closes its connection in the end. The will and a DISCONNECT wait behind it. */
+    Optional<Excuse> openRequest(Connection connection, long to) {
+        return connection.requests.stream()
+                .filter(request -> request.answered == NEVER && !request.isPing())
+                .flatMap(request -> noAnswer(request, to).stream())
+                .findFirst();
+    }
+
+    private boolean cannotMove(long from, long to) {
+        return !limits.features().contains(Feature.PLANNED_RESTARTS)
+                || faults.hitRocketMq(ANY, from, to)
+                || faults.hitLease(ANY, from, to);
+    }
+
+    /** A CONNECT that its client has given up can still arrive, and take the session over. */
+    Optional<Excuse> lateConnect(Connection connection) {
+        return Excuse.LATE_CONNECT.when(history.connections.stream()
+                .anyMatch(earlier -> earlier.client.equals(connection.client)
+                        && earlier.opened < connection.opened
+                        && earlier.accepted == NEVER
+                        && (faults.hitPath(earlier, connection.heard, connection.ended)
+                                || faults.hitLease(earlier.gateway, connection.heard, connection.ended))));
+    }
+
+    /** For an older connection that answered a packet which was sent after the takeover. */
+    Optional<Excuse> secondConnection(Connection older) {
+        return Excuse.GATEWAY_SUSPENDED
+                .when(faults.hit(older.gateway, older.heard, older.heard, GATEWAY_PAUSED))
+                .or(() -> Excuse.PEERS_APART.when(faults.hit(older.gateway, older.heard, older.heard, META_CUT)
+                        && faults.hit(older.gateway, older.ended, older.heard, PEER_CUT)))
+                .or(() -> Excuse.PATH_BROKEN.when(
+                        older.gateway == ANY && faults.hit(ANY, older.ended, older.heard, GATEWAY_STOPPED, LINK_CUT)));
+    }
+
+    /** The cluster may have taken the connection for broken before its client ended it, or without the last packets. */
+    Optional<Excuse> endUnseen(Connection connection) {
+        long to = connection.ended + SECOND;
+        return Excuse.PATH_BROKEN
+                .when(faults.hitPath(connection, connection.heard, to))
+                .or(() -> Excuse.NO_METADATA.when(faults.hit(connection.gateway, connection.heard, to, META_CUT)))
+                .or(() ->
+                        Excuse.PLANNED_STOP.when(faults.hit(connection.gateway, connection.heard, to, GATEWAY_STOPPED)))
+                .or(() -> Excuse.CLIENT_STALLED.when(!connection.reads(connection.heard, to)))
+                .or(() -> notRead(connection, connection.ended, to));
+    }
+}

@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.checks;
+
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.ANY;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.BROKER_FAILED;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_CRASHED;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_PAUSED;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_STOPPED;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.META_CUT;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.PEER_CUT;
+import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
+
+import java.util.Optional;
+import org.apache.rocketmq.mqtt.simulation.history.Connection;
+import org.apache.rocketmq.mqtt.simulation.history.Delivery;
+import org.apache.rocketmq.mqtt.simulation.history.Message;
+import org.apache.rocketmq.mqtt.simulation.history.Session;
+import org.apache.rocketmq.mqtt.simulation.history.Subscription;
+
+/** When a message or a timer may be late. */
+record DelayExcuses(Disturbances faults, Causes causes) {
+    /** For a message that a client did not get in a time in which it was receiving. */
+    Optional<Excuse> delay(Message message, Subscription subscription, Connection receiver, long from, long to) {
+        return Excuse.PATH_BROKEN
+                .when(faults.hitPath(receiver, from, to)
+                        || causes.crashOf(receiver, to).isPresent())
+                .or(() -> Excuse.PLANNED_STOP.when(faults.hit(receiver.gateway, from, to, GATEWAY_STOPPED)))
+                .or(() -> causes.brokerAway(ANY, from, to))
+                .or(() -> message.origin == Message.Origin.SERVICE || subscription.type == Subscription.Type.REPLAY
+                        ? causes.topicReadLate(from, to)
+                        : Optional.empty())
+                .or(() -> causes.addedLater(message, subscription))
+                .or(() -> message.isDirect() ? Optional.empty() : Excuse.GATEWAY_AWAY.when(faults.hitCluster(from, to)))
+                .or(() -> Excuse.GATEWAY_AWAY.when(
+                        causes.hitPublisher(message, message.due(), from + SECOND, GATEWAY_CRASHED, GATEWAY_PAUSED)))
+                .or(() -> Excuse.PEERS_APART.when(faults.hit(receiver.gateway, from, to, PEER_CUT)))
+                .or(() -> Excuse.NO_METADATA.when(mayWaitForMetadata(subscription.session, receiver, from, to)))
+                .or(() -> message.expirySeconds > 0 ? causes.clocks(message.sent, to) : Optional.empty());
+    }
+
+    /** A resumed session waits for its routes like a SUBACK, and a persistent one writes before each delivery of QoS 2. */
+    private boolean mayWaitForMetadata(Session session, Connection receiver, long from, long to) {
+        boolean getsQos2 = receiver.isPersistent()
+                && session.subscriptions.stream()
+                        .anyMatch(each -> each.type != Subscription.Type.PRIVATE
+                                && (each.qos == 2 || each.changes.stream().anyMatch(change -> change.qos == 2)));
+        return (getsQos2 && faults.hit(receiver.gateway, from, to, META_CUT))
+                || causes.mayLoseLease(receiver.gateway, from, to)
+                || (receiver.sessionPresent
+                        && faults.during(ANY, from, to, META_CUT, GATEWAY_CRASHED, GATEWAY_PAUSED)
+                                .anyMatch(fault -> fault.from() < receiver.accepted + SECOND
+                                        && (fault.kind() == META_CUT || from < fault.from() + causes.lease())));
+    }
+
+    /** For a delivery that may have left its gateway long before it arrived. */
+    Optional<Excuse> heldUp(Delivery delivery) {
+        return Excuse.PATH_BROKEN
+                .when(faults.hitPath(delivery.connection, delivery.at, delivery.at))
+                .or(() -> Excuse.CLIENT_STALLED.when(!delivery.connection.reads(delivery.at, delivery.at)));
+    }
+
+    /** For the message of a service that no gateway had read at a time. An empty one cannot be traced. */
+    Optional<Excuse> unread(Message message, long time) {
+        return causes.destroyed(message)
+                .or(() -> Excuse.BROKER_LOST_MESSAGE.when(
+                        message.empty && faults.hit(ANY, message.sent, time, BROKER_FAILED)))
+                .or(() -> causes.noWorker(message.sent, message.acknowledged + Checks.PROMPT)
+                        .flatMap(reason -> causes.noWorker(time - Checks.PROMPT, time)));
+    }
+
+    /** For a step that takes only milliseconds in a healthy cluster. */
+    Optional<Excuse> slow(Connection connection, long from, long to) {
+        return causes.noService(connection, true, from, to).or(() -> causes.noWorker(from, to));
+    }
+
+    /** For work that any gateway may have to do at a time of the wall clock. */
+    Optional<Excuse> lateTimer(long from, long to) {
+        return causes.clocks(from, to).or(() -> causes.noWorker(from, to));
+    }
+}

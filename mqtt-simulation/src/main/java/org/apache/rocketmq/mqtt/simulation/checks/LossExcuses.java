@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.checks;
+
+import static org.apache.rocketmq.mqtt.simulation.checks.Causes.silence;
+import static org.apache.rocketmq.mqtt.simulation.checks.Causes.storedBy;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.ANY;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_CRASHED;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_PAUSED;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_STOPPED;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.META_CUT;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.PEER_CUT;
+import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
+import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.apache.rocketmq.mqtt.simulation.history.Delivery;
+import org.apache.rocketmq.mqtt.simulation.history.Message;
+import org.apache.rocketmq.mqtt.simulation.history.Subscription;
+
+/** When a message may be missing. */
+record LossExcuses(Limits limits, Disturbances faults, Causes causes) {
+    /** The time in which a gateway must restore a light-queue entry that a broker has lost. */
+    private static final long RESTORE_TIME = 30 * SECOND;
+
+    Optional<Excuse> loss(Message message, Subscription subscription) {
+        long from = message.due();
+        long to = storedBy(message);
+        return causes.destroyed(message)
+                .or(() -> Excuse.BROKER_LOST_ENTRY.when(message.entryDestroyed != NEVER
+                        && (limits.brokers() > 1
+                                || causes.hitPublisher(
+                                        message,
+                                        from,
+                                        message.lastEntryDestroyed + RESTORE_TIME,
+                                        GATEWAY_CRASHED,
+                                        GATEWAY_STOPPED))))
+                .or(() -> unfinished(message))
+                .or(() -> causes.mayBeReplaced(message) ? causes.noWorker(message.firstStored(), to) : Optional.empty())
+                .or(() -> Excuse.LEASE_LOST.when(mayBeEarlierWill(message, subscription)))
+                .or(() -> Excuse.LEASE_LOST.when(!limits.routeRequests() && causes.mayLackRoute(message, subscription)))
+                .or(() -> Excuse.LEASE_LOST.when(!subscription.connection.isPersistent()
+                        && subscription.type != Subscription.Type.SHARED
+                        && subscription.session.ended != NEVER
+                        && causes.mayLoseLease(subscription.connection.gateway, from, to)
+                        && mayBeIsolated(subscription.connection.gateway, from, to)));
+    }
+
+    /** Without an acknowledgement, only a delivery from a light queue shows that a message was stored completely. */
+    private Optional<Excuse> unfinished(Message message) {
+        return message.qos == 0
+                        && message.isDirect()
+                        && message.deliveries.stream()
+                                .allMatch(delivery -> Objects.requireNonNull(delivery.connection.session)
+                                        .hasReplay())
+                ? causes.noService(message.attempts.get(0).connection(), true, message.sent, storedBy(message))
+                : Optional.empty();
+    }
+
+    /** Whether a gateway may have reached neither the metadata nor a gateway that has it. */
+    private boolean mayBeIsolated(int gateway, long from, long to) {
+        return faults.hit(gateway, from, to, META_CUT)
+                && (faults.hit(gateway, from, to, PEER_CUT)
+                        || faults.during(ANY, from, to, META_CUT, GATEWAY_CRASHED, GATEWAY_PAUSED, GATEWAY_STOPPED)
+                                .anyMatch(fault -> fault.gateway() != gateway || gateway == ANY));
+    }
+
+    /** A will is due at the end of its gateway's lease, even if the client still gets answers there. */
+    private boolean mayBeEarlierWill(Message message, Subscription subscription) {
+        return message.origin == Message.Origin.WILL
+                && causes.mayLoseLease(
+                        message.attempts.get(0).connection().gateway, subscription.granted, subscription.granted);
+    }
+
+    /** For an acknowledged message that no master has. */
+    Optional<Excuse> notStored(Message message) {
+        return limits.keepsAcknowledged() ? Optional.empty() : causes.destroyed(message);
+    }
+
+    /** For a message in flight that the next connection did not get. */
+    Optional<Excuse> notResent(Message message) {
+        return causes.destroyed(message).or(() -> Excuse.BROKER_LOST_ENTRY.when(message.entryDestroyed != NEVER));
+    }
+
+    /** A message of QoS 2 ends with the session of the member to which it was sent. */
+    Optional<Excuse> groupLoss(Message message, List<Subscription> members) {
+        return loss(message, members.get(0))
+                .or(() -> Excuse.MEMBER_SESSION_ENDED.when(message.qos == 2
+                        && members.stream()
+                                .anyMatch(member -> member.qos == 2
+                                        && member.session.ended != NEVER
+                                        && member.session.ended + silence(member.connection) + causes.lease()
+                                                > message.due())));
+    }
+
+    /** An acknowledgement that only a failed gateway knew is lost with a session that does not get the message again. */
+    Optional<Excuse> lostReceipt(Delivery delivery) {
+        return causes.destroyed(delivery.message)
+                .or(() -> Excuse.GATEWAY_AWAY.when(Objects.requireNonNull(delivery.connection.session).ended != NEVER
+                        && faults.hitLease(delivery.connection.gateway, delivery.at, delivery.acknowledged + SECOND)));
+    }
+}

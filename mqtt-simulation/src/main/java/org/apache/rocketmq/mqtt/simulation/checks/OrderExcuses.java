@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.checks;
+
+import static org.apache.rocketmq.mqtt.simulation.checks.Causes.storedBy;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.ANY;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.BROKER_FAILED;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_PAUSED;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.META_CUT;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.NAME_SERVER_FAILED;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.PEER_CUT;
+import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
+import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
+
+import java.util.Objects;
+import java.util.Optional;
+import org.apache.rocketmq.mqtt.simulation.history.Connection;
+import org.apache.rocketmq.mqtt.simulation.history.Delivery;
+import org.apache.rocketmq.mqtt.simulation.history.Message;
+import org.apache.rocketmq.mqtt.simulation.history.Subscription;
+
+/** When messages and packets may overtake each other, and a subscription may get an older message. */
+record OrderExcuses(Limits limits, Disturbances faults, Causes causes) {
+    /** For a message that arrived after a later one of its publisher. */
+    Optional<Excuse> disorder(Delivery overtaken, Delivery later) {
+        Message message = overtaken.message;
+        long to = Math.max(storedBy(message), storedBy(later.message));
+        boolean moved = !message.attempts.isEmpty()
+                && !later.message.isSentOnlyOn(message.attempts.get(0).connection());
+        // With one broker no topic moves, so the messages behind one that has failed must wait for it [MQTT-4.6.0-5].
+        boolean mustWait = limits.brokers() == 1
+                && message.attempts.size() > 1
+                && message.lostCopies == 0
+                && !message.destroyed
+                && message.topic.equals(later.message.topic);
+        return Excuse.BROKER_AWAY
+                .when(!mustWait && faults.hit(ANY, message.sent, to, BROKER_FAILED))
+                // Sessions merge their queues when they read, so the broker can also fail then.
+                .or(() -> Excuse.BROKER_AWAY.when(!message.topic.equals(later.message.topic)
+                        && faults.hit(later.connection.gateway, later.at, later.at, BROKER_FAILED)))
+                .or(() -> Excuse.BROKER_AWAY.when(causes.hasStalledIndex(message.sent, to)))
+                .or(() -> Excuse.BROKER_LOST_ENTRY.when(message.entryDestroyed < overtaken.at))
+                .or(() -> Excuse.ROUTE_COPY.when(causes.mayBeCopy(overtaken)))
+                .or(() -> Excuse.PEERS_APART.when(moved
+                        && !message.topic.equals(later.message.topic)
+                        && faults.hit(overtaken.connection.gateway, message.sent, to, PEER_CUT)))
+                .or(() -> Excuse.GATEWAY_SUSPENDED.when(
+                        moved && message.qos == 0 && causes.hitPublisher(message, message.sent, to, GATEWAY_PAUSED)));
+    }
+
+    /** For a message that a broker stored after a later one of its connection. */
+    Optional<Excuse> storedLater(Message message, Message later) {
+        long to = message.firstStored();
+        return Excuse.BROKER_AWAY
+                .when(causes.hitPublisher(message, message.sent, to, BROKER_FAILED)
+                        || causes.hasStalledIndex(message.sent, to))
+                .or(() -> Excuse.BROKER_AWAY.when(later.origin == Message.Origin.WILL
+                        && causes.hitPublisher(message, message.sent, to, NAME_SERVER_FAILED)))
+                .or(() -> Excuse.NO_METADATA.when(
+                        message.qos == 2 && later.qos < 2 && causes.hitPublisher(message, message.sent, to, META_CUT)));
+    }
+
+    /** For a packet that did not wait for earlier messages. */
+    Optional<Excuse> notAwaited(Connection connection, long from, long to) {
+        return noRoom(connection, from, to)
+                .or(() -> Excuse.BROKER_AWAY.when(
+                        faults.hit(connection.gateway, from, to, BROKER_FAILED) || causes.hasStalledIndex(from, to)));
+    }
+
+    /** The gateway may have found the client's window or socket full. */
+    Optional<Excuse> noRoom(Connection connection, long from, long to) {
+        long since = from - SECOND / 10; // acknowledgements that were on their way
+        int window = connection.client.isMqtt5()
+                ? Math.min(connection.client.window(), limits.maxInflight())
+                : limits.maxInflight();
+        return Excuse.CLIENT_STALLED
+                .when(connection.isStalled(since, to))
+                .or(() -> Excuse.PATH_BROKEN.when(faults.hitPath(connection, from, to)))
+                .or(() -> Excuse.WINDOW_FULL.when(connection.windowUses.stream()
+                                        .filter(at -> at > since && at < to)
+                                        .count()
+                                >= window
+                        || Objects.requireNonNull(connection.session).deliveries.stream()
+                                .anyMatch(large -> large.message.padding > 0 && large.at > since && large.at < to)));
+    }
+
+    /** For a message that is older than the subscription that got it. */
+    Optional<Excuse> olderMessage(Message message, Subscription subscription) {
+        return Excuse.ROUTE_COPY
+                .when(limits.routeRequests() && causes.hitPublisher(message, message.sent, storedBy(message), META_CUT))
+                .or(() -> Excuse.BROKER_AWAY.when(faults.hit(
+                        subscription.granted < subscription.connection.ended ? subscription.connection.gateway : ANY,
+                        subscription.requested,
+                        subscription.granted,
+                        BROKER_FAILED)))
+                .or(() -> Excuse.BROKER_LOST_ENTRY.when(message.entryDestroyed != NEVER))
+                .or(() -> Excuse.PUBLISHED_TWICE.when(message.qos == 1 && message.attempts.size() > 1));
+    }
+
+    /** For a message of QoS 0 from the absence of a session. A broker may add it to the queue much later. */
+    Optional<Excuse> olderThanConnection(Delivery delivery, Subscription subscription) {
+        return causes.addedLater(delivery.message, subscription)
+                .or(() -> causes.brokerAway(ANY, delivery.connection.opened, delivery.connection.accepted))
+                .or(() -> Excuse.GATEWAY_SUSPENDED.when(causes.hitPublisher(
+                        delivery.message, delivery.message.sent, delivery.connection.opened, GATEWAY_PAUSED)));
+    }
+}

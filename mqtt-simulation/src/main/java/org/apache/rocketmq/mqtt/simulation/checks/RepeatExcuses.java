@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.checks;
+
+import static org.apache.rocketmq.mqtt.simulation.checks.Causes.storedBy;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.ANY;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.BROKER_FAILED;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_CRASHED;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_PAUSED;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_STOPPED;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.META_CUT;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.PEER_CUT;
+import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
+
+import java.util.Objects;
+import java.util.Optional;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+import org.apache.rocketmq.mqtt.simulation.history.Connection;
+import org.apache.rocketmq.mqtt.simulation.history.Delivery;
+import org.apache.rocketmq.mqtt.simulation.history.Message;
+
+/** When a message may be stored or delivered twice. */
+record RepeatExcuses(Limits limits, Disturbances faults, Causes causes) {
+    /** RocketMQ cannot refuse a send that a gateway's link has held until after the search for it (docs/adr/010). */
+    Optional<Excuse> storedTwice(Message message) {
+        long held = message.lateSends.stream()
+                .filter(sent -> faults.during(ANY, sent, sent + SECOND, BROKER_FAILED)
+                        .anyMatch(fault -> fault.gateway() != ANY))
+                .count();
+        return Excuse.GATEWAY_SUSPENDED
+                .when(causes.hitPublisher(message, message.due(), storedBy(message), GATEWAY_PAUSED))
+                .or(() -> Excuse.LATE_SEND.when(held > 0 && message.copies() - held <= 1));
+    }
+
+    /** For a second arrival that is not the resend of an unacknowledged message. A rejection counts only with its dead letter. */
+    Optional<Excuse> repeat(Delivery first, Delivery second, boolean shared) {
+        return secondCopy(second)
+                .or(() -> first.isRejected()
+                        ? causes.brokerAway(first.connection.gateway, first.at, second.at)
+                        : Optional.empty())
+                .or(() -> first.qos == 2 && second.qos == 2 ? Optional.empty() : progressLost(first, second, shared));
+    }
+
+    /** For a message that may be in a queue twice. */
+    Optional<Excuse> secondCopy(Delivery second) {
+        Message message = second.message;
+        boolean atLeastOnce = message.qos < 2 && message.origin == Message.Origin.CLIENT;
+        return Excuse.BROKER_LOST_ENTRY
+                .when(message.entryDestroyed < second.at)
+                .or(() -> Excuse.BROKER_LOST_MESSAGE.when(message.destroyed))
+                .or(() -> Excuse.BROKER_AWAY.when(atLeastOnce
+                        && message.stored.size() > 1
+                        && causes.hasStalledIndex(message.due(), storedBy(message))))
+                .or(() -> Excuse.PUBLISHED_TWICE.when(atLeastOnce && message.attempts.size() > 1))
+                .or(() -> Excuse.BROKER_AWAY.when(
+                        atLeastOnce && causes.hitPublisher(message, message.due(), storedBy(message), BROKER_FAILED)))
+                .or(() -> message.stored.size() > 1
+                                && Objects.requireNonNull(second.connection.session)
+                                        .hasReplay()
+                        ? storedTwice(message)
+                        : Optional.empty())
+                .or(() -> Excuse.ROUTE_COPY.when(!second.connection.client.isMqtt5() && causes.mayBeCopy(second)));
+    }
+
+    private Optional<Excuse> progressLost(Delivery first, Delivery second, boolean shared) {
+        Connection connection = first.connection;
+        if (connection == second.connection && !shared) {
+            return Excuse.CLIENT_STALLED
+                    .when(!connection.client.isMqtt5() && isOverdue(first, second))
+                    .or(() -> Excuse.PATH_BROKEN.when(!connection.client.isMqtt5()
+                            && second.dup
+                            && faults.hitPath(connection, first.at, second.at)));
+        }
+        // A client that does not read sees a message long after it was sent.
+        long sent = connection.stalls.stream()
+                .filter(stall -> !stall.reads() && stall.to() >= first.at)
+                .mapToLong(Connection.Stall::from)
+                .reduce(first.at, Math::min);
+        // Any gateway may read a group, and each connection in between had the progress of a session.
+        int gateway = shared || connection.next != second.connection ? ANY : connection.gateway;
+        long committed = first.isConfirmed()
+                ? Math.min(
+                        second.at, first.acknowledged + limits.commitInterval().toNanos() + SECOND)
+                : second.at;
+        boolean handedOver = !faults.hit(gateway, sent, second.at, GATEWAY_CRASHED, GATEWAY_PAUSED, META_CUT, PEER_CUT);
+        // A gateway that only lacks the metadata still tells the next one what its client has acknowledged.
+        boolean isReachable = !shared
+                && connection.next == second.connection
+                && !faults.hit(gateway, sent, second.at, GATEWAY_CRASHED, GATEWAY_PAUSED, GATEWAY_STOPPED, PEER_CUT);
+        return Excuse.GATEWAY_AWAY
+                .when(!isReachable && faults.hitLease(gateway, sent, committed))
+                .or(() -> Excuse.EARLIER_RELEASE.when(!limits.features().contains(Feature.SENT_AHEAD)
+                        && connection != second.connection
+                        && second.qos == 1))
+                .or(() -> Excuse.PEERS_APART.when(faults.hit(gateway, sent, committed, PEER_CUT)))
+                .or(() ->
+                        Excuse.PATH_BROKEN.when((shared || !handedOver) && faults.hitPath(connection, sent, committed)))
+                .or(() -> Excuse.CLIENT_STALLED.when(
+                        (shared || !connection.client.isMqtt5()) && isOverdue(first, second)));
+    }
+
+    private boolean isOverdue(Delivery first, Delivery second) {
+        return first.connection.stalls.stream()
+                .anyMatch(stall -> stall.from() <= first.at
+                        && first.at <= stall.to()
+                        && Math.min(second.at, stall.to()) - stall.from()
+                                >= limits.retryInterval().toNanos());
+    }
+}

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.checks;
+
+import static org.apache.rocketmq.mqtt.simulation.checks.Causes.silence;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.ANY;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.CLIENTS_CUT;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.FRONT_FAILED;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_CRASHED;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_PAUSED;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_STOPPED;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.LINK_CUT;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.META_CUT;
+import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
+
+import java.util.Optional;
+import org.apache.rocketmq.mqtt.simulation.history.Connection;
+import org.apache.rocketmq.mqtt.simulation.history.LeaseEnd;
+
+/** When a will, or the end of a lease that makes it due, may be late. */
+record WillExcuses(Disturbances faults, Causes causes, ConnectionExcuses connections) {
+    /** The crash of the connection's own gateway is no excuse: the time limit allows for it. */
+    Optional<Excuse> lateWill(Connection connection, long due) {
+        long from = connection.heard;
+        Optional<Disturbance> crash = causes.crashOf(connection, due);
+        boolean elsewhere = crash.isPresent()
+                || connection.client.willDelaySeconds() > 0
+                || (connection.next != null && connection.next.opened < due);
+        int gateway = elsewhere ? ANY : connection.gateway;
+        return Excuse.NO_METADATA
+                .when(faults.hit(gateway, from, due, META_CUT))
+                .or(() -> Excuse.BROKER_AWAY.when(faults.hitRocketMq(gateway, from, due)))
+                .or(() -> connections.openRequest(connection, due))
+                .or(() -> Excuse.GATEWAY_AWAY.when(faults.during(gateway, from, due, GATEWAY_CRASHED, GATEWAY_PAUSED)
+                        .anyMatch(fault -> !crash.equals(Optional.of(fault)))))
+                .or(() -> Excuse.PLANNED_STOP.when(
+                        connection.gateway == ANY && faults.hit(ANY, from, due, GATEWAY_STOPPED)))
+                .or(() -> Excuse.PATH_BROKEN.when(
+                        faults.hit(connection.gateway, from, due, CLIENTS_CUT, FRONT_FAILED, LINK_CUT)))
+                .or(() -> connection.client.willDelaySeconds() > 0 ? causes.clocks(from, due) : Optional.empty());
+    }
+
+    /** A fault only postpones the time limit. After it, the cluster must notice the end and wait for the delay. */
+    Optional<Excuse> willStillHeld(Connection connection, long stored) {
+        long from = stored - connection.client.willDelaySeconds() * SECOND - Checks.PROMPT;
+        return Excuse.NO_METADATA
+                .when(faults.hit(ANY, from - causes.lease(), stored, META_CUT)) // a new leader extends the leases
+                .or(() -> causes.noWorker(from, stored))
+                .or(() -> Excuse.PATH_BROKEN.when(faults.hitPath(connection, from - silence(connection), stored)))
+                .or(() -> connection.client.willDelaySeconds() > 0
+                        ? causes.clocks(connection.heard, stored)
+                        : Optional.empty());
+    }
+
+    /** A new leader starts all leases again. */
+    Optional<Excuse> lateLease(LeaseEnd lease) {
+        return Excuse.NO_METADATA
+                .when(faults.during(ANY, lease.renewed(), lease.ended(), META_CUT)
+                        .anyMatch(cut -> cut.gateway() == ANY))
+                .or(() -> causes.clocks(lease.renewed(), lease.ended()));
+    }
+}
