@@ -84,7 +84,7 @@ record Causes(History history, Limits limits, Disturbances faults) {
 
     /** No notice tells the reader of a parent topic that its held pull has missed a message. */
     Optional<Excuse> topicReadLate(long from, long to) {
-        return Excuse.BROKER_AWAY.when(faults.hit(ANY, from, to, MISSED_WAKE_UPS));
+        return Excuse.PULL_LATE.when(faults.hit(ANY, from, to, MISSED_WAKE_UPS));
     }
 
     Optional<Excuse> noWorker(long from, long to) {

@@ -37,15 +37,15 @@ record ConnectionExcuses(History history, Limits limits, Disturbances faults, Ca
                         .filter(each -> each.sent < sent && each.answered > sent)
                         .count()
                 >= FEW_REQUESTS) {
-            return heldBack(connection, sent, to);
+            return Excuse.TOO_MANY_REQUESTS.when(heldBack(connection, sent, to).isPresent());
         }
         boolean publishes = history.messages.stream()
                 .filter(message -> message.origin == Message.Origin.CLIENT)
                 .flatMap(message -> message.attempts.stream())
                 .anyMatch(attempt -> attempt.connection() == connection && attempt.at() < sent);
-        return publishes && to - sent <= connection.client.keepAliveSeconds() * SECOND / 2
-                ? causes.brokerAway(connection.gateway, sent, to)
-                : Optional.empty();
+        return Excuse.PUBLISHER_SLOWED.when(publishes
+                && to - sent <= connection.client.keepAliveSeconds() * SECOND / 2
+                && causes.brokerAway(connection.gateway, sent, to).isPresent());
     }
 
     private Optional<Excuse> heldBack(Connection connection, long sent, long to) {
@@ -62,7 +62,7 @@ record ConnectionExcuses(History history, Limits limits, Disturbances faults, Ca
 
     /** A repeated message of QoS 2 waits for the broker that may have it from another gateway, and later packets with it. */
     private Optional<Excuse> earlierAttemptOpen(Connection connection, long sent, long to) {
-        return history.messages.stream()
+        return Excuse.QOS2_WAITS.when(history.messages.stream()
                 .filter(message -> message.qos == 2
                         && message.isDirect()
                         && message.acknowledged > sent
@@ -70,8 +70,8 @@ record ConnectionExcuses(History history, Limits limits, Disturbances faults, Ca
                                 .anyMatch(each -> each.connection() == connection && each.at() <= sent))
                 .flatMap(message -> message.attempts.stream())
                 .filter(earlier -> earlier.at() < sent)
-                .flatMap(earlier -> causes.brokerAway(earlier.connection().gateway, sent, to).stream())
-                .findFirst();
+                .anyMatch(earlier -> causes.brokerAway(earlier.connection().gateway, sent, to)
+                        .isPresent()));
     }
 
     /** For a connection that the server refused, closed or left without answers. */
@@ -119,7 +119,7 @@ record ConnectionExcuses(History history, Limits limits, Disturbances faults, Ca
     Optional<Excuse> secondConnection(Connection older) {
         return Excuse.GATEWAY_SUSPENDED
                 .when(faults.hit(older.gateway, older.heard, older.heard, GATEWAY_PAUSED))
-                .or(() -> Excuse.PEERS_APART.when(faults.hit(older.gateway, older.heard, older.heard, META_CUT)
+                .or(() -> Excuse.ISOLATED.when(faults.hit(older.gateway, older.heard, older.heard, META_CUT)
                         && faults.hit(older.gateway, older.ended, older.heard, PEER_CUT)))
                 .or(() -> Excuse.PATH_BROKEN.when(
                         older.gateway == ANY && faults.hit(ANY, older.ended, older.heard, GATEWAY_STOPPED, LINK_CUT)));

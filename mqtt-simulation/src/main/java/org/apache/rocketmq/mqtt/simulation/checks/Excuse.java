@@ -3,26 +3,77 @@ package org.apache.rocketmq.mqtt.simulation.checks;
 
 import java.util.Optional;
 
-/** The conditions and exceptions of the manual. {@link Excuses} decides where they apply. */
+/**
+ * The conditions and exceptions of the manual: docs/reliability.md, unless another page is named. {@link Excuses} decides
+ * where they apply.
+ */
 enum Excuse {
+    /** Messages that RocketMQ loses are lost. */
     BROKER_LOST_MESSAGE,
+    /** A broker keeps a message, but loses the later entry that adds it to light queues. */
     BROKER_LOST_ENTRY,
+    /** A broker fails or is drained, or the gateway cannot reach RocketMQ. */
     BROKER_AWAY,
-    GATEWAY_AWAY,
-    GATEWAY_SUSPENDED,
-    NO_METADATA,
-    LEASE_LOST,
+    /** The order across topics holds if no broker fails, also while a session reads. */
+    BROKER_UNREADABLE,
+    /** The assumption that the broker's index is at most seconds late. */
+    INDEX_STALLED,
+    /** The assumption that notifications are at most seconds late. */
+    PULL_LATE,
+    NAME_SERVER_AWAY,
+    /** A QoS 2 message may be in a broker that is away. */
+    QOS2_WAITS,
+    /** A send of QoS 0 or 1 without an answer is repeated (adr/010). */
+    SEND_REPEATED,
+    /** The assumption that a send reaches its broker before a gateway searches for it. */
     LATE_SEND,
+
+    /** A gateway crashes or is cut off. */
+    GATEWAY_AWAY,
+    /** A gateway process is suspended. */
+    GATEWAY_SUSPENDED,
+    /** No majority of metadata members runs, or the gateway cannot reach it. */
+    NO_METADATA,
+    /** Connected clients continue until the lease of their gateway has ended. */
+    LEASE_LOST,
+    /** A gateway is cut off from the metadata, and from all gateways that have it. */
+    ISOLATED,
+    /** A gateway is cut off from the metadata while {@code compatibleWith} is set. */
+    NO_ROUTE_REQUESTS,
+    /** Gateways cannot reach each other. */
     PEERS_APART,
+    /** The copies for new subscriptions are stored after the acknowledgement. */
     ROUTE_COPY,
+    /** The client's packets do not reach a running gateway. */
     PATH_BROKEN,
+    /** A gateway stops or is drained. */
     PLANNED_STOP,
+    /** The assumption that wall clocks agree. */
     CLOCKS_DIFFER,
-    CLIENT_STALLED,
-    WINDOW_FULL,
+    /** Acknowledged messages can come again during an upgrade. */
     EARLIER_RELEASE,
+
+    /** The client does not read or does not acknowledge. */
+    CLIENT_STALLED,
+    /** A packet does not wait for earlier messages if the client's window or socket is full. */
+    WINDOW_FULL,
+    /** The client is slowed at {@code maxUnansweredPublishes} (limits.md). */
+    TOO_MANY_REQUESTS,
+    /** Publishers are slowed at {@code overloadStoreLatencyMs} (limits.md). */
+    PUBLISHER_SLOWED,
+    /** A message of QoS 1 that its publisher sends again is a new message [MQTT-4.3.2-2]. */
     PUBLISHED_TWICE,
+    /** The same, for a subscriber to which the first one was not due. */
+    ONLY_SECOND_COPY,
+    /** Messages of different QoS can overtake each other (messages.md). */
+    QOS_CHANGED,
+    /** When a client leaves, it sends the rest of its waiting messages again. */
+    WITHDRAWN,
+    /** Each CONNECT takes the session over [MQTT-3.1.4-2]. */
     LATE_CONNECT,
+    /** A late will with RETAIN is dropped if its client has retained another message since (adr/008). */
+    WILL_REPLACED,
+    /** No other member gets a message of QoS 2 whose member's session has ended [MQTT5-4.8.2-5]. */
     MEMBER_SESSION_ENDED;
 
     Optional<Excuse> when(boolean applies) {

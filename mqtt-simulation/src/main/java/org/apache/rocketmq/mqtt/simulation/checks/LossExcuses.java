@@ -15,6 +15,7 @@ import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.Delivery;
 import org.apache.rocketmq.mqtt.simulation.history.Message;
 import org.apache.rocketmq.mqtt.simulation.history.Subscription;
@@ -37,10 +38,12 @@ record LossExcuses(Limits limits, Disturbances faults, Causes causes) {
                                         GATEWAY_CRASHED,
                                         GATEWAY_STOPPED))))
                 .or(() -> unfinished(message))
-                .or(() -> causes.mayBeReplaced(message) ? causes.noWorker(message.firstStored(), to) : Optional.empty())
+                .or(() -> Excuse.WILL_REPLACED.when(causes.mayBeReplaced(message)
+                        && causes.noWorker(message.firstStored(), to).isPresent()))
                 .or(() -> Excuse.LEASE_LOST.when(mayBeEarlierWill(message, subscription)))
-                .or(() -> Excuse.LEASE_LOST.when(!limits.routeRequests() && causes.mayLackRoute(message, subscription)))
-                .or(() -> Excuse.LEASE_LOST.when(!subscription.connection.isPersistent()
+                .or(() -> Excuse.NO_ROUTE_REQUESTS.when(
+                        !limits.routeRequests() && causes.mayLackRoute(message, subscription)))
+                .or(() -> Excuse.ISOLATED.when(!subscription.connection.isPersistent()
                         && subscription.type != Subscription.Type.SHARED
                         && subscription.session.ended != NEVER
                         && causes.mayLoseLease(subscription.connection.gateway, from, to)
@@ -71,6 +74,13 @@ record LossExcuses(Limits limits, Disturbances faults, Causes causes) {
         return message.origin == Message.Origin.WILL
                 && causes.mayLoseLease(
                         message.attempts.get(0).connection().gateway, subscription.granted, subscription.granted);
+    }
+
+    /** For an unacknowledged message that reached its gateway. After a takeover, only the next connection may store some. */
+    Optional<Excuse> ignored(Message message, Connection connection) {
+        boolean needsClaim = (message.qos == 2 && connection.isPersistent()) || (message.qos > 0 && message.retain);
+        return causes.noService(connection, true, message.sent, message.sent + Checks.PROMPT)
+                .or(() -> Excuse.WITHDRAWN.when(needsClaim && connection.mayBeOvertaken()));
     }
 
     /** For an acknowledged message that no master has. */

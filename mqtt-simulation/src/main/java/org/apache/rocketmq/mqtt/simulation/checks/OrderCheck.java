@@ -54,18 +54,12 @@ record OrderCheck(History history, Excuses excuses, Verdict verdict) {
                         replay ? message.topic : scope(message, excuses.limits()));
                 Delivery later = newest.merge(
                         flow, delivery, (one, other) -> one.message.sent > other.message.sent ? one : other);
-                // A subscription that began between two attempts gets only the second copy. At QoS 0, so does a
-                // connection.
-                boolean ordered = !precedes(message, later.message)
-                        || (!message.topic.equals(later.message.topic) && hasWaitedWithAnotherQos(session, delivery))
-                        || (message.stored.size() > 1
-                                && ((delivery.qos == 0 && message.firstStored() < delivery.connection.accepted)
-                                        || session.subscriptions.stream()
-                                                .noneMatch(subscription -> LossCheck.isOwed(message, subscription))));
                 verdict.check(
                         "out-of-order",
-                        ordered,
-                        () -> excuses.order().disorder(delivery, later),
+                        !precedes(message, later.message),
+                        () -> excuses.order()
+                                .notComparable(session, delivery, later)
+                                .or(() -> excuses.order().disorder(delivery, later)),
                         () -> delivery + ", after " + later.message);
             }
         }
@@ -77,16 +71,5 @@ record OrderCheck(History history, Excuses excuses, Verdict verdict) {
             return message.topic;
         }
         return limits.brokers() > 1 ? message.topic.substring(0, message.topic.indexOf('/')) : "";
-    }
-
-    /** Messages of different QoS can overtake each other, also if a SUBSCRIBE makes their QoS equal afterwards. */
-    private static boolean hasWaitedWithAnotherQos(Session session, Delivery delivery) {
-        return session.subscriptions.stream()
-                .filter(subscription -> subscription.explains(delivery))
-                .anyMatch(subscription -> subscription
-                                .qosSince(delivery.message, delivery.at)
-                                .distinct()
-                                .count()
-                        > 1);
     }
 }

@@ -16,6 +16,7 @@ import java.util.Optional;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.Delivery;
 import org.apache.rocketmq.mqtt.simulation.history.Message;
+import org.apache.rocketmq.mqtt.simulation.history.Session;
 import org.apache.rocketmq.mqtt.simulation.history.Subscription;
 
 /** When messages and packets may overtake each other, and a subscription may get an older message. */
@@ -35,9 +36,9 @@ record OrderExcuses(Limits limits, Disturbances faults, Causes causes) {
         return Excuse.BROKER_AWAY
                 .when(!mustWait && faults.hit(ANY, message.sent, to, BROKER_FAILED))
                 // Sessions merge their queues when they read, so the broker can also fail then.
-                .or(() -> Excuse.BROKER_AWAY.when(!message.topic.equals(later.message.topic)
+                .or(() -> Excuse.BROKER_UNREADABLE.when(!message.topic.equals(later.message.topic)
                         && faults.hit(later.connection.gateway, later.at, later.at, BROKER_FAILED)))
-                .or(() -> Excuse.BROKER_AWAY.when(causes.hasStalledIndex(message.sent, to)))
+                .or(() -> Excuse.INDEX_STALLED.when(causes.hasStalledIndex(message.sent, to)))
                 .or(() -> Excuse.BROKER_LOST_ENTRY.when(message.entryDestroyed < overtaken.at))
                 .or(() -> Excuse.ROUTE_COPY.when(causes.mayBeCopy(overtaken)))
                 .or(() -> Excuse.PEERS_APART.when(moved
@@ -47,13 +48,37 @@ record OrderExcuses(Limits limits, Disturbances faults, Causes causes) {
                         moved && message.qos == 0 && causes.hitPublisher(message, message.sent, to, GATEWAY_PAUSED)));
     }
 
+    /** For a delivery that has left the flow of its publisher and QoS without any fault. */
+    Optional<Excuse> notComparable(Session session, Delivery overtaken, Delivery later) {
+        Message message = overtaken.message;
+        // A subscription that began between two attempts gets only the second copy. At QoS 0, so does a connection.
+        return Excuse.ONLY_SECOND_COPY
+                .when(message.stored.size() > 1
+                        && ((overtaken.qos == 0 && message.firstStored() < overtaken.connection.accepted)
+                                || session.subscriptions.stream()
+                                        .noneMatch(subscription -> LossCheck.isOwed(message, subscription))))
+                .or(() -> Excuse.QOS_CHANGED.when(
+                        !message.topic.equals(later.message.topic) && hasWaitedWithAnotherQos(session, overtaken)));
+    }
+
+    /** Messages of different QoS can overtake each other, also if a SUBSCRIBE makes their QoS equal afterwards. */
+    private static boolean hasWaitedWithAnotherQos(Session session, Delivery delivery) {
+        return session.subscriptions.stream()
+                .filter(subscription -> subscription.explains(delivery))
+                .anyMatch(subscription -> subscription
+                                .qosSince(delivery.message, delivery.at)
+                                .distinct()
+                                .count()
+                        > 1);
+    }
+
     /** For a message that a broker stored after a later one of its connection. */
     Optional<Excuse> storedLater(Message message, Message later) {
         long to = message.firstStored();
         return Excuse.BROKER_AWAY
                 .when(causes.hitPublisher(message, message.sent, to, BROKER_FAILED)
                         || causes.hasStalledIndex(message.sent, to))
-                .or(() -> Excuse.BROKER_AWAY.when(later.origin == Message.Origin.WILL
+                .or(() -> Excuse.NAME_SERVER_AWAY.when(later.origin == Message.Origin.WILL
                         && causes.hitPublisher(message, message.sent, to, NAME_SERVER_FAILED)))
                 .or(() -> Excuse.NO_METADATA.when(
                         message.qos == 2 && later.qos < 2 && causes.hitPublisher(message, message.sent, to, META_CUT)));

@@ -47,11 +47,11 @@ record RepeatExcuses(Limits limits, Disturbances faults, Causes causes) {
         return Excuse.BROKER_LOST_ENTRY
                 .when(message.entryDestroyed < second.at)
                 .or(() -> Excuse.BROKER_LOST_MESSAGE.when(message.destroyed))
-                .or(() -> Excuse.BROKER_AWAY.when(atLeastOnce
+                .or(() -> Excuse.INDEX_STALLED.when(atLeastOnce
                         && message.stored.size() > 1
                         && causes.hasStalledIndex(message.due(), storedBy(message))))
                 .or(() -> Excuse.PUBLISHED_TWICE.when(atLeastOnce && message.attempts.size() > 1))
-                .or(() -> Excuse.BROKER_AWAY.when(
+                .or(() -> Excuse.SEND_REPEATED.when(
                         atLeastOnce && causes.hitPublisher(message, message.due(), storedBy(message), BROKER_FAILED)))
                 .or(() -> message.stored.size() > 1
                                 && Objects.requireNonNull(second.connection.session)

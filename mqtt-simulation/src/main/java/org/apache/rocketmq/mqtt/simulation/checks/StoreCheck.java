@@ -59,17 +59,13 @@ record StoreCheck(History history, Excuses excuses, Verdict verdict) {
     /** A packet takes effect even if it gets no answer, or the connection ends right after it. */
     private void unacknowledged(Message message) {
         Connection connection = message.attempts.get(0).connection();
-        boolean needsClaim = (message.qos == 2 && connection.isPersistent()) || (message.qos > 0 && message.retain);
-        if (needsClaim && connection.mayBeOvertaken()) {
-            return; // the takeover withdraws it, because only the next connection may store it
-        }
         if (connection.heard > message.sent
                 || connection.end == Connection.End.DISCONNECTED
                 || (connection.end == Connection.End.CLOSED && !connection.mayBeOvertaken())) {
             verdict.await(
                     "publish-ignored",
                     !message.stored.isEmpty(),
-                    () -> excuses.causes().noService(connection, true, message.sent, message.sent + Checks.PROMPT),
+                    () -> excuses.losses().ignored(message, connection),
                     () -> message + " reached its gateway, but no broker stored it");
         }
     }

@@ -4,8 +4,10 @@ package org.apache.rocketmq.mqtt.simulation.run;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -14,9 +16,11 @@ import org.apache.rocketmq.mqtt.simulation.checks.Finding;
 /** Adds up the outcomes of many seeds. */
 final class Summary {
     private static final int SEEDS_SHOWN = 12;
+    private static final int EXAMPLES_SHOWN = 4;
 
     private final SortedMap<String, List<Long>> seedsByKind = new TreeMap<>();
     private final SortedMap<String, Long> counts = new TreeMap<>();
+    private final Map<String, List<Long>> examples = new HashMap<>();
     private Duration simulated = Duration.ZERO;
     private long seeds;
     private long failed;
@@ -27,6 +31,11 @@ final class Summary {
         failed += findings.isEmpty() ? 0 : 1;
         simulated = simulated.plus(outcome.simulated());
         outcome.counts().forEach((name, count) -> counts.merge(name, count, Long::sum));
+        outcome.counts().keySet().stream()
+                .filter(name -> name.contains(" excused: "))
+                .map(name -> examples.computeIfAbsent(name, first -> new ArrayList<>()))
+                .filter(known -> known.size() < EXAMPLES_SHOWN)
+                .forEach(known -> known.add(seed));
         findings.stream()
                 .map(Finding::kind)
                 .distinct()
@@ -40,7 +49,12 @@ final class Summary {
     }
 
     void printCounts(PrintWriter out) {
-        counts.forEach((name, count) -> out.printf(Locale.ROOT, "%,14d  %s%n", count, name));
+        counts.forEach((name, count) -> out.printf(
+                Locale.ROOT,
+                "%,14d  %s%s%n",
+                count,
+                name,
+                examples.containsKey(name) ? ", seeds " + examples.get(name) : ""));
     }
 
     void print(PrintWriter out, Duration elapsed) {
