@@ -196,11 +196,15 @@ public final class CommitLogTracker {
 
     private CompletionStage<Outcome> ask(Broker broker, boolean withProgress) {
         boolean isFirst = broker.progress() == null;
+        boolean mayHaveRestarted = broker.mayHaveOtherLog();
         int connectionsEnded = broker.interruptedSends().connectionsEnded();
         return new CommitLogCheck(
                         calls, nameServer, store, broker, () -> read(List.of(broker)), !hasOtherGateways.getAsBoolean())
                 .run(withProgress)
                 .thenApply(verdict -> {
+                    if (mayHaveRestarted) { // or the next message would find the dead link, and move its topics
+                        calls.connections.sends.testLink(broker.address());
+                    }
                     unavailable.answered(broker);
                     broker.interruptedSends().brokerAnswered(connectionsEnded);
                     broker.denial = null;

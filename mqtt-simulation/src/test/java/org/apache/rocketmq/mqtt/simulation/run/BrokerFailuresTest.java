@@ -143,6 +143,16 @@ final class BrokerFailuresTest {
         assertNoFindings(Replication.ASYNC_SLAVE);
     }
 
+    @Test
+    void anIdleConnectionFromBeforeAPowerLossMovesNoTopicLater() {
+        fault(7_000, BrokerFault.POWER_LOSS, 1_000);
+        at(16_000, new Action.Connect(READER));
+        Long ofThePowerLoss = assertNoFindings(Replication.NONE).counts().get("mqtt_broker_outages");
+        at(15_000, PUBLISH);
+
+        assertThat(assertNoFindings(Replication.NONE).counts()).containsEntry("mqtt_broker_outages", ofThePowerLoss);
+    }
+
     /** The writer leaves between the two steps of its burst, and repeats the messages at another gateway. */
     private void burstWithoutReference() {
         fault(7_000, BrokerFault.SLOW_SENDS, 500);

@@ -137,6 +137,14 @@ public final class AsyncRemotingClient implements AutoCloseable {
         return link == null ? null : link.resolved();
     }
 
+    /** Ends the link to a server if its host does not know the connection, as after a power loss. Opens no link. */
+    public void testLink(String address) {
+        ServerLink link = links.get(address);
+        if (link != null) {
+            link.ping();
+        }
+    }
+
     private void onEnd(ServerLink link) {
         if (link.wasConnected() && !isClosed) {
             closed.accept(link.address());

@@ -231,6 +231,10 @@ final class ServerLink implements ServerConnection.Owner {
         Future<?> unused = connection.loop().schedule(check, shared.idleMillis(), TimeUnit.MILLISECONDS);
     }
 
+    void ping() {
+        ping(main);
+    }
+
     /** Its answer shows how far the server has read, and its time-out that the connection is silent. */
     private void ping(ServerConnection connection) {
         long now = shared.host().nanos();
