@@ -13,6 +13,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -40,8 +41,8 @@ final class DuplicateCheck {
     /** Messages of a consume queue that are scanned, before its end or the broker's start. */
     static final int MOST_SCANNED = 20_000;
 
-    /** Running checks above which no check starts before its message is the next to send. */
-    private static final int MOST_EARLY = 256;
+    /** Messages that are searched for at a time before they are the next to send. */
+    private static final int MOST_EARLY = 128;
 
     private static final long FIRST_PAUSE_MILLIS = 5;
     private static final long LONGEST_PAUSE_MILLIS = 100;
@@ -53,7 +54,7 @@ final class DuplicateCheck {
     private final Scheduler scheduler;
     private final KeyScanner scanner;
     private final KeysBeforeStart beforeStart;
-    private final AtomicInteger running = new AtomicInteger();
+    private final AtomicInteger early = new AtomicInteger();
     private final Meters.Counter checks;
     private final Meters.Counter found;
     private final Map<Broker, KeyIndexState> indexes = new ConcurrentHashMap<>();
@@ -83,16 +84,21 @@ final class DuplicateCheck {
         this.found = meters.counter("mqtt_store_searches_found");
     }
 
-    /** Whether another check may start early: each one delays the sends a little. */
-    boolean hasRoom() {
-        return running.get() < MOST_EARLY;
+    /** Starts a search early; null if too many run, because each one delays the sends a little. */
+    @Nullable
+    CompletionStage<Optional<Stored>> ifRoom(Supplier<CompletionStage<Optional<Stored>>> search) {
+        if (early.get() >= MOST_EARLY) {
+            return null;
+        }
+        early.incrementAndGet();
+        return Stages.start(search, Runnable::run).whenComplete((stored, fault) -> early.decrementAndGet());
     }
 
     /** Empty if no broker has the message with this UNIQ_KEY; fails with RETRY if one that may have it is silent. */
     CompletionStage<Optional<Stored>> find(
             TopicQueues queues, Map<Broker, Optional<QueueAddress>> brokers, String topic, int hash, String key) {
         checks.increment();
-        running.incrementAndGet();
+
         long start = calls.host().nanos();
         List<CompletionStage<Optional<Stored>>> results = new ArrayList<>();
         brokers.forEach((broker, known) -> {
@@ -100,7 +106,6 @@ final class DuplicateCheck {
             results.add(findAt(broker, known.map(QueueAddress::topic).orElse(topic), queue, key));
         });
         return anyOf(results).whenComplete((stored, fault) -> {
-            running.decrementAndGet();
             LOG.debug(
                     "topic={} key={} duplicate check took {} ms",
                     topic,

@@ -5,7 +5,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.Retry;
@@ -14,7 +13,6 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
-import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Stored;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -103,11 +101,8 @@ final class OrderedSender extends Owners.Owner<List<Outgoing>> {
             drop(oldest, true, attempts.late());
             return;
         }
-        TopicQueues known = context.topics().known(key.parent());
-        CompletionStage<TopicQueues> queues = known == null
-                ? context.topics().resolveInTime(key.parent(), oldest.nanosLeft())
-                : CompletableFuture.completedStage(known);
-        queues.thenApplyAsync(
+        attempts.queuesFor(oldest)
+                .thenApplyAsync(
                         found -> {
                             QueueAddress home = attempts.home(found, oldest);
                             List<Outgoing> together = together(oldest, home);

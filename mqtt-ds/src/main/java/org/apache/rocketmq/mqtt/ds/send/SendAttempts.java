@@ -55,11 +55,28 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
 
     /** Starts the search for a message that may be stored already, before it is the oldest one. */
     void searchEarly(Outgoing message) {
-        TopicQueues known = context.duplicates().hasRoom() ? context.topics().known(key.parent()) : null;
-        QueueAddress home = known == null || message.onlyBroker() != null ? null : home(known, message);
-        if (known != null && home != null && message.key != null) {
-            message.searchStarted(search(message, message.key, known, home));
+        String sought = message.key;
+        if (sought == null || message.onlyBroker() != null) {
+            return;
         }
+        long now = context.pauses().now();
+        CompletionStage<Optional<Stored>> result = context.duplicates()
+                .ifRoom(() -> queuesFor(message).thenCompose(queues -> {
+                    QueueAddress home = home(queues, message);
+                    return home == null
+                            ? noWritableQueue()
+                            : findInBothTopics(queues, home, possibleBrokers(queues, home.broker()), sought);
+                }));
+        if (result != null) {
+            message.searchStarted(new Search(now, result));
+        }
+    }
+
+    CompletionStage<TopicQueues> queuesFor(Outgoing message) {
+        TopicQueues known = context.topics().known(key.parent());
+        return known == null
+                ? context.topics().resolveInTime(key.parent(), message.nanosLeft())
+                : CompletableFuture.completedStage(known);
     }
 
     /**
@@ -105,7 +122,7 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
     /** Sends messages together, or one alone. The stages complete in any order. */
     List<CompletionStage<Stored>> start(List<Outgoing> messages, TopicQueues queues, @Nullable QueueAddress home) {
         return home == null
-                ? List.of(retry("topic " + key.parent() + ": no writable queue"))
+                ? List.of(noWritableQueue())
                 : messages.size() > 1 ? send(messages, home) : List.of(start(messages.get(0), queues, home));
     }
 
@@ -167,17 +184,24 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
 
     private Search search(Outgoing message, String sought, TopicQueues queues, QueueAddress home) {
         long now = context.pauses().now();
-        Map<Broker, Optional<QueueAddress>> brokers = message.possibleBrokers(possibleBrokers(queues, home.broker()));
-        if (!message.mayBeStored()) {
-            return new Search(now, context.duplicates().find(queues, brokers, home.topic(), hash(), sought));
-        }
+        Map<Broker, Optional<QueueAddress>> brokers =
+                message.possibleBrokers(possibleBrokers(queues, home.broker()).keySet());
+        return new Search(
+                now,
+                message.mayBeStored()
+                        ? findInBothTopics(queues, home, brokers, sought)
+                        : context.duplicates().find(queues, brokers, home.topic(), hash(), sought));
+    }
+
+    private CompletionStage<Optional<Stored>> findInBothTopics(
+            TopicQueues queues, QueueAddress home, Map<Broker, Optional<QueueAddress>> brokers, String sought) {
         CompletionStage<Optional<Stored>> here = findIn(home.topic(), queues, brokers, sought);
         CompletionStage<Optional<Stored>> elsewhere = context.topics()
                 .otherPlace(key.parent(), home.topic())
                 .thenCompose(other -> other.isEmpty()
                         ? CompletableFuture.completedStage(Optional.empty())
                         : findIn(other.get().topic(), other.get().queues(), brokers, sought));
-        return new Search(now, DuplicateCheck.anyOf(List.of(here, elsewhere)));
+        return DuplicateCheck.anyOf(List.of(here, elsewhere));
     }
 
     private CompletionStage<Optional<Stored>> findIn(
@@ -197,20 +221,16 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
         TopicQueues known = context.topics().known(key.parent());
         CompletionStage<TopicQueues> resolved =
                 known == null ? context.topics().resolve(key.parent()) : CompletableFuture.completedStage(known);
-        return resolved.thenCompose(queues -> {
-            Map<Broker, Optional<QueueAddress>> brokers = new LinkedHashMap<>();
-            possibleBrokers(queues, likeliest).forEach(broker -> brokers.put(broker, Optional.empty()));
-            return findIn(key.parent(), queues, brokers, sought);
-        });
+        return resolved.thenCompose(queues -> findIn(key.parent(), queues, possibleBrokers(queues, likeliest), sought));
     }
 
-    /** All brokers, including new and absent ones: the topic's route may be outdated. */
-    private List<Broker> possibleBrokers(TopicQueues queues, Broker likeliest) {
-        List<Broker> brokers = new ArrayList<>();
-        brokers.add(likeliest);
-        queues.writable().forEach(queue -> brokers.add(queue.broker()));
-        queues.readable().forEach(queue -> brokers.add(queue.broker()));
-        brokers.addAll(context.possible().get());
+    /** All brokers, including new and absent ones: the topic's route may be outdated. No queue is known for them. */
+    private Map<Broker, Optional<QueueAddress>> possibleBrokers(TopicQueues queues, Broker likeliest) {
+        Map<Broker, Optional<QueueAddress>> brokers = new LinkedHashMap<>();
+        brokers.put(likeliest, Optional.empty());
+        queues.writable().forEach(queue -> brokers.put(queue.broker(), Optional.empty()));
+        queues.readable().forEach(queue -> brokers.put(queue.broker(), Optional.empty()));
+        context.possible().get().forEach(broker -> brokers.put(broker, Optional.empty()));
         return brokers;
     }
 
@@ -388,7 +408,11 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
         return retry(broker + " has no light queues, but the message has subscribers");
     }
 
-    private static CompletionStage<Stored> retry(String reason) {
+    private <T> CompletionStage<T> noWritableQueue() {
+        return retry("topic " + key.parent() + ": no writable queue");
+    }
+
+    private static <T> CompletionStage<T> retry(String reason) {
         return CompletableFuture.failedStage(new GatewayException(Category.RETRY, reason));
     }
 

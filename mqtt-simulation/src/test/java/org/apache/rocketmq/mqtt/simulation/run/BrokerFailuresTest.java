@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.simulation.clients.Action;
 import org.apache.rocketmq.mqtt.simulation.clients.ClientStep;
 import org.apache.rocketmq.mqtt.simulation.clients.Content;
@@ -41,6 +42,19 @@ final class BrokerFailuresTest {
         at(7_100, PUBLISH);
 
         assertNoFindings(Replication.NONE);
+    }
+
+    @Test
+    void aGatewayThatDoesNotKnowTheTopicSearchesForRepeatedMessagesInParallel() {
+        List<String> topics =
+                IntStream.range(0, 60).mapToObj(i -> "a/x/" + i % 2).toList();
+        at(
+                7_000,
+                new Action.Together(List.of(
+                        new Action.Publish(WRITER, new Content(topics, 2, Content.Option.NONE, 0)),
+                        new Action.Leave(WRITER, Connection.End.REPLACED, 0, 2))));
+
+        assertNoFindings(Replication.CONTROLLER);
     }
 
     @Test
