@@ -79,6 +79,10 @@ public final class RetainedSender extends MessageSource {
     private @Nullable Future<?> retry;
 
     private boolean delivering;
+
+    /** The store has not answered in the time of a SUBACK, nor since. */
+    private boolean isStoreSilent;
+
     private int lastMessageSize = INITIAL_MESSAGE_SIZE;
 
     RetainedSender(DeliveryContext context, InflightWindow window, SourceScheduler sources) {
@@ -174,6 +178,7 @@ public final class RetainedSender extends MessageSource {
             if (found == null) {
                 query.firstPageFailed();
             } else {
+                isStoreSilent = false;
                 int bytes = found.bytes();
                 boolean keep = pageBytes == 0 || pageBytes + bytes <= maxPageBytes();
                 pageBytes += keep ? bytes : 0;
@@ -190,6 +195,7 @@ public final class RetainedSender extends MessageSource {
                 queries.stream().filter(query -> !query.firstPageDone).forEach(query -> {
                     query.firstPageFailed();
                     stored.add(query);
+                    isStoreSilent = true;
                 });
                 done();
             }
@@ -237,6 +243,10 @@ public final class RetainedSender extends MessageSource {
 
     boolean hasQueries() {
         return !withPage.isEmpty() || !withoutPage.isEmpty();
+    }
+
+    boolean isStoreSilent() {
+        return isStoreSilent;
     }
 
     List<DeliveryMemory.RestOfList> unfinished(QueueSubscription subscription) {
@@ -471,6 +481,7 @@ public final class RetainedSender extends MessageSource {
     }
 
     private void pageRead(RetainedQuery query, RetainedPage found) {
+        isStoreSilent = false;
         if (query == withoutPage.peek()) {
             withoutPage.remove();
             query.pageRead(found);

@@ -235,8 +235,13 @@ public final class SessionDelivery {
     }
 
     /** Whether retained messages of an answered SUBSCRIBE are not sent yet. */
-    public boolean hasRetainedToSend() {
+    private boolean hasRetainedToSend() {
         return retained != null && retained.hasQueries();
+    }
+
+    /** The same, unless the metadata does not answer: clients continue without it. */
+    public boolean sendsRetainedSoon() {
+        return retained != null && retained.hasQueries() && !retained.isStoreSilent();
     }
 
     /** How many messages are in the light queues behind the last ones that were read. */

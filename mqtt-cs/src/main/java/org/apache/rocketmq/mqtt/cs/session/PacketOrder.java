@@ -174,7 +174,7 @@ final class PacketOrder {
         boolean followsRetained = input instanceof Packet.Publish
                 ? !published
                 : input instanceof DisconnectReason && connection.client().isStored();
-        if (followsRetained && session.delivery.hasRetainedToSend()) {
+        if (followsRetained && session.delivery.sendsRetainedSoon()) {
             return !isSubscribing && !isUnsubscribing && areKnownMessagesSent();
         }
         return !isSubscribing && !isUnsubscribing && !(input instanceof Fault && isStoring);

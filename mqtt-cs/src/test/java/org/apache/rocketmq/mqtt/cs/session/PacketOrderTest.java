@@ -631,7 +631,6 @@ final class PacketOrderTest {
         gateway.pass(ConnectSettings.builder().build().metadataTimeout());
         assertThat(client.received()).containsExactly("SUBACK 1 [0]");
         client.send(publish("b", "own", 1, 2));
-        gateway.pass(Duration.ofSeconds(2));
         assertThat(client.received()).containsExactly("PUBACK 2");
         open(fakes.finds);
     }
