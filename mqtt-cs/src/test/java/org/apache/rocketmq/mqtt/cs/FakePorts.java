@@ -88,6 +88,7 @@ public final class FakePorts {
     public final PortControl appendAnswers = new PortControl();
 
     public final PortControl retryCopies = new PortControl();
+    public final PortControl deadLetters = new PortControl();
 
     public final PortControl routeAdds = new PortControl();
     public final PortControl writes = new PortControl();
@@ -329,7 +330,7 @@ public final class FakePorts {
 
         @Override
         public CompletionStage<Void> bury(ClientId client, Message message, String reason) {
-            return store.bury(client, message, reason);
+            return deadLetters.pass(() -> store.bury(client, message, reason));
         }
     }
 

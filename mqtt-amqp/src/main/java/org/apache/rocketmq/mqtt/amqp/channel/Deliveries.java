@@ -127,7 +127,7 @@ final class Deliveries {
         switch (outcome) {
             case ACKNOWLEDGED -> sent.member.acknowledge(sent.message);
             case REQUEUED -> sent.member.requeue(sent.message);
-            case REJECTED -> sent.member.bury(sent.message, "rejected by an AMQP consumer");
+            case REJECTED -> sent.member.reject(sent.message);
             case TOO_LARGE -> sent.member.bury(sent.message, "its properties exceed frame_max of an AMQP consumer");
         }
     }

@@ -185,6 +185,13 @@ final class InflightWindow {
         }
     }
 
+    /** Like {@link #pubRec}, but it is stored with the next commit, as a PUBACK is. */
+    void release(int packetId) {
+        if (inflight().release(packetId)) {
+            context.writer.add(new SessionChange.Released(packetId));
+        }
+    }
+
     void pubComp(int packetId) {
         if (inflight != null && inflight.acknowledge(packetId)) {
             completed(packetId);

@@ -280,6 +280,11 @@ public final class SessionDelivery {
         window.pubRec(packetId, sendPubRel);
     }
 
+    /** A message in flight is not sent again, also by the next connection. It stays in the window until {@link #pubComp}. */
+    public void release(int packetId) {
+        window.release(packetId);
+    }
+
     /** Also for a PUBREC that refuses the message, which ends the exchange [MQTT5-4.3.3-4]. */
     public void pubComp(int packetId) {
         window.pubComp(packetId);

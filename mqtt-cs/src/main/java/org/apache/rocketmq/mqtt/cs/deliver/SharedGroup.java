@@ -51,6 +51,8 @@ public interface SharedGroup {
         /** The member was not sent the message. */
         UNSENT,
         /** The client had the message, and asks to put it back. */
-        REQUEUED
+        REQUEUED,
+        /** No member gets the message again: it becomes a dead letter of its named queue. */
+        REJECTED
     }
 }

@@ -61,6 +61,9 @@ final class GroupDispatcher {
         /** A member has finished a message. */
         void finished(GroupMessage message);
 
+        /** A member has rejected a message. No member gets it again. */
+        void rejected(GroupMessage message);
+
         /** A message has expired while it waited for a member. It is finished too. */
         void expired();
 
@@ -222,12 +225,18 @@ final class GroupDispatcher {
     void answered(GroupMember member, Delivery.Queued source, @Nullable Reason reason) {
         if (reason == null) {
             done(member, source);
+        } else if (reason == Reason.REJECTED) {
+            settle(member, source, true);
         } else {
             returned(member, source, reason);
         }
     }
 
     void done(GroupMember member, Delivery.Queued source) {
+        settle(member, source, false);
+    }
+
+    private void settle(GroupMember member, Delivery.Queued source, boolean isRejected) {
         PendingMessage pending = unfinished.get(source);
         MemberState state = stateOf(member);
         if (state != null) {
@@ -237,7 +246,12 @@ final class GroupDispatcher {
             if (state != null) {
                 state.done(pending, clock.getAsLong());
             }
-            finish(pending);
+            if (isRejected) {
+                forget(pending);
+                output.rejected(pending.message);
+            } else {
+                finish(pending);
+            }
         }
         dispatchWaiting();
     }

@@ -74,7 +74,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
     private volatile GroupStatus status;
 
     /**
-     * @param onUsedElsewhere called when other gateways begin to have members, and when they have none
+     * @param onUsedElsewhere called when other gateways begin to have members or dead letters wait, and when that ends
      * @param onLost called once if another gateway takes the session, or it cannot be read
      */
     GroupHolder(
@@ -154,7 +154,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
 
     private void changeRemote(Runnable change) {
         change.run();
-        setUsedElsewhere(!closed && (remote.exist() || expected.exist()));
+        setUsedElsewhere(!closed && (remote.exist() || expected.exist() || session.rejectedCount() > 0));
     }
 
     private void setUsedElsewhere(boolean hasMembers) {
@@ -386,6 +386,12 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
     }
 
     @Override
+    public void rejected(GroupMessage message) {
+        finishedInSecond++;
+        changeRemote(() -> session.rejected(message));
+    }
+
+    @Override
     public void expired() {
         loop.delivery().meters().expired.increment();
     }
@@ -423,7 +429,8 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
 
     private void finish(CompletableFuture<Void> stored, Runnable then, long millisLeft) {
         boolean isStoring = !stored.isDone() && loop.ports().nodes().isLeaseSure();
-        if (closed || (!isStoring && (millisLeft <= 0 || !dispatcher.waitsForMembers()))) {
+        boolean isIdle = !dispatcher.waitsForMembers() && session.rejectedCount() == 0;
+        if (closed || (!isStoring && (millisLeft <= 0 || isIdle))) {
             then.run();
         } else {
             Future<?> unused = executor.schedule(

@@ -30,7 +30,8 @@ final class GroupProtocol {
 
     /** Null stands for a message that is done. */
     private static final Codec<Reason> REASON = Codec.numbered(
-            "reason", Arrays.asList(null, Reason.TOO_LARGE, Reason.SILENT, Reason.UNSENT, Reason.REQUEUED));
+            "reason",
+            Arrays.asList(null, Reason.TOO_LARGE, Reason.SILENT, Reason.UNSENT, Reason.REQUEUED, Reason.REJECTED));
 
     private static final Codec<SharedGroup.Kept> KEPT =
             Codec.record(SharedGroup.Kept.class, I64, listOf(GroupMove.SOURCE), listOf(GroupMove.SOURCE));

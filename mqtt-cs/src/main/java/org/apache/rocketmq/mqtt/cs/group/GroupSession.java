@@ -245,6 +245,16 @@ abstract class GroupSession implements Outlet, SessionOwner {
         }
     }
 
+    /** A member has rejected a message. Only a named queue has dead letters. */
+    void rejected(GroupMessage message) {
+        finished(message);
+    }
+
+    /** How many messages in flight wait for their dead letters. */
+    int rejectedCount() {
+        return 0;
+    }
+
     boolean isOfThisSession(GroupMessage message) {
         Delivery sent = delivery == null ? null : delivery.inFlight(message.packetId());
         return sent != null && sent.source().equals(message.source());

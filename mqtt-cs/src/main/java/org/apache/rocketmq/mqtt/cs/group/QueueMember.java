@@ -2,8 +2,10 @@
 package org.apache.rocketmq.mqtt.cs.group;
 
 import io.netty.util.concurrent.Future;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -13,6 +15,7 @@ import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.cs.PortCall;
@@ -49,8 +52,11 @@ public final class QueueMember implements GroupMember {
     /** Messages that the user has, and requests without an answer. */
     private int unanswered;
 
-    /** The latest acknowledgements, at most one window. They are lost if the queue changes its holder meanwhile. */
-    private final Set<Delivery.Queued> acknowledged = new LinkedHashSet<>();
+    /** The latest answers, true for a rejection; at most one window. A change of the queue's holder can lose them. */
+    private final Map<Delivery.Queued, Boolean> settled = new LinkedHashMap<>();
+
+    /** The messages whose dead letters this member is storing. */
+    private final Set<Delivery.Queued> burying = new HashSet<>(0);
 
     private volatile boolean isLeaving;
     private boolean hasLeft;
@@ -118,8 +124,11 @@ public final class QueueMember implements GroupMember {
         }
         for (GroupMessage message : messages) {
             unanswered++;
-            if (message.isRedelivered() && acknowledged.contains(message.source())) {
-                acknowledge(message);
+            Boolean wasRejected = message.isRedelivered() ? settled.get(message.source()) : null;
+            if (wasRejected != null) {
+                settle(message, wasRejected);
+            } else if (burying.contains(message.source())) {
+                ignoreCopy();
             } else if (role.window > 0 && !isLeaving) {
                 role.onMessage.accept(message);
             } else if (wanted == null || !wanted.complete(message)) {
@@ -216,10 +225,18 @@ public final class QueueMember implements GroupMember {
     }
 
     public void acknowledge(GroupMessage message) {
-        if (acknowledged.add(message.source()) && acknowledged.size() > role.window) {
-            acknowledged.remove(acknowledged.iterator().next());
+        settle(message, false);
+    }
+
+    private void settle(GroupMessage message, boolean isRejected) {
+        if (settled.put(message.source(), isRejected) == null && settled.size() > role.window) {
+            settled.remove(settled.keySet().iterator().next());
         }
-        group.done(this, message.source());
+        if (isRejected) {
+            group.returned(this, message.source(), SharedGroup.Reason.REJECTED);
+        } else {
+            group.done(this, message.source());
+        }
         answered();
     }
 
@@ -240,26 +257,23 @@ public final class QueueMember implements GroupMember {
         answered();
     }
 
-    /** Moves a message to the dead letters of the queue. If that fails, the queue keeps it. */
+    /** The client does not want the message, which becomes a dead letter. */
+    public void reject(GroupMessage message) {
+        if (loop.ports().nodes().allSupport(Feature.FLEETS)) {
+            settle(message, true);
+        } else { // the holder may be of a release that stores no dead letters
+            bury(message, DeadLetters.REJECTED);
+        }
+    }
+
+    /** Moves a message to the dead letters of the queue. This member has it until then. */
     public void bury(GroupMessage message, String reason) {
-        CompletionStage<?> unused = PortCall.invoke(() -> message.content().find(loop.executor()))
-                .thenCompose(found -> found.isEmpty()
-                        ? CompletableFuture.<Void>completedStage(null)
-                        : loop.ports().retries().bury(group.name().session(), found.get(), reason))
-                .whenCompleteAsync(
-                        (done, fault) -> {
-                            if (fault == null) {
-                                loop.delivery().meters().deadLetters.increment();
-                                acknowledge(message);
-                            } else {
-                                loop.delays()
-                                        .accept(
-                                                group.name(),
-                                                "no dead letter was stored: " + GatewayException.plainText(fault));
-                                requeue(message);
-                            }
-                        },
-                        loop.executor());
+        burying.add(message.source());
+        new DeadLetters(group.name(), loop)
+                .store(() -> message.content().find(loop.executor()), reason, () -> true, () -> {
+                    burying.remove(message.source());
+                    acknowledge(message);
+                });
     }
 
     private void answered() {

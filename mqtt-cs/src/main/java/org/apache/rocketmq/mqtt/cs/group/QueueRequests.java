@@ -153,7 +153,8 @@ final class QueueRequests implements GroupRules {
 
     /** Messages that the session has taken, and no member has. */
     private int returned() {
-        return Math.max(0, DeliveryReport.inflightCount(session.delivery()) - dispatcher.held());
+        return Math.max(
+                0, DeliveryReport.inflightCount(session.delivery()) - dispatcher.held() - session.rejectedCount());
     }
 
     private CompletionStage<QueueAnswer> bind(QueueDefinition queue, TopicFilter filter) {

@@ -21,6 +21,7 @@ import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
@@ -29,6 +30,7 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.cs.deliver.Absence;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryReport;
+import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 import org.apache.rocketmq.mqtt.cs.deliver.OutgoingMessage;
 import org.apache.rocketmq.mqtt.cs.deliver.QueueSubscription;
 import org.apache.rocketmq.mqtt.cs.deliver.Receiver;
@@ -50,6 +52,10 @@ final class QueueSession extends GroupSession {
 
     private final Map<TopicFilter, QueueSubscription> subscriptions = new HashMap<>();
     private final Set<TopicFilter> routed = new HashSet<>();
+
+    /** The messages in flight that wait for their dead letters, by packet id. The session stores them as released. */
+    private final Map<Integer, Delivery.Source> rejected = new HashMap<>(0);
+
     private final QueueName directQueue;
     private @Nullable QueueSubscription direct;
 
@@ -120,7 +126,37 @@ final class QueueSession extends GroupSession {
         delivery().skipSent(stored);
         delivery().countExpired(stored, expired -> {}); // a group has no events
         delivery().resume(stored.inflight(), () -> resumed.complete(null));
+        stored.inflight().stream().filter(Delivery::released).forEach(each -> bury(each.packetId(), each.source()));
         ready(stored.inflight());
+    }
+
+    @Override
+    void rejected(GroupMessage message) {
+        if (isReading() && isOfThisSession(message)) {
+            delivery().release(message.packetId());
+            bury(message.packetId(), message.source());
+        }
+    }
+
+    private void bury(int packetId, Delivery.Source source) {
+        rejected.put(packetId, source);
+        new DeadLetters(name, loop)
+                .store(
+                        () -> loop.delivery()
+                                .cache()
+                                .read(source)
+                                .thenApply(found -> found.map(StoredMessage::message)),
+                        DeadLetters.REJECTED,
+                        () -> isReading() && source.equals(rejected.get(packetId)),
+                        () -> {
+                            rejected.remove(packetId);
+                            delivery().pubComp(packetId);
+                        });
+    }
+
+    @Override
+    int rejectedCount() {
+        return rejected.size();
     }
 
     private void read(TopicFilter filter, StartPoint from) {
@@ -284,6 +320,7 @@ final class QueueSession extends GroupSession {
 
     CompletionStage<Void> delete() {
         DeliveryReport.inflight(delivery()).forEach(unread -> delivery().pubComp(unread.packetId()));
+        rejected.clear();
         repeats = null;
         return store(null, StartPoint.EARLIEST);
     }

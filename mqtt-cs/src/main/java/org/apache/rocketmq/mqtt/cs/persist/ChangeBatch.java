@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
+import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.SessionChange.Subscribed;
@@ -48,7 +49,12 @@ final class ChangeBatch {
         } else if (change instanceof SessionChange.Taken message) {
             addSent(message.delivery().packetId(), change);
         } else if (change instanceof SessionChange.Released message) {
-            addSent(message.packetId(), change);
+            addSent( // the store may not have the message yet
+                    message.packetId(),
+                    sent.get(message.packetId()) instanceof SessionChange.Sent unwritten
+                                    && unwritten.delivery().qos() == Qos.AT_LEAST_ONCE
+                            ? new SessionChange.Sent(unwritten.delivery().release())
+                            : change);
         } else if (change instanceof SessionChange.Completed message) {
             if (unknownToStore.remove(message.packetId())) {
                 sent.remove(message.packetId());

@@ -57,6 +57,9 @@ final class GroupDispatcherTest {
         }
 
         @Override
+        public void rejected(GroupMessage message) {}
+
+        @Override
         public void expired() {
             expired++;
         }

@@ -3,9 +3,12 @@ package org.apache.rocketmq.mqtt.cs.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 import org.apache.rocketmq.mqtt.cs.group.QueueAnswer.Result;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Consumers of a named queue on several gateways. */
 final class QueueConsumersTest extends QueueTestBase {
@@ -70,11 +73,43 @@ final class QueueConsumersTest extends QueueTestBase {
         User user = consumer(there, 1);
         store("a", "1", "2");
 
-        GroupMessage rejected = user.held.remove();
-        user.member.bury(rejected, "rejected");
+        user.member.reject(user.held.remove());
 
         assertThat(user.drain()).containsExactly("1", "2");
-        assertThat(fakes.store.buried()).containsExactly(rejected.head());
+        assertThat(deadLetters()).containsExactly("1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"none", "9dc8cae3"})
+    void rejectedMessageDoesNotReturnWhileRocketMqIsAway(String compatibleWith) {
+        fakes.cluster.join("other", Feature.compatibleWith(compatibleWith));
+        User user = consumer(there, 2);
+        store("a", "1", "2", "3");
+        fakes.deadLetters.breakDown();
+
+        user.member.reject(user.held.remove());
+        passMillis(3_000);
+
+        assertThat(user.drain()).containsExactly("1", "2", "3");
+        assertThat(user.waiting(new QueueRequest.Count())).isZero();
+        fakes.deadLetters.repair();
+        passMillis(3_000);
+        assertThat(deadLetters()).containsExactly("1");
+    }
+
+    @Test
+    void rejectedMessageIsDroppedIfItsDeadLetterIsRefused() {
+        User user = consumer(there, 1);
+        store("a", "1", "2");
+        fakes.deadLetters.shut();
+
+        user.member.reject(user.held.remove());
+        run();
+        fakes.deadLetters.refuse(0);
+
+        assertThat(user.drain()).containsExactly("1", "2");
+        passMillis(2_000);
+        assertThat(fakes.metadata.state(SESSION).inflight()).isEmpty();
     }
 
     @Test

@@ -48,6 +48,25 @@ final class QueueTakeoverTest extends QueueTestBase {
     }
 
     @Test
+    void nextHolderStoresTheDeadLetterOfARejectedMessage() {
+        declare(DURABLE);
+        User rejecting = consumer(here, 1);
+        store("a", "1");
+        fakes.deadLetters.breakDown();
+        rejecting.member.reject(rejecting.held.remove());
+        passMillis(2_000);
+
+        crash();
+        fakes.deadLetters.repair();
+        User next = consumer(there, 1);
+        passMillis(3_000);
+
+        assertThat(next.drain()).isEmpty();
+        assertThat(deadLetters()).containsExactly("1");
+        assertThat(fakes.metadata.state(SESSION).inflight()).isEmpty();
+    }
+
+    @Test
     void acknowledgementBetweenTwoHoldersCounts() {
         declare(DURABLE);
         User user = consumer(there, 2);

@@ -165,6 +165,12 @@ abstract class QueueTestBase {
         run();
     }
 
+    final List<String> deadLetters() {
+        return fakes.store.buried().stream()
+                .map(each -> new String(each.payload().bytes(), StandardCharsets.UTF_8))
+                .toList();
+    }
+
     final void run() {
         for (int i = 0; i < 10; i++) {
             running.forEach(TestGateway::run);

@@ -31,12 +31,9 @@ record RepeatExcuses(Limits limits, Disturbances faults, Causes causes) {
                 .or(() -> Excuse.LATE_SEND.when(held > 0 && message.copies() - held <= 1));
     }
 
-    /** For a second arrival that is not the resend of an unacknowledged message. A rejection counts only with its dead letter. */
+    /** For a second arrival that is not the resend of an unacknowledged message. */
     Optional<Excuse> repeat(Delivery first, Delivery second, boolean shared) {
         return secondCopy(second)
-                .or(() -> first.isRejected()
-                        ? causes.brokerAway(first.connection.gateway, first.at, second.at)
-                        : Optional.empty())
                 .or(() -> first.qos == 2 && second.qos == 2 ? Optional.empty() : progressLost(first, second, shared));
     }
 

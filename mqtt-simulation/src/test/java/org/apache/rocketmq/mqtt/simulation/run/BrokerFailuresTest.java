@@ -167,6 +167,17 @@ final class BrokerFailuresTest {
         assertThat(assertNoFindings(Replication.NONE).counts()).containsEntry("mqtt_broker_outages", ofThePowerLoss);
     }
 
+    @Test
+    void aRejectedMessageWaitsForItsBrokerAndDoesNotReturn() {
+        Profile consumer = Profile.of("consumer", Profile.Protocol.AMQP, 1, 0);
+        at(6_500, new Action.Subscribe(consumer, "$share/q/a/y/0", 1, List.of()));
+        at(7_000, new Action.Stall(consumer, Action.Stall.Way.DOES_NOT_ACKNOWLEDGE, 1_000));
+        at(7_100, new Action.Publish(WRITER, new Content(List.of("a/y/0"), 1, Content.Option.REJECT, 0)));
+        fault(7_500, BrokerFault.RESTART, 15_000);
+
+        assertNoFindings(Replication.NONE);
+    }
+
     /** The writer leaves between the two steps of its burst, and repeats the messages at another gateway. */
     private void burstWithoutReference() {
         fault(7_000, BrokerFault.SLOW_SENDS, 500);
