@@ -302,8 +302,10 @@ class GatewayBeans {
         }
         Path folder = durableState.nodeFolder().path().resolve("store");
         Store store = StorePlugin.start(settings, new Store.Context(durableState.nodeName(), folder, meters));
+        OwnStorage storage = new OwnStorage(store, parts, metadata.timetable(ReceiptDesk.TIMETABLE), traces);
+        storage.answerRouteRequests(metadata.bookmarks());
         gateways.duties().ready();
-        return new OwnStorage(store, parts, metadata.timetable(ReceiptDesk.TIMETABLE), traces);
+        return storage;
     }
 
     @Bean

@@ -6,12 +6,15 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.MessageSearch;
 import org.apache.rocketmq.mqtt.common.internal.Replays;
+import org.apache.rocketmq.mqtt.common.internal.RouteCopy;
 import org.apache.rocketmq.mqtt.common.internal.StoreArchive;
 import org.apache.rocketmq.mqtt.common.internal.StoreQueues;
+import org.apache.rocketmq.mqtt.common.internal.StoreRouteRequests;
 import org.apache.rocketmq.mqtt.common.internal.StoreWriter;
 import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.internal.TimetableWorker;
 import org.apache.rocketmq.mqtt.common.internal.Unavailable;
+import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.port.MessageArchive;
 import org.apache.rocketmq.mqtt.common.port.MessageStore;
@@ -54,6 +57,17 @@ final class OwnStorage implements Storage {
                 parts.gateways().nodes().self(),
                 parts.meters(),
                 parts.host());
+    }
+
+    void answerRouteRequests(Bookmarks bookmarks) {
+        RouteCopy routes = RouteCopy.of(parts.routes());
+        if (routes != null) {
+            parts.gateways()
+                    .duties()
+                    .join(
+                            StoreRouteRequests.DUTY,
+                            new StoreRouteRequests(store, writer, routes, bookmarks, parts.scheduler()));
+        }
     }
 
     @Override

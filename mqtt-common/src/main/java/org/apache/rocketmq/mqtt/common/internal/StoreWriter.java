@@ -10,10 +10,13 @@ import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.ReceiptRequest;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.TraceStep;
+import org.apache.rocketmq.mqtt.common.port.MessageArchive;
 import org.apache.rocketmq.mqtt.common.port.MessageStore;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.PublishHistory;
@@ -24,20 +27,35 @@ import org.apache.rocketmq.mqtt.common.port.Store;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Chooses the queues and the id of each message for a {@link Store}, which so cannot show it to the wrong client. Any thread. */
 public final class StoreWriter implements MessageStore, RetryStore, Redelivery {
+
+    /** Its entries have the ID of a message as their payload. No gateway has such a name. */
+    static final QueueName ROUTE_REQUESTS = LmqNames.ofNodeQueue("$route-requests");
+
+    /** Marks the messages whose gateway may have lacked routes. Nothing reads this queue. */
+    private static final QueueName LACKS_ROUTES = LmqNames.ofNodeQueue("$lacks-routes");
+
+    private static final TopicName REQUEST_TOPIC = new TopicName("$route-requests");
+    private static final Logger LOG = LoggerFactory.getLogger(StoreWriter.class);
 
     private final Host host;
     private final Store store;
     private final StoreQueues queues;
     private final RouteTable routes;
     private final RouteCheck routeCheck;
+    private final boolean mayLackRoutes;
+    private final PublisherSteps requestOrder = new PublisherSteps();
     private final boolean hasPrivateP2p;
     private final Meters.Timer latency;
     private final Meters.Counter setAside;
     private final Meters.Counter buried;
     private final Meters.Counter lateAnswers;
+    private final Meters.Counter requests;
+    private final Meters.Counter refusedCopies;
     private final Tracer tracer;
 
     /** @param hasPrivateP2p whether a message that addresses one client is kept from subscribers */
@@ -47,12 +65,15 @@ public final class StoreWriter implements MessageStore, RetryStore, Redelivery {
         this.queues = new StoreQueues(store, host);
         this.routes = routes;
         this.routeCheck = new RouteCheck(routes);
+        this.mayLackRoutes = RouteCopy.of(routes) != null;
         this.hasPrivateP2p = hasPrivateP2p;
         this.tracer = tracer;
         this.latency = meters.timer("mqtt_store_latency");
         this.setAside = meters.counter("mqtt_retry_set_aside");
         this.buried = meters.counter("mqtt_retry_buried");
         this.lateAnswers = meters.discard("answer_late");
+        this.requests = meters.counter("mqtt_store_route_requests");
+        this.refusedCopies = meters.discard("dispatch_refused");
     }
 
     @Override
@@ -86,24 +107,63 @@ public final class StoreWriter implements MessageStore, RetryStore, Redelivery {
 
     private CompletionStage<Void> publish(Message message, String id, boolean mayBeStored, BooleanSupplier permit) {
         return routeCheck.passes(message)
-                ? route(message, id, mayBeStored, permit)
-                : routeCheck.hold(message, hasAllRoutes -> route(message, id, mayBeStored, permit));
+                ? route(message, id, mayBeStored, permit, true)
+                : routeCheck.hold(message, hasAllRoutes -> route(message, id, mayBeStored, permit, hasAllRoutes));
     }
 
-    private CompletionStage<Void> route(Message message, String id, boolean mayBeStored, BooleanSupplier permit) {
+    private CompletionStage<Void> route(
+            Message message, String id, boolean mayBeStored, BooleanSupplier permit, boolean hasAllRoutes) {
         Set<QueueName> targets = queuesFor(message.topic());
         if (targets.isEmpty() && message.topic().isReply()) {
             lateAnswers.increment();
             return CompletableFuture.completedStage(null);
         }
+        if (!hasAllRoutes) {
+            targets.add(LACKS_ROUTES);
+            requests.increment();
+        }
         long start = host.nanos();
-        return write(new Store.Write(id, message, targets, 0, null, mayBeStored, permit))
-                .thenRun(() -> {
-                    latency.recordNanos(host.nanos() - start);
-                    if (tracer.isActive()) {
-                        tracer.add(TraceStep.ofStored(message, id));
+        CompletionStage<Void> stored = write(new Store.Write(id, message, targets, 0, null, mayBeStored, permit));
+        // An earlier attempt may have failed between the message and its request.
+        if (!hasAllRoutes || (mayBeStored && mayLackRoutes)) {
+            stored = requestOrder.start(message, stored, done -> requestRoutes(id));
+        }
+        return stored.thenRun(() -> {
+            latency.recordNanos(host.nanos() - start);
+            if (tracer.isActive()) {
+                tracer.add(TraceStep.ofStored(message, id));
+            }
+        });
+    }
+
+    private CompletionStage<Void> requestRoutes(String id) {
+        Message request = new Message(REQUEST_TOPIC, Payload.ofUtf8(id), Qos.AT_LEAST_ONCE, false, null);
+        return copy(request, ROUTE_REQUESTS, 0, null);
+    }
+
+    /** Copies a marked message to the queues that it lacks, once. Needs the latest routes. Fails with RETRY. */
+    CompletionStage<Void> answerRouteRequest(Message request, BooleanSupplier permit) {
+        String id = request.payload().utf8();
+        return store.find(id)
+                .thenCompose(found -> found.filter(stored -> stored.queues().contains(LACKS_ROUTES))
+                        .map(stored -> complete(stored, id, permit))
+                        .orElse(CompletableFuture.completedStage(null)))
+                .exceptionally(fault -> {
+                    if (GatewayException.of(fault).category() != GatewayException.Category.REFUSED) {
+                        throw new GatewayException(GatewayException.Category.RETRY, "route request for " + id, fault);
                     }
+                    refusedCopies.increment();
+                    LOG.warn("message={} does not reach its new subscriptions: {}", id, fault.toString());
+                    return null;
                 });
+    }
+
+    private CompletionStage<Void> complete(MessageArchive.Found stored, String id, BooleanSupplier permit) {
+        Set<QueueName> lacking = queuesFor(stored.message().topic());
+        lacking.removeAll(stored.queues());
+        return lacking.isEmpty()
+                ? CompletableFuture.completedStage(null)
+                : appendTo(stored.message(), lacking, "routes of " + id, true, permit);
     }
 
     private Set<QueueName> queuesFor(TopicName topic) {

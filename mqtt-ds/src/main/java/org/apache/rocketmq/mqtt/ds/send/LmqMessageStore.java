@@ -246,9 +246,7 @@ public final class LmqMessageStore implements MessageStore {
                     : deduplication;
             long run = routeRequests.run();
             Publication publication = route(message, once, history);
-            return hasAllRoutes || !routeRequests.hasReaders()
-                    ? storeRouted(publication)
-                    : routeRequests.store(publication, run, this::store);
+            return hasAllRoutes ? storeRouted(publication) : routeRequests.store(publication, run, this::store);
         });
     }
 

@@ -15,7 +15,6 @@ import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.format.RouteRequest;
@@ -47,11 +46,6 @@ final class RouteRequestWriter {
         this.routes = routes;
         this.pendingBytes = pendingBytes;
         this.requests = meters.counter("mqtt_store_route_requests");
-    }
-
-    /** Gateways of earlier releases read no requests. */
-    boolean hasReaders() {
-        return nodes.allSupport(Feature.FLEETS) || nodes.living().isEmpty(); // no features are known without nodes
     }
 
     /** To be read before the queues of a message are chosen. */

@@ -49,10 +49,9 @@ record Causes(History history, Limits limits, Disturbances faults) {
     }
 
     boolean mayBeCopy(Delivery delivery) {
-        return limits.routeRequests()
-                && Objects.requireNonNull(delivery.connection.session).subscriptions.stream()
-                        .anyMatch(subscription ->
-                                subscription.explains(delivery) && mayLackRoute(delivery.message, subscription));
+        return Objects.requireNonNull(delivery.connection.session).subscriptions.stream()
+                .anyMatch(subscription ->
+                        subscription.explains(delivery) && mayLackRoute(delivery.message, subscription));
     }
 
     /** Whether the publisher's gateway has been without metadata since before the subscription was granted. */

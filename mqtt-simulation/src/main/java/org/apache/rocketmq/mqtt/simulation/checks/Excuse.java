@@ -38,8 +38,6 @@ enum Excuse {
     LEASE_LOST,
     /** A gateway is cut off from the metadata, and from all gateways that have it. */
     ISOLATED,
-    /** A gateway is cut off from the metadata while {@code compatibleWith} is set. */
-    NO_ROUTE_REQUESTS,
     /** Gateways cannot reach each other. */
     PEERS_APART,
     /** The copies for new subscriptions are stored after the acknowledgement. */

@@ -18,9 +18,4 @@ public record Limits(
         int brokers,
         int maxInflight,
         Set<Feature> features,
-        boolean keepsAcknowledged) {
-    /** Whether other gateways copy the messages of a gateway without metadata. */
-    boolean routeRequests() {
-        return features.contains(Feature.FLEETS);
-    }
-}
+        boolean keepsAcknowledged) {}

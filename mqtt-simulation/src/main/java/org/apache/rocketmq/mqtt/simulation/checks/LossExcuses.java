@@ -41,8 +41,6 @@ record LossExcuses(Limits limits, Disturbances faults, Causes causes) {
                 .or(() -> Excuse.WILL_REPLACED.when(causes.mayBeReplaced(message)
                         && causes.noWorker(message.firstStored(), to).isPresent()))
                 .or(() -> Excuse.LEASE_LOST.when(mayBeEarlierWill(message, subscription)))
-                .or(() -> Excuse.NO_ROUTE_REQUESTS.when(
-                        !limits.routeRequests() && causes.mayLackRoute(message, subscription)))
                 .or(() -> Excuse.ISOLATED.when(!subscription.connection.isPersistent()
                         && subscription.type != Subscription.Type.SHARED
                         && subscription.session.ended != NEVER

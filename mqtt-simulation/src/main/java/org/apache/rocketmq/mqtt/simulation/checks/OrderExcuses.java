@@ -111,7 +111,7 @@ record OrderExcuses(Limits limits, Disturbances faults, Causes causes) {
     /** For a message that is older than the subscription that got it. */
     Optional<Excuse> olderMessage(Message message, Subscription subscription) {
         return Excuse.ROUTE_COPY
-                .when(limits.routeRequests() && causes.hitPublisher(message, message.sent, storedBy(message), META_CUT))
+                .when(causes.hitPublisher(message, message.sent, storedBy(message), META_CUT))
                 .or(() -> Excuse.BROKER_AWAY.when(faults.hit(
                         subscription.granted < subscription.connection.ended ? subscription.connection.gateway : ANY,
                         subscription.requested,

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.apache.rocketmq.mqtt.simulation.clients.Action;
 import org.apache.rocketmq.mqtt.simulation.clients.ClientStep;
 import org.apache.rocketmq.mqtt.simulation.clients.Content;
@@ -18,6 +20,8 @@ import org.apache.rocketmq.mqtt.simulation.history.Profile;
 import org.apache.rocketmq.mqtt.simulation.kernel.Plan;
 import org.apache.rocketmq.mqtt.simulation.kernel.Step;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A gateway keeps its work exactly as long as its lease. */
 final class HandoverTest {
@@ -50,6 +54,27 @@ final class HandoverTest {
 
         assertThat(outcome.findings()).isEmpty();
         assertThat(outcome.counts().keySet()).noneMatch(key -> key.startsWith("delivery-late excused"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"none", "9dc8cae3", "d44a9946"})
+    void messagesOfAGatewayWithoutALeaseReachNewSubscriptions(String compatibleWith) {
+        Profile reader = Profile.of("reader", Profile.Protocol.MQTT5, 1, Profile.LASTING);
+        Profile writer = Profile.of("writer", Profile.Protocol.MQTT5, 0, 0);
+        List<Target> others = List.of(Target.MEMBERS, Target.gateway(1), Target.gateway(2));
+        Variant variant =
+                new Variant(Variant.plain().brokers(), new TreeMap<>(Map.of("compatibleWith", compatibleWith)));
+        List<Step> steps = List.of(
+                new ClientStep(Plans.BEGIN, new Action.Publish(writer, Content.of("a/x", 1))),
+                new NetworkFault(
+                        FAULT_AT, Target.gateway(0), others, NetworkFault.How.PARTITION, Duration.ofSeconds(16)),
+                new ClientStep(FAULT_AT.plusSeconds(12), new Action.Subscribe(reader, "a/+", 1, List.of())),
+                new ClientStep(FAULT_AT.plusSeconds(13), new Action.Publish(writer, Content.of("a/x", 1))));
+
+        Outcome outcome = Run.of(new Plan<>(1, variant, steps));
+
+        assertThat(outcome.findings()).isEmpty();
+        assertThat(count(outcome, "mqtt_store_route_requests")).isOne();
     }
 
     private static long count(Outcome outcome, String name) {
