@@ -83,7 +83,7 @@ public final class TestGateway implements AutoCloseable {
                         ConnectSettings.builder().with(s -> s.eventLoops = 1).build())) {
             ConformanceRun.needsFakes();
         }
-        this.node = NodeServices.of(Host.system(), built, ports);
+        this.node = NodeServices.of(new LoopHost(clock.eventLoop()), built, ports);
         this.connectMeters = new ConnectMeters(fakes.meters);
         this.loop = new EventLoopServices(node, clock.eventLoop());
         clock.freezeTime();

@@ -22,6 +22,7 @@ import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
 import org.apache.rocketmq.mqtt.common.internal.ServerSubscriptions;
+import org.apache.rocketmq.mqtt.common.internal.UnfinishedSends;
 import org.apache.rocketmq.mqtt.common.internal.UnwantedCopies;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -103,6 +104,7 @@ public record PositionResource(ClientResource clients, PositionMoves moves, Host
             if (queue.equals(ServerSubscriptions.NEVER_CONNECTED)
                     || RetainedPosition.isName(queue)
                     || queue.equals(UnwantedCopies.NAME)
+                    || queue.equals(UnfinishedSends.NAME)
                     || (isReplay && millis != TO_NOW)) {
                 continue;
             }

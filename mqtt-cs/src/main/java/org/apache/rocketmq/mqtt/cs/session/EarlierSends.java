@@ -2,25 +2,35 @@
 package org.apache.rocketmq.mqtt.cs.session;
 
 import io.netty.util.concurrent.EventExecutor;
-import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
+import org.apache.rocketmq.mqtt.common.internal.ClaimBarrier;
 import org.apache.rocketmq.mqtt.common.internal.Codec;
 import org.apache.rocketmq.mqtt.common.internal.PeerService;
 import org.apache.rocketmq.mqtt.common.internal.Retry;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.internal.UnfinishedSends;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
-import org.apache.rocketmq.mqtt.common.port.Nodes.Node;
 import org.apache.rocketmq.mqtt.common.port.Peers;
 import org.apache.rocketmq.mqtt.common.port.Peers.Service;
+import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
 
-/** Finds the messages of QoS 2 that a closed connection is still sending to a broker. Safe for any thread. */
+/**
+ * Lets a repeated message of QoS 2 wait while a closed connection still sends it to a broker: a search would miss it. The
+ * session names the gateways of such connections. Safe for any thread.
+ */
 final class EarlierSends {
 
     private static final Backoff PAUSES = new Backoff(200, 1_000);
@@ -31,54 +41,68 @@ final class EarlierSends {
 
     private final Peers peers;
     private final Nodes nodes;
+    private final SessionStore sessions;
     private final ConnectionRegistry registry;
-    private final Duration patience;
 
-    EarlierSends(Peers peers, Nodes nodes, ConnectionRegistry registry, Duration patience) {
-        this.peers = peers;
-        this.nodes = nodes;
+    EarlierSends(Ports ports, ConnectionRegistry registry) {
+        this.peers = ports.peers();
+        this.nodes = ports.nodes();
+        this.sessions = ports.sessions();
         this.registry = registry;
-        this.patience = patience;
         IS_SENDING.serve(peers, (node, claim) -> CompletableFuture.completedStage(isSendingBefore(claim)));
     }
 
+    /** The last changes of a connection, with the name of this gateway if the connection still sends. */
+    List<SessionChange> addIfUnfinished(PublishPermit permit, List<SessionChange> last) {
+        return permit.settled().toCompletableFuture().isDone()
+                ? last
+                : Stream.concat(last.stream(), nodes.find(nodes.self()).map(UnfinishedSends::at).stream())
+                        .toList();
+    }
+
+    /** Completes when each of the gateways has finished, or has lost its lease. Fails if the permit ends before. */
+    CompletionStage<Void> await(UnfinishedSends earlier, Claim claim, PublishPermit permit, EventExecutor loop) {
+        Retry retry = Retry.on(loop, PAUSES).asLongAs(() -> !permit.hasEnded());
+        Map<String, Long> runs = new LinkedHashMap<>(earlier.incarnations());
+        runs.putIfAbsent(nodes.self(), 0L); // without a lease, it could not name itself
+        return Stages.all(runs.entrySet().stream()
+                .map(run -> retry.run(failures -> isSending(run.getKey(), run.getValue(), claim)
+                        .thenAccept(isSending -> {
+                            if (isSending) {
+                                throw new GatewayException(Category.RETRY, run.getKey() + " still sends");
+                            }
+                        })))
+                .toList());
+    }
+
+    private CompletionStage<Boolean> isSending(String node, long incarnation, Claim claim) {
+        if (node.equals(nodes.self())) {
+            return CompletableFuture.completedStage(isSendingBefore(claim));
+        }
+        if (nodes.find(node).filter(run -> run.incarnation() == incarnation).isEmpty() || peers.hasStopped(node)) {
+            return CompletableFuture.completedStage(false);
+        }
+        return IS_SENDING.ask(peers, node, claim).exceptionallyCompose(fault -> mayStillTell(node));
+    }
+
     /**
-     * Completes when no node that can tell still sends a message of QoS 2 for an earlier connection of the client. A search
-     * would miss it. A silent node must not stall the clients of others, and readers skip its late copy (ADR 010).
+     * A gateway that hangs holds the barrier up until its lease ends. One that passes it runs, and has handed its sends to
+     * the network. If it cannot be reached, its client need not wait for the link: readers skip a late copy (ADR 010).
      */
-    CompletionStage<Void> await(Claim claim, PublishPermit permit, EventExecutor loop) {
-        return Retry.on(loop, PAUSES).asLongAs(() -> !permit.hasEnded()).run(failures -> {
-            CompletionStage<Boolean> any = CompletableFuture.completedStage(isSendingBefore(claim));
-            for (Node node : nodes.living()) {
-                if (!node.name().equals(nodes.self()) && peers.isLinked(node.name())) {
-                    any = any.thenCombine(
-                            IS_SENDING.ask(peers, node.name(), claim).exceptionally(fault -> false),
-                            Boolean::logicalOr);
-                }
-            }
-            return any.thenAccept(isSending -> {
-                if (isSending) {
-                    throw new GatewayException(GatewayException.Category.RETRY, "an earlier connection still sends");
-                }
-            });
-        });
+    private CompletionStage<Boolean> mayStillTell(String node) {
+        CompletionStage<Void> runs = sessions instanceof ClaimBarrier store
+                ? store.claimsKnownToAll()
+                : CompletableFuture.completedStage(null);
+        return runs.thenApply(known -> peers.isLinked(node));
     }
 
     private boolean isSendingBefore(Claim later) {
-        ConnectionSlot last = registry.before(later);
-        return last != null && !last.permit.settled().toCompletableFuture().isDone();
+        return !settledBefore(later).toCompletableFuture().isDone();
     }
 
-    /** Lets the last messages precede those of the next connection, but a slow broker must not keep the client out. */
-    CompletionStage<Void> awaitBriefly(Claim later) {
+    /** Completes when the client's last connection to this gateway has finished its messages of QoS 2. */
+    CompletionStage<Void> settledBefore(Claim later) {
         ConnectionSlot last = registry.before(later);
-        if (last == null) {
-            return CompletableFuture.completedStage(null);
-        }
-        CompletableFuture<Void> done =
-                last.permit.settled().toCompletableFuture().copy();
-        Future<?> unused =
-                last.owner().executor().schedule(() -> done.complete(null), patience.toNanos(), TimeUnit.NANOSECONDS);
-        return done;
+        return last == null ? CompletableFuture.completedStage(null) : last.permit.settled();
     }
 }

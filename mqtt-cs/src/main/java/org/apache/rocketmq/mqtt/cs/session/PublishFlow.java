@@ -16,9 +16,11 @@ import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.DelayedTopic;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 import org.apache.rocketmq.mqtt.common.internal.TrafficObserver;
+import org.apache.rocketmq.mqtt.common.internal.UnfinishedSends;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
+import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.TraceStep;
 import org.apache.rocketmq.mqtt.common.model.TraceStep.Kind;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
@@ -81,6 +83,7 @@ final class PublishFlow {
     private final PublishHistory history = new PublishHistory();
     private PublishPermit permit;
     private long keys;
+    private UnfinishedSends unfinished = UnfinishedSends.NONE;
 
     /** Null until the client repeats a message of an earlier connection. */
     private @Nullable CompletableFuture<Void> earlierSent;
@@ -127,10 +130,26 @@ final class PublishFlow {
         this.pubRecs = new AckQueue(connection, PacketType.PUBREC);
     }
 
-    /** @param received QoS 2 messages that earlier connections received and the client has not released */
-    void resume(Map<Integer, String> received) {
-        if (!received.isEmpty()) {
-            earlierUnreleased = new LinkedHashMap<>(received);
+    /** Continues the messages of QoS 2 that earlier connections received and the client has not released. */
+    void resume(SessionState state) {
+        unfinished = UnfinishedSends.in(state);
+        if (state.received().isEmpty()) {
+            forgetUnfinished();
+        } else {
+            earlierUnreleased = new LinkedHashMap<>(state.received());
+        }
+    }
+
+    private CompletionStage<Void> awaitUnfinished() {
+        return earlierSends
+                .await(unfinished, origin.claim(), permit, connection.executor())
+                .thenRun(() -> connection.execute(this::forgetUnfinished));
+    }
+
+    private void forgetUnfinished() {
+        if (!unfinished.equals(UnfinishedSends.NONE) && !connection.hasEnded()) {
+            unfinished = UnfinishedSends.NONE;
+            writer.add(UnfinishedSends.REMOVAL);
         }
     }
 
@@ -340,9 +359,7 @@ final class PublishFlow {
             if (isNew) {
                 writer.add(new SessionChange.Received(packetId, key));
             } else if (earlierSent == null) {
-                earlierSent = earlierSends
-                        .await(origin.claim(), permit, connection.executor())
-                        .toCompletableFuture();
+                earlierSent = awaitUnfinished().toCompletableFuture();
             }
             CompletionStage<Void> recorded = isNew
                     ? writer.flush().exceptionallyCompose(PublishFlow::withdrawn)

@@ -282,7 +282,7 @@ final class Session {
     /** @param now where queues start that have no stored position */
     private void resume(SessionState state, StartPoint now, Absence absence, Set<TopicFilter> routed) {
         QueueName directQueue = node.ports().queues().peerQueueOf(client().id());
-        publishes.resume(state.received());
+        publishes.resume(state);
         delivery.resume(directQueue, state.positions().getOrDefault(directQueue, now), absence, Qos.EXACTLY_ONCE);
         subscriptions.resume(state, now, absence, routed);
         StartPoint retries = state.positions().get(node.ports().queues().retryQueueOf(client().id()));

@@ -21,6 +21,7 @@ import org.apache.rocketmq.mqtt.common.internal.OwnedSessions.Occupied;
 import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
 import org.apache.rocketmq.mqtt.common.internal.Retry;
 import org.apache.rocketmq.mqtt.common.internal.SessionParking;
+import org.apache.rocketmq.mqtt.common.internal.UnfinishedSends;
 import org.apache.rocketmq.mqtt.common.internal.UnwantedCopies;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -286,8 +287,8 @@ public final class SessionOwnership {
                         .thenCompose(closed -> publishWillOfLastConnection(claimed, elsewhere))
                         .thenCompose(decided -> {
                             // the will must be stored before the messages that the client publishes now
-                            return node.wills()
-                                    .stored(client, loop, node.settings().takeoverTimeout())
+                            return node.takeovers()
+                                    .whenStored(node.wills().stored(client))
                                     .thenCompose(stored -> changes);
                         }),
                 last -> {
@@ -308,7 +309,9 @@ public final class SessionOwnership {
                 .keySet()
                 .forEach(filter -> changes.add(new SessionChange.Unsubscribed(filter, queues.queueOf(filter))));
         state.positions().keySet().stream()
-                .filter(name -> RetainedPosition.isName(name) || name.equals(UnwantedCopies.NAME))
+                .filter(name -> RetainedPosition.isName(name)
+                        || name.equals(UnwantedCopies.NAME)
+                        || name.equals(UnfinishedSends.NAME))
                 .forEach(name -> changes.add(RetainedPosition.removal(name)));
         state.inflight().forEach(sent -> changes.add(new SessionChange.Completed(sent.packetId())));
         state.received().keySet().forEach(packetId -> changes.add(new SessionChange.Forgotten(packetId)));
@@ -425,12 +428,12 @@ public final class SessionOwnership {
     /**
      * Gives the client up at the end of its session.
      *
-     * @param changes changes of the session that are not written
+     * @param unsaved changes of the session that are not written
      * @param accepted whether the client was sent a CONNACK that accepts it; otherwise it has no will
      * @param newExpirySeconds session expiry that the client chose in its DISCONNECT; null if it chose none
      */
     public void end(
-            List<SessionChange> changes, DisconnectReason reason, boolean accepted, @Nullable Long newExpirySeconds) {
+            List<SessionChange> unsaved, DisconnectReason reason, boolean accepted, @Nullable Long newExpirySeconds) {
         Claim held = Objects.requireNonNull(claim);
         ConnectionSlot registered = Objects.requireNonNull(slot);
         ended = true;
@@ -441,6 +444,8 @@ public final class SessionOwnership {
         if (isStored || !disconnected) { // the client may send its messages again
             registered.permit.end();
         }
+        List<SessionChange> changes =
+                isStored ? node.takeovers().sends.addIfUnfinished(registered.permit, unsaved) : unsaved;
         boolean endsSession = newExpirySeconds != null && newExpirySeconds == 0;
         List<SessionChange> progress = withoutOffsets(changes);
         unwritten.closed(held, endsSession ? List.of(SESSION_ENDS) : progress);

@@ -68,6 +68,7 @@ public final class Takeovers implements RouteListener {
     final UnwrittenChanges unwritten;
     final EarlierSends sends;
     private final Host host;
+    private final Duration patience;
     private final SessionStore sessions;
     private final Peers peers;
     private final Nodes nodes;
@@ -79,7 +80,8 @@ public final class Takeovers implements RouteListener {
 
     Takeovers(Host host, Ports ports, ConnectionRegistry registry, WillPublisher wills, Duration patience) {
         this.host = host;
-        this.sends = new EarlierSends(ports.peers(), ports.nodes(), registry, patience);
+        this.sends = new EarlierSends(ports, registry);
+        this.patience = patience;
         this.sessions = ports.sessions();
         this.peers = ports.peers();
         this.nodes = ports.nodes();
@@ -99,7 +101,7 @@ public final class Takeovers implements RouteListener {
         boolean endsAll = asked.epoch() == LEASE_ENDED && !nodes.isLeaseSure(); // it may have a new lease
         Claim claim = endsAll ? new Claim(asked.client(), Long.MAX_VALUE) : asked;
         return registry.disconnectOlder(claim, node)
-                .thenCompose(closed -> sends.awaitBriefly(claim))
+                .thenCompose(closed -> whenStored(sends.settledBefore(claim)))
                 .thenCombine(unwritten.before(claim), (closed, last) -> {
                     long disconnected = wills.discardedEpoch(claim.client());
                     Payload answer = new LastChanges(last.epoch(), last.changes(), disconnected).encode();
@@ -117,6 +119,11 @@ public final class Takeovers implements RouteListener {
                             ? answer
                             : new LastChanges(0, List.of(), disconnected).encode();
                 });
+    }
+
+    /** Lets messages precede those of the client's next connection, but a slow broker must not keep the client out. */
+    CompletionStage<Void> whenStored(CompletionStage<Void> messages) {
+        return host.within(patience, messages).exceptionally(late -> null);
     }
 
     static Payload encode(Claim claim) {

@@ -210,19 +210,10 @@ public final class WillPublisher {
         CompletionStage<Void> unused = all.whenComplete((done, fault) -> unstored.remove(client, all));
     }
 
-    /**
-     * Completes, on any thread, when no will of the client is being stored here, or after the timeout. Messages of the
-     * client's next connection must not be stored before.
-     */
-    CompletionStage<Void> stored(ClientId client, EventExecutor loop, Duration timeout) {
+    /** Completes, on any thread, when no will of the client is being stored here. */
+    CompletionStage<Void> stored(ClientId client) {
         CompletableFuture<Void> waiting = unstored.get(client);
-        if (waiting == null) {
-            return CompletableFuture.completedStage(null);
-        }
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        CompletionStage<Void> unused = waiting.whenComplete((stored, fault) -> done.complete(null));
-        Future<?> unusedTimer = loop.schedule(() -> done.complete(null), timeout.toMillis(), TimeUnit.MILLISECONDS);
-        return done;
+        return waiting == null ? CompletableFuture.completedStage(null) : waiting;
     }
 
     /** A will that waits for a burst is not asked for its permission, so the node may have a new lease by then. */

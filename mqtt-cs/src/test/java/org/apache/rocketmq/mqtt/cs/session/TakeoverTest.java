@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.apache.rocketmq.mqtt.common.internal.UnfinishedSends;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -532,6 +533,37 @@ final class TakeoverTest {
     @Test
     void aSlowSendHoldsUpItsRepetitionButNotTheConnack_MQTT_4_3_3_2() {
         TestGateway second = new TestGateway(fakes, fakes.ports(there), ConnectSettings.builder());
+        TestClient young = repeatASlowSendAt(second);
+
+        fakes.appendAnswers.open();
+        second.pass(PATIENCE);
+        second.pass(PATIENCE);
+        assertThat(young.received()).containsExactly("PUBREC 1");
+        assertThat(stored()).containsExactly("m");
+        young.drop();
+        assertThat(fakes.metadata.state(C).positions()).doesNotContainKey(UnfinishedSends.NAME);
+        second.close();
+    }
+
+    @Test
+    void aRepetitionWaitsForASilentSenderUntilItPassesTheBarrier_MQTT_4_3_3_2() {
+        TestGateway second = new TestGateway(fakes, fakes.ports(there), ConnectSettings.builder());
+        TestClient young = repeatASlowSendAt(second);
+        fakes.claimBarriers.shut();
+        fakes.cluster.cut("here", "there");
+        second.pass(PATIENCE);
+        second.pass(PATIENCE);
+        assertThat(fakes.lookedFor).hasValue(0);
+
+        fakes.claimBarriers.open();
+        second.pass(PATIENCE);
+        assertThat(fakes.lookedFor).hasValue(1);
+        fakes.appendAnswers.open();
+        young.drop();
+        second.close();
+    }
+
+    private TestClient repeatASlowSendAt(TestGateway second) {
         TestClient old = here.connect(connect("MQTT", 4, 0, 0, text("c")));
         fakes.appendAnswers.shut();
         old.send(publish("a", "m", 2, 1));
@@ -544,14 +576,7 @@ final class TakeoverTest {
         second.pass(PATIENCE);
         assertThat(young.received()).containsExactly("CONNACK 0 present");
         assertThat(fakes.lookedFor).hasValue(0);
-
-        fakes.appendAnswers.open();
-        second.pass(PATIENCE);
-        second.pass(PATIENCE);
-        assertThat(young.received()).containsExactly("PUBREC 1");
-        assertThat(stored()).containsExactly("m");
-        young.drop();
-        second.close();
+        return young;
     }
 
     @Test
