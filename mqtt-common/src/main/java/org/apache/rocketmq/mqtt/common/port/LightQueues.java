@@ -134,6 +134,14 @@ public interface LightQueues {
             return CompletableFuture.completedStage(null);
         }
 
+        /**
+         * Asks a broker for messages that were not announced. After completion, the queue expects all that the broker
+         * has before a message that was read from any of its queues before the call. Fails if the store cannot tell.
+         */
+        default CompletionStage<Void> findUnannounced(String broker) {
+            return CompletableFuture.failedStage(new UnsupportedOperationException("findUnannounced"));
+        }
+
         /** Asks a broker for the offset behind the last entry of the queue; -1 if the store cannot tell it. */
         default CompletionStage<Long> endOffset(String broker) {
             return CompletableFuture.completedStage(-1L);

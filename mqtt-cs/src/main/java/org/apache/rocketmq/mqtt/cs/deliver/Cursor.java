@@ -147,6 +147,12 @@ final class Cursor {
         return Math.min(Math.max(unread, lowestPosition()), next == null ? NONE : next.commitLogOffset());
     }
 
+    /** The log position behind the latest message that is known from the broker's index. */
+    long indexedEnd() {
+        MessageWindow window = queue.window();
+        return 1 + (window.size() == 0 ? seenNext : window.get(window.end() - 1).commitLogOffset());
+    }
+
     private long lowestPosition() {
         return Math.max(startPosition, sentUpTo);
     }

@@ -38,6 +38,9 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     private long sentUpTo = -1;
     private long reachedOffset = -1;
 
+    /** The queue expects all its messages before this log position, also those that were not announced. */
+    long checkedTo;
+
     /** Null except in a retry queue. */
     private @Nullable RetriedCopies copies;
 
@@ -158,6 +161,15 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
                 subscription.unroutedFrom(broker));
         isUnreadable = isUnreadable && position != Cursor.NONE && peek() == null;
         return isUnreadable ? Cursor.NONE : position;
+    }
+
+    boolean lacksRoute() {
+        return subscription.unroutedFrom(broker) != Cursor.NONE;
+    }
+
+    /** See {@link Cursor#indexedEnd}. */
+    long indexedEnd() {
+        return cursor == null ? 0 : cursor.indexedEnd();
     }
 
     @Nullable

@@ -7,7 +7,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.apache.rocketmq.mqtt.cs.deliver.MessageSource.StopReason;
@@ -29,6 +31,7 @@ final class QueueMerge extends MessageSource {
 
     private static final Logger LOG = LoggerFactory.getLogger(QueueMerge.class);
     private static final int MAX_FETCHES = 8;
+    private static final int MAX_CHECKS = 128;
 
     private final DeliveryContext context;
     private final InflightWindow window;
@@ -60,6 +63,10 @@ final class QueueMerge extends MessageSource {
     /** The log position behind all messages that were sent. */
     long sentEnd;
 
+    /** The broker has indexed its log up to here. Only kept while a queue lacks its route. */
+    private long indexedEnd;
+
+    private boolean isChecking;
     private boolean isQosChanged;
     private boolean hasAdvanced;
     private @Nullable Future<?> timer;
@@ -164,9 +171,60 @@ final class QueueMerge extends MessageSource {
                 first.skip(next); // a SUBACK can take as long as a lease, and must not hold up the other filters
             } else {
                 setWaiting(second != null && !isPaused);
+                if (second != null && first != null && (first.lacksRoute() || second.queue.lacksRoute())) {
+                    checkUnrouted();
+                }
                 return null;
             }
         }
+    }
+
+    /**
+     * A route can take as long as the lease of a dead gateway, so the broker is asked meanwhile. It indexes in the order
+     * of its log: when one queue has shown a message, the others have all earlier ones.
+     */
+    private void checkUnrouted() {
+        if (isChecking) {
+            return;
+        }
+        List<QueueDelivery> due = unchecked();
+        if (due.isEmpty()) {
+            queues.forEach(each -> indexedEnd = Math.max(indexedEnd, each.indexedEnd()));
+            due = unchecked();
+        }
+        if (!due.isEmpty()) {
+            check(due, indexedEnd);
+        }
+    }
+
+    private List<QueueDelivery> unchecked() {
+        return queues.stream()
+                .filter(each -> each.subscription.unroutedFrom(broker) < indexedEnd && each.subscription.watch != null)
+                .limit(MAX_CHECKS)
+                .toList();
+    }
+
+    private void check(List<QueueDelivery> due, long end) {
+        isChecking = true;
+        context.call(
+                () -> Stages.all(due.stream()
+                        .map(each -> Objects.requireNonNull(each.subscription.watch)
+                                .interest()
+                                .findUnannounced(broker))
+                        .toList()),
+                checked -> {
+                    due.forEach(each -> each.checkedTo = end);
+                    context.execute(this::endCheck);
+                },
+                fault -> {
+                    LOG.debug("broker={} queues without a route cannot be checked: {}", broker, fault.toString());
+                    Future<?> unused = context.schedule(context.loop.settings.retryMax(), this::endCheck);
+                });
+    }
+
+    private void endCheck() {
+        isChecking = false;
+        ready();
     }
 
     /** Whether all queues have passed the messages before a log position. */

@@ -306,7 +306,7 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
         merges.mergeAgain();
     }
 
-    /** Messages of the session's other queues wait until {@link #routed}: this one may have earlier messages. */
+    /** Until {@link #routed}, the session asks the broker whether this queue has messages before those of others. */
     public void awaitRoute() {
         lacksRoute = true;
         changed();
@@ -372,7 +372,11 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
 
     /** The log position from which on messages may not be announced; {@link Cursor#NONE} if all are. */
     long unroutedFrom(String broker) {
-        return lacksRoute ? presentSince(broker) : Cursor.NONE;
+        if (!lacksRoute) {
+            return Cursor.NONE;
+        }
+        QueueDelivery delivery = find(broker);
+        return Math.max(presentSince(broker), delivery == null ? 0 : delivery.checkedTo);
     }
 
     /** The log position at which the client connected again, or an earlier one. */

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -16,6 +17,8 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Skipped;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.Unwanted;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch.Found;
@@ -254,6 +257,20 @@ record QueueReader(BrokerCalls calls, LightQueue queue, LmqMeters meters, Recent
     /** See {@link LightQueue#end}. */
     CompletionStage<Long> endOffset() {
         return queue.broker().offsetSearches().run(queue::end);
+    }
+
+    /** The log position of an entry that the master has shown; empty if it has expired. */
+    CompletionStage<OptionalLong> positionAt(long offset) {
+        return queue.broker().offsetSearches().run(() -> pull(offset, 1, 0)).thenApply(response -> {
+            if (!response.messages().isEmpty()) {
+                return OptionalLong.of(queue.broker()
+                        .positionOf(Reference.lastOffsetOf(response.messages().get(0))));
+            }
+            if (offset >= response.min() && response.next() <= offset) {
+                throw new GatewayException(Category.RETRY, queue + " has no entry at offset " + offset);
+            }
+            return OptionalLong.empty();
+        });
     }
 
     /** How many entries have expired from an offset on, which is before the end. */

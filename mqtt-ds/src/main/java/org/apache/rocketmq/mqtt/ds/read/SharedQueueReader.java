@@ -255,6 +255,10 @@ final class SharedQueueReader implements SharedQueue {
         return window.start() != null && window.end() < end;
     }
 
+    boolean hasReadTo(long end) {
+        return isStartValid() && window.end() >= end;
+    }
+
     /** Changes whenever something to deliver is read. */
     int readsWithMessages() {
         return readsWithMessages.get();

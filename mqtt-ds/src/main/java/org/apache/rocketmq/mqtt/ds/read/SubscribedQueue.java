@@ -205,6 +205,16 @@ final class SubscribedQueue {
                 known -> known > offset ? reader.expiredFrom(offset) : CompletableFuture.completedStage(0L));
     }
 
+    /** See {@link LightQueues.Interest#findUnannounced}. A queue without new messages gets no reader. */
+    CompletionStage<Void> findUnannounced(Broker broker, QueueReader reader) {
+        return reader.endOffset().thenCompose(end -> {
+            SharedQueueReader shared = readers.get(broker);
+            return end == 0 || (shared != null && shared.hasReadTo(end))
+                    ? CompletableFuture.completedStage(null)
+                    : reader.positionAt(end - 1).thenAccept(last -> last.ifPresent(at -> expect(broker, at)));
+        });
+    }
+
     /** Reads messages that were not announced. Does nothing before the end of the broker's commit log is known. */
     void check(Broker broker) {
         checkFrom(broker, null);

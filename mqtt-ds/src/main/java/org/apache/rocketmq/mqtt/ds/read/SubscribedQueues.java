@@ -256,6 +256,14 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
             }
 
             @Override
+            public CompletionStage<Void> findUnannounced(String name) {
+                return ask(
+                        name,
+                        broker -> settled(broker)
+                                .thenCompose(done -> joined.findUnannounced(broker, reader(joined.name(), broker))));
+            }
+
+            @Override
             public CompletionStage<Long> endOffset(String name) {
                 if (buckets.hasBegun()) {
                     return CompletableFuture.completedStage(-1L); // offsets do not count the messages of this queue
@@ -283,6 +291,17 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
                 }
             }
         };
+    }
+
+    /** Completes when all queues have the messages before those that the broker has shown so far. */
+    private CompletionStage<Void> settled(Broker broker) {
+        CompletableFuture<Void> settled = new CompletableFuture<>();
+        if (broker.fillsQueuesInOrder()) {
+            settled.complete(null);
+        } else {
+            context.scheduler().after(Broker.INDEX_GROUP_MILLIS, () -> settled.complete(null));
+        }
+        return settled;
     }
 
     private void expect(QueueName name, Broker broker, long position) {

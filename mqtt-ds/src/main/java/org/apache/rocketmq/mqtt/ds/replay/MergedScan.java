@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.internal.ReplayPosition;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
@@ -25,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 final class MergedScan {
     /** Messages in a queue that one step reads. */
     private static final int NEAR = 256;
-    /** Far longer than a broker takes to add one group of messages to its queues. */
-    private static final long SETTLE_NANOS = 100_000_000;
+
+    private static final long SETTLE_NANOS = TimeUnit.MILLISECONDS.toNanos(Broker.INDEX_GROUP_MILLIS);
 
     private final ReplayContext context;
     private final TopicHistory history;

@@ -38,7 +38,7 @@ record DelayExcuses(Disturbances faults, Causes causes) {
                 .or(() -> message.expirySeconds > 0 ? causes.clocks(message.sent, to) : Optional.empty());
     }
 
-    /** A resumed session waits for its routes like a SUBACK, and a persistent one writes before each delivery of QoS 2. */
+    /** Gateways without metadata do not learn where a session has resumed, and a session writes before each delivery of QoS 2. */
     private boolean mayWaitForMetadata(Session session, Connection receiver, long from, long to) {
         boolean getsQos2 = receiver.isPersistent()
                 && session.subscriptions.stream()
@@ -47,9 +47,8 @@ record DelayExcuses(Disturbances faults, Causes causes) {
         return (getsQos2 && faults.hit(receiver.gateway, from, to, META_CUT))
                 || causes.mayLoseLease(receiver.gateway, from, to)
                 || (receiver.sessionPresent
-                        && faults.during(ANY, from, to, META_CUT, GATEWAY_CRASHED, GATEWAY_PAUSED)
-                                .anyMatch(fault -> fault.from() < receiver.accepted + SECOND
-                                        && (fault.kind() == META_CUT || from < fault.from() + causes.lease())));
+                        && faults.during(ANY, from, to, META_CUT)
+                                .anyMatch(fault -> fault.from() < receiver.accepted + SECOND));
     }
 
     /** For a delivery that may have left its gateway long before it arrived. */
