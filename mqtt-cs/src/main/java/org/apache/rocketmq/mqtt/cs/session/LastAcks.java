@@ -56,7 +56,8 @@ final class LastAcks {
 
     /**
      * @param schedule runs a task of the session later
-     * @param mayHaveUnreadEnd whether a DISCONNECT that discards a will may be unread [MQTT-3.14.4-3]
+     * @param mayHaveUnreadEnd whether a DISCONNECT may be unread that discards a will [MQTT-3.14.4-3], or ends a stored
+     *     session [MQTT5-3.1.2-23]
      */
     void start(BiFunction<Runnable, Duration, Future<?>> schedule, boolean mayHaveUnreadEnd) {
         awaitsDisconnect = mayHaveUnreadEnd && reason == DisconnectReason.TAKEN_OVER;

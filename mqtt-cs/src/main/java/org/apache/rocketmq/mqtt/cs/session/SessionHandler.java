@@ -540,7 +540,8 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         } else if (lastAcks == null || (lastAcks.reason == DisconnectReason.SHUTDOWN && reason != lastAcks.reason)) {
             lastAcks = new LastAcks(reason, session.delivery, session.writer, close, lastAcks);
             stopDeliveries();
-            lastAcks.start(this::schedule, ownership.hasWill() && !hasRoom());
+            boolean mayEndSession = client.isStored() && client.dialect().isMqtt5();
+            lastAcks.start(this::schedule, (ownership.hasWill() || mayEndSession) && !hasRoom());
             inbound.ignoreHolds();
         }
     }

@@ -12,6 +12,7 @@ import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -41,6 +42,29 @@ final class EndedSessionTest {
         client.send(Bytes.connect("MQTT", 4, 0, 0, Bytes.text("device")));
         settle();
         return client;
+    }
+
+    @Test
+    void findsTheUnreadDisconnectOfAThrottledClient_MQTT5_3_1_2_23() {
+        try (TestGateway narrow = new TestGateway(
+                fakes,
+                fakes.ports(fakes.cluster.join("narrow")),
+                ConnectSettings.builder().with(s -> s.maxUnansweredPublishes = 1))) {
+            TestClient device = narrow.open();
+            device.send(Bytes5.resume("device", Bytes5.sessionExpiry(60)));
+            fakes.appends.shut();
+            device.send(
+                    Bytes5.publish("a", "read", 1, 1),
+                    Bytes5.publish("a", "unread", 1, 2),
+                    Bytes5.disconnect(0, Bytes5.sessionExpiry(0)));
+
+            TestClient back = resume(narrow);
+            fakes.appends.open();
+            narrow.pass(Duration.ofSeconds(2));
+
+            assertThat(back.received()).containsExactly("CONNACK 0");
+            back.drop();
+        }
     }
 
     @ParameterizedTest
