@@ -10,11 +10,14 @@ import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWA
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.INDEX_LAG;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.META_CUT;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.MISSED_WAKE_UPS;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.PEER_CUT;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.simulation.cluster.Cluster;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.Delivery;
 import org.apache.rocketmq.mqtt.simulation.history.History;
@@ -113,12 +116,36 @@ record Causes(History history, Limits limits, Disturbances faults) {
                 .findFirst();
     }
 
+    /** A failure of the metadata itself ends no lease: the next leader starts all leases again. */
     boolean mayLoseLease(int gateway, long from, long to) {
         long without = faults.during(gateway, from - lease(), to, META_CUT, GATEWAY_PAUSED)
                 .mapToLong(fault -> fault.to() - fault.from())
                 .sum();
         // The last renewal was before the fault, and the next one may have to find the leader.
-        return without > lease() / 3 && faults.hit(gateway, from, to, META_CUT, GATEWAY_PAUSED);
+        return without > lease() / 3
+                && faults.hit(gateway, from, to, META_CUT, GATEWAY_PAUSED)
+                && faults.during(gateway, from - lease(), to, META_CUT, GATEWAY_PAUSED)
+                        .anyMatch(fault -> fault.gateway() != ANY);
+    }
+
+    /** Whether a gateway may have reached neither the metadata nor any gateway that has it. */
+    boolean mayBeIsolated(int gateway, long from, long to) {
+        return IntStream.range(0, Cluster.GATEWAYS)
+                .filter(each -> gateway == ANY || each == gateway)
+                .anyMatch(own -> faults.during(own, from, to, META_CUT)
+                        .anyMatch(cut -> IntStream.range(0, Cluster.GATEWAYS)
+                                .allMatch(other -> other == own
+                                        || faults.during(own, from, to, PEER_CUT)
+                                                .anyMatch(link -> link.affects(other))
+                                        || faults.hit(other, from, to, GATEWAY_PAUSED)
+                                        // It does not learn of a gateway that joins during the cut.
+                                        || faults.hit(
+                                                other,
+                                                Math.min(cut.from(), from),
+                                                to,
+                                                META_CUT,
+                                                GATEWAY_CRASHED,
+                                                GATEWAY_STOPPED))));
     }
 
     Optional<Excuse> clocks(long from, long to) {

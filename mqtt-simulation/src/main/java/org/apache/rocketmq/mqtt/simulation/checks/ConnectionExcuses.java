@@ -6,7 +6,6 @@ import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWA
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_STOPPED;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.LINK_CUT;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.META_CUT;
-import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.PEER_CUT;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 
@@ -120,7 +119,7 @@ record ConnectionExcuses(History history, Limits limits, Disturbances faults, Ca
         return Excuse.GATEWAY_SUSPENDED
                 .when(faults.hit(older.gateway, older.heard, older.heard, GATEWAY_PAUSED))
                 .or(() -> Excuse.ISOLATED.when(faults.hit(older.gateway, older.heard, older.heard, META_CUT)
-                        && faults.hit(older.gateway, older.ended, older.heard, PEER_CUT)))
+                        && causes.mayBeIsolated(older.gateway, older.ended, older.heard)))
                 .or(() -> Excuse.PATH_BROKEN.when(
                         older.gateway == ANY && faults.hit(ANY, older.ended, older.heard, GATEWAY_STOPPED, LINK_CUT)));
     }
@@ -134,6 +133,13 @@ record ConnectionExcuses(History history, Limits limits, Disturbances faults, Ca
                 .or(() ->
                         Excuse.PLANNED_STOP.when(faults.hit(connection.gateway, connection.heard, to, GATEWAY_STOPPED)))
                 .or(() -> Excuse.CLIENT_STALLED.when(!connection.reads(connection.heard, to)))
-                .or(() -> notRead(connection, connection.ended, to));
+                .or(() -> mayBeGivenUp(connection) ? notRead(connection, connection.ended, to) : Optional.empty());
+    }
+
+    /** A takeover reads a slowed client up to its DISCONNECT. A packet that fails closes the connection without that. */
+    private boolean mayBeGivenUp(Connection connection) {
+        long takenOver = connection.next == null ? history.now() : Math.min(connection.next.accepted, history.now());
+        return connection.requests.stream()
+                .anyMatch(request -> request.answered == NEVER && request.sent + Checks.PROMPT < takenOver);
     }
 }

@@ -32,12 +32,13 @@ record DeadLetterCheck(History history, Excuses excuses, Verdict verdict) {
     }
 
     /** A device that still pings is alive, even if it does not read. */
-    private static boolean mayHaveIgnored(Connection connection, Message message) {
+    private boolean mayHaveIgnored(Connection connection, Message message) {
         return connection.client.protocol() == Profile.Protocol.MQTT3
                 && connection.session != null
                 && connection.session.subscriptions.stream().anyMatch(subscription -> subscription.matches(message))
                 && connection.stalls.stream()
-                        .anyMatch(stall -> stall.to() > message.sent
+                        .anyMatch(stall -> stall.to() - Math.max(stall.from(), message.sent)
+                                        >= excuses.limits().retryInterval().toNanos()
                                 && (stall.reads()
                                         || connection.requests.stream()
                                                 .anyMatch(request -> request.sent > stall.from()

@@ -20,7 +20,8 @@ enum Excuse {
     INDEX_STALLED,
     /** The assumption that notifications are at most seconds late. */
     PULL_LATE,
-    NAME_SERVER_AWAY,
+    /** The assumption that the last messages of a connection are stored within 1 s after their client has connected again. */
+    STORED_AFTER_RECONNECT,
     /** A QoS 2 message may be in a broker that is away. */
     QOS2_WAITS,
     /** A send of QoS 0 or 1 without an answer is repeated (adr/010). */

@@ -3,12 +3,8 @@ package org.apache.rocketmq.mqtt.simulation.checks;
 
 import static org.apache.rocketmq.mqtt.simulation.checks.Causes.silence;
 import static org.apache.rocketmq.mqtt.simulation.checks.Causes.storedBy;
-import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.ANY;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_CRASHED;
-import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_PAUSED;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_STOPPED;
-import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.META_CUT;
-import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.PEER_CUT;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 
@@ -45,7 +41,7 @@ record LossExcuses(Limits limits, Disturbances faults, Causes causes) {
                         && subscription.type != Subscription.Type.SHARED
                         && subscription.session.ended != NEVER
                         && causes.mayLoseLease(subscription.connection.gateway, from, to)
-                        && mayBeIsolated(subscription.connection.gateway, from, to)));
+                        && causes.mayBeIsolated(subscription.connection.gateway, from, to)));
     }
 
     /** Without an acknowledgement, only a delivery from a light queue shows that a message was stored completely. */
@@ -57,14 +53,6 @@ record LossExcuses(Limits limits, Disturbances faults, Causes causes) {
                                         .hasReplay())
                 ? causes.noService(message.attempts.get(0).connection(), true, message.sent, storedBy(message))
                 : Optional.empty();
-    }
-
-    /** Whether a gateway may have reached neither the metadata nor a gateway that has it. */
-    private boolean mayBeIsolated(int gateway, long from, long to) {
-        return faults.hit(gateway, from, to, META_CUT)
-                && (faults.hit(gateway, from, to, PEER_CUT)
-                        || faults.during(ANY, from, to, META_CUT, GATEWAY_CRASHED, GATEWAY_PAUSED, GATEWAY_STOPPED)
-                                .anyMatch(fault -> fault.gateway() != gateway || gateway == ANY));
     }
 
     /** A will is due at the end of its gateway's lease, even if the client still gets answers there. */

@@ -35,6 +35,7 @@ record PacketOrderCheck(History history, Excuses excuses, Verdict verdict) {
                 backlogFirst(session, connection);
             }
             plain.forEach(this::subscribedAtEnd);
+            plain.forEach(this::unsubscribedAtEnd);
         }
     }
 
@@ -151,6 +152,32 @@ record PacketOrderCheck(History history, Excuses excuses, Verdict verdict) {
                                 .or(() -> excuses.causes().noService(connection, true, subscription.requested, begun)),
                         () -> message + " never reached " + subscription + ", whose SUBSCRIBE preceded a DISCONNECT");
             }
+        }
+    }
+
+    /** The same for an UNSUBSCRIBE. */
+    private void unsubscribedAtEnd(Subscription subscription) {
+        Session session = subscription.session;
+        for (Connection connection : session.connections) {
+            if (connection.end != Connection.End.DISCONNECTED
+                    || subscription.cancelRequested < connection.accepted
+                    || subscription.cancelRequested > connection.ended
+                    || subscription.cancelled < connection.ended) {
+                continue;
+            }
+            long ended = connection.ended + SECOND;
+            Optional<Delivery> unwanted = session.deliveries.stream()
+                    .filter(delivery -> delivery.message.isDirect()
+                            && delivery.message.sent > ended
+                            && session.subscriptions.stream()
+                                    .allMatch(each -> each.explains(delivery) == (each == subscription)))
+                    .findFirst();
+            verdict.check(
+                    "unsubscribe-ignored",
+                    unwanted.isEmpty(),
+                    () -> excuses.causes().noService(connection, true, subscription.cancelRequested, ended),
+                    () -> unwanted.orElseThrow() + " for " + subscription
+                            + ", whose UNSUBSCRIBE preceded a DISCONNECT");
         }
     }
 }

@@ -61,6 +61,34 @@ class ConnectionChecksTest {
     }
 
     @Test
+    void excusesASecondConnectionOnlyIfNoGatewayCanTell() {
+        Connection client = story.subscriber("a/+", 1);
+        story.fault(META_CUT, 1, 30);
+        story.cut(1, 2, 30);
+        story.reconnect(client, End.REPLACED, 12);
+        story.pass(2);
+        story.ping(client);
+        assertThat(story.findings()).containsExactly("two-connections");
+        story.cut(1, 0, 30);
+        story.ping(client);
+        assertThat(story.findings()).isEmpty();
+    }
+
+    @Test
+    void wantsConnectionsToOutlastAFailureOfTheMetadata() {
+        Connection client = story.subscriber("a/+", 1);
+        story.fault(META_CUT, ANY, 30);
+        story.pass(20);
+        story.reconnect(client, End.LOST, 0);
+        assertThat(story.findings()).containsExactly("connection-lost");
+        story.fault(META_CUT, 1, 30);
+        Connection other = story.subscriber("a/+", 1);
+        story.pass(20);
+        story.reconnect(other, End.LOST, 0);
+        assertThat(story.checks.judge().counts()).containsEntry("connection-lost excused: LEASE_LOST", 1L);
+    }
+
+    @Test
     void findsALostSession() {
         Connection client = story.subscriber("a/+", 1);
         story.reconnect(client, End.CLOSED, 1).sessionPresent = false;

@@ -53,6 +53,15 @@ class PacketOrderCheckTest {
         assertThat(story.findings()).containsExactly("subscribe-ignored");
     }
 
+    @Test
+    void wantsAnUnsubscribeBeforeADisconnectToTakeEffect() {
+        Connection client = story.subscriber("a/+", 1);
+        Story.session(client).subscriptions.get(0).cancelRequested = story.history.now();
+        Connection next = story.reconnect(client, Connection.End.DISCONNECTED, 2);
+        story.deliver(story.publish("a/1", 1), next);
+        assertThat(story.findings()).containsExactly("unsubscribe-ignored");
+    }
+
     private Subscription subscribe(Connection connection, String filter) {
         Subscription subscription = Story.session(connection).subscribe(filter, 1, connection, story.history.now());
         subscription.granted = story.history.now();

@@ -44,6 +44,10 @@ final class Story {
         faults.add(new Disturbance(kind, gateway, ANY, history.now(), now + seconds * SECOND));
     }
 
+    void cut(int gateway, int other, int seconds) {
+        faults.add(new Disturbance(Disturbance.Kind.PEER_CUT, gateway, other, history.now(), now + seconds * SECOND));
+    }
+
     Connection connect(Profile client) {
         Connection connection = history.newConnection(client, client.home());
         connection.accepted = history.now();
