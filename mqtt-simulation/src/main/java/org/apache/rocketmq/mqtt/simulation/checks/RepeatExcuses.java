@@ -40,7 +40,7 @@ record RepeatExcuses(Limits limits, Disturbances faults, Causes causes) {
     /** For a message that may be in a queue twice. */
     Optional<Excuse> secondCopy(Delivery second) {
         Message message = second.message;
-        boolean atLeastOnce = message.qos < 2 && message.origin == Message.Origin.CLIENT;
+        boolean atLeastOnce = message.qos == 1 && message.origin == Message.Origin.CLIENT;
         return Excuse.BROKER_LOST_ENTRY
                 .when(message.entryDestroyed < second.at)
                 .or(() -> Excuse.BROKER_LOST_MESSAGE.when(message.destroyed))
