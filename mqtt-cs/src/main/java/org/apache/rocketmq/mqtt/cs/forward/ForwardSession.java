@@ -164,6 +164,9 @@ final class ForwardSession implements SessionOwner {
                         .forEach((broker, sent) -> opened.add(new SessionChange.SentAhead(queue, broker, sent)));
             }
         });
+        if (!done.equals(committed)) {
+            opened.flush(() -> {}); // the writer's own timer would add a second interval
+        }
         committed = done;
     }
 
