@@ -157,6 +157,14 @@ final class Cursor {
         return Math.max(startPosition, sentUpTo);
     }
 
+    /** Whether the queue may have another message behind that of the last {@link #peek}. */
+    boolean mayHaveFurther() {
+        MessageWindow window = queue.window();
+        return behind
+                || hasFurtherParts
+                || window.end() - offset + window.early().size() > 1;
+    }
+
     /** Like {@link #nextPosition}, if only messages of QoS 0 from a log position on count. */
     long nextPositionAtMostOnce(long position) {
         long unread = queue.unreadFrom();

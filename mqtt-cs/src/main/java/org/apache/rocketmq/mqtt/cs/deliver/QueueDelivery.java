@@ -195,9 +195,14 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
 
     /** Like {@link #nextPosition}, for the messages of QoS 0 behind one that {@linkplain #needsWindow waits}. */
     long nextPositionAtMostOnce() {
-        return context.receiver.acknowledgesAll()
-                ? Cursor.NONE
-                : Objects.requireNonNull(cursor).nextPositionAtMostOnce(subscription.presentSince(broker));
+        if (context.receiver.acknowledgesAll()) {
+            return Cursor.NONE;
+        }
+        Cursor source = Objects.requireNonNull(cursor);
+        // The first message waits for an overlapping subscription, but later ones of any QoS may be sent with QoS 0.
+        return subscription.granted == Qos.AT_MOST_ONCE && source.mayHaveFurther()
+                ? source.nextPosition()
+                : source.nextPositionAtMostOnce(subscription.presentSince(broker));
     }
 
     boolean isUnreadable() {

@@ -268,6 +268,21 @@ final class OrderAcrossQueuesTest {
     }
 
     @Test
+    void keepsTheOrderOfQos0BehindAnOverlapThatWaitsForTheWindow() {
+        client.subscribe("c/#", 0);
+        client.subscribe("c/1", 1);
+        client.subscribe("a", 0);
+        IntStream.range(0, WINDOW + 1).forEach(number -> gateway.store("c/1", "waits", 1));
+        assertThat(client.payloads()).hasSize(WINDOW);
+
+        gateway.store("c/2", "first", 1);
+        gateway.store("a", "second", 1);
+        client.send(pubAck(1));
+
+        assertThat(client.payloads()).containsExactly("waits", "first", "second");
+    }
+
+    @Test
     void sendsOneCopyWithTheHighestQosForOverlappingFilters_MQTT_3_3_5_1() {
         client.subscribe("c/#", 0);
         client.subscribe("c/1", 1);
