@@ -117,6 +117,8 @@ public final class FakePorts {
 
     public volatile boolean fencesWills;
 
+    
+
     /** The clients whose wills are discarded, or due to another node. */
     public final Set<ClientId> foreignWills = ConcurrentHashMap.newKeySet();
 
@@ -291,6 +293,17 @@ public final class FakePorts {
         @Override
         public CompletionStage<Boolean> isDueHere(Claim claim) {
             return CompletableFuture.completedStage(!foreignWills.contains(claim.client()));
+        }
+
+        @Override
+        public CompletionStage<Void> discardDue(Claim ended) {
+            metadata.due().stream().filter(will -> will.claim().equals(ended)).toList().forEach(metadata::published);
+            return CompletableFuture.completedStage(null);
+        }
+
+        @Override
+        public CompletionStage<Boolean> isDueAfterTakeover(Claim ended) {
+            return CompletableFuture.completedStage(metadata.due().stream().anyMatch(will -> will.claim().equals(ended)));
         }
 
         @Override

@@ -7,7 +7,7 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 /** A store of wills that decides whether a node may still publish one. Safe for any thread; stages fail with RETRY. */
 public interface FencedWills {
 
-    /** False during an upgrade from a release without the other methods. */
+    /** False during an upgrade from a release without {@link #discard} and {@link #isDueHere}. */
     boolean isFencing();
 
     /** Deletes the will of a claim, also if it has become due. Call this after a DISCONNECT [MQTT-3.14.4-3]. */
@@ -15,4 +15,10 @@ public interface FencedWills {
 
     /** False if the will was discarded or published before this call, or is due to another node or run. */
     CompletionStage<Boolean> isDueHere(Claim claim);
+
+    /** Deletes the will of a claim that has ended. It needs no fencing. */
+    CompletionStage<Void> discardDue(Claim ended);
+
+    /** Like {@link #isDueHere}, for a claim that one of this node has ended. It needs no fencing, but a log entry. */
+    CompletionStage<Boolean> isDueAfterTakeover(Claim ended);
 }

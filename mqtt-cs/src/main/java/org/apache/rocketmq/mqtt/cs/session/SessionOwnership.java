@@ -457,7 +457,7 @@ public final class SessionOwnership {
             if (mayLackLease && !progress.isEmpty()) {
                 endClaim("changes of " + client, held, () -> release(held, progress));
             } else {
-                unwritten.ended(held);
+                claimEnded(held);
             }
             return;
         }
@@ -524,7 +524,12 @@ public final class SessionOwnership {
     private void endClaim(String what, Claim held, Supplier<CompletionStage<Void>> write) {
         CompletionStage<Void> unused = node.pendingWrites()
                 .add(what, () -> node.store().afterAdmissions(client, loop, write))
-                .whenComplete((done, fault) -> unwritten.ended(held));
+                .whenComplete((done, fault) -> claimEnded(held));
+    }
+
+    private void claimEnded(Claim held) {
+        unwritten.ended(held);
+        node.wills().claimEnded(held, loop);
     }
 
     private CompletionStage<Void> release(Claim held, List<SessionChange> last) {

@@ -51,7 +51,7 @@ public final class WillPublisher {
     private static final Logger LOG = LoggerFactory.getLogger(WillPublisher.class);
     private static final Backoff PAUSES = new Backoff(200, 1_000);
 
-    /** Only with a store that cannot discard a will. */
+    /** For gateways of earlier releases and stores of plug-ins, with which only the answer to a takeover tells. */
     private static final Duration DISCARD_MEMORY = Duration.ofSeconds(10);
 
     private final Host host;
@@ -112,7 +112,7 @@ public final class WillPublisher {
     CompletionStage<Void> publishOvertaken(DueWill will, CompletionStage<Void> closed, EventExecutor loop) {
         CompletionStage<Boolean> isDue = closed.thenCompose(done -> Retry.on(loop, PAUSES)
                 .run(failures ->
-                        isDiscarded(will) ? CompletableFuture.completedStage(fence() == null) : isDueHere(will)));
+                        isDiscarded(will) ? CompletableFuture.completedStage(fence() == null) : isDueAfterTakeover(will)));
         CompletionStage<Void> unused = publish(
                 will,
                 () -> isDue.thenCompose(
@@ -128,6 +128,12 @@ public final class WillPublisher {
     private CompletionStage<Boolean> isDueHere(DueWill will) {
         FencedWills fence = fence();
         return fence == null ? CompletableFuture.completedStage(true) : fence.isDueHere(will.claim());
+    }
+
+    private CompletionStage<Boolean> isDueAfterTakeover(DueWill will) {
+        return due instanceof FencedWills store && !store.isFencing()
+                ? store.isDueAfterTakeover(will.claim())
+                : isDueHere(will);
     }
 
     private boolean isDiscarded(DueWill will) {
@@ -155,6 +161,15 @@ public final class WillPublisher {
         } else {
             CompletionStage<Void> unused =
                     Retry.on(loop, PAUSES).run(failures -> fence.discard(claim)).thenRun(forget);
+        }
+    }
+
+    /** Without fencing, the store learns of a {@link #discard} only now. The client's next gateway may not reach this one. */
+    void claimEnded(Claim claim, EventExecutor loop) {
+        if (discardedEpoch(claim.client()) == claim.epoch()
+                && due instanceof FencedWills store
+                && !store.isFencing()) {
+            CompletionStage<Void> unused = Retry.on(loop, PAUSES).run(failures -> store.discardDue(claim));
         }
     }
 

@@ -130,4 +130,16 @@ final class DiscardedWillTest {
         connectWithWill(CLEAN);
         assertThat(publishedAfter(returnAt(gateway))).containsExactly("will");
     }
+
+    @Test
+    void theMetadataTellsOfADisconnectIfTheGatewaysAreApart() {
+        leaveBehindAnUnsubscribe();
+        fakes.cluster.cut("here", "there");
+
+        TestClient back = returnAt("there");
+        fakes.routes.addPeerElsewhere(new ClientId("device"), "there");
+        fakes.routes.removePeerElsewhere(new ClientId("device"), "there");
+
+        assertThat(publishedAfter(back)).isEmpty();
+    }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.client;
 
+import org.apache.rocketmq.mqtt.meta.command.Result;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -225,6 +226,18 @@ final class MetaWillStore implements WillStore, UntriedWills, FencedWills {
     public CompletionStage<Boolean> isDueHere(Claim claim) {
         return meta.ask(new Query.FindDueWill(node, incarnation.getAsLong(), claim.epoch()))
                 .thenApply(answer -> !((Answer.WillPage) answer).wills().isEmpty());
+    }
+
+    @Override
+    public CompletionStage<Void> discardDue(Claim ended) {
+        return meta.done(new Command.WillPublished(ended), Category.RETRY).thenApply(outcome -> null);
+    }
+
+    /** A second end of a claim changes nothing, and returns the will that the node got at the first. */
+    @Override
+    public CompletionStage<Boolean> isDueAfterTakeover(Claim ended) {
+        return meta.done(new Command.EndSession(node, ended, List.of()), Category.RETRY)
+                .thenApply(outcome -> ((Result.Ended) outcome.result()).due() != null);
     }
 
     private synchronized CompletionStage<Void> gather() {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.run;
 
+import java.util.TreeMap;
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -77,15 +79,41 @@ final class HandoverTest {
         assertThat(count(outcome, "mqtt_store_route_requests")).isOne();
     }
 
+    @Test
+    void aDisconnectDiscardsTheWillInEarlierFormatsIfTheGatewaysAreApart() {
+        Profile device = new Profile("device", Profile.Protocol.MQTT5, 0, Profile.LASTING, 10, 20, 1, 0);
+        Duration leaves = FAULT_AT.plusSeconds(1);
+
+        Outcome outcome = run(
+                compatibleWith("9dc8cae3"),
+                device,
+                new NetworkFault(
+                        FAULT_AT, Target.gateway(0), List.of(Target.gateway(1)), NetworkFault.How.PARTITION, THREE_LEASES),
+                // The DISCONNECT waits for a SUBACK, and that for the lease of this gateway.
+                new ServerFault(FAULT_AT, Target.gateway(2), ServerFault.How.CRASH, THREE_LEASES),
+                new ClientStep(leaves, new Action.Subscribe(device, "a/new", 1, List.of())),
+                new ClientStep(leaves.plusMillis(1), new Action.Leave(device, Connection.End.DISCONNECTED, 100, 1)));
+
+        assertThat(outcome.findings()).isEmpty();
+    }
+
+    private static Variant compatibleWith(String release) {
+        return new Variant(Variant.plain().brokers(), new TreeMap<>(Map.of("compatibleWith", release)));
+    }
+
     private static long count(Outcome outcome, String name) {
         return outcome.counts().getOrDefault(name, 0L);
     }
 
     private static Outcome run(Profile reader, Step... story) {
+        return run(Variant.plain(), reader, story);
+    }
+
+    private static Outcome run(Variant variant, Profile reader, Step... story) {
         List<Step> steps = new ArrayList<>();
         steps.add(new ClientStep(Plans.BEGIN, new Action.Subscribe(reader, "a/x", 1, List.of())));
         steps.add(new ClientStep(FAULT_AT.minusMillis(200), new Action.Publish(WRITER, Content.of("a/x", 1))));
         steps.addAll(List.of(story));
-        return Run.of(new Plan<>(1, Variant.plain(), steps));
+        return Run.of(new Plan<>(1, variant, steps));
     }
 }
