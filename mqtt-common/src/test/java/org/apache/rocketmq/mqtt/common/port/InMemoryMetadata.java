@@ -46,6 +46,9 @@ import org.jspecify.annotations.Nullable;
 public final class InMemoryMetadata
         implements SessionStore, SessionParking, DrainedWills, WillStore, RetainedStore, Bookmarks {
 
+    /** As with {@code compatibleWith=d44a9946}. */
+    public volatile boolean hasFormerFormats;
+
     private final InMemoryRoutes routes;
     private final Map<ClientId, InMemorySession> sessions = new HashMap<>();
     private final Map<ClientId, String> elsewhere = new HashMap<>();
@@ -116,12 +119,12 @@ public final class InMemoryMetadata
         sessions.put(client, now);
         long fenced = before == null || before.released || before.seal != null ? 0 : before.claim.epoch();
         return CompletableFuture.completedStage(
-                new Claimed(claim, present, now.state, overtaken, previousNode(client), fenced));
+                new Claimed(claim, present, now.state, overtaken, previousNode(client), hasFormerFormats ? Claimed.UNKNOWN : fenced));
     }
 
     @Override
     public boolean storesSentAhead() {
-        return true;
+        return !hasFormerFormats;
     }
 
     private @Nullable String previousNode(ClientId client) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
+import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import static org.apache.rocketmq.mqtt.common.internal.Codec.FLAG;
 import static org.apache.rocketmq.mqtt.common.internal.Codec.I64;
 import static org.apache.rocketmq.mqtt.common.internal.Codec.U16;
@@ -23,7 +24,8 @@ import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 /**
  * The changes of a session that were not written when a claim ended, and their format in the answer to a takeover.
  *
- * @param epoch epoch of that claim. Only the claim that has fenced it may apply the changes
+ * @param epoch epoch of that claim. Only the claim that has fenced it may apply the changes. {@link Claimed#UNKNOWN}
+ *     if the store does not tell that, and the node knows that the asking claim has fenced it
  * @param disconnected epoch of the client's last claim whose will a DISCONNECT has discarded; 0 if there is none
  */
 record LastChanges(long epoch, List<SessionChange> changes, long disconnected) {
@@ -31,6 +33,9 @@ record LastChanges(long epoch, List<SessionChange> changes, long disconnected) {
     LastChanges(long epoch, List<SessionChange> changes) {
         this(epoch, changes, 0);
     }
+
+    /** The only change after a DISCONNECT that sets the session expiry to 0. */
+    static final SessionChange SESSION_ENDS = new SessionChange.ExpiresAfter(0);
 
     /** Also the empty answer of a gateway of an earlier release. */
     static final LastChanges NONE = new LastChanges(0, List.of());
@@ -74,7 +79,7 @@ record LastChanges(long epoch, List<SessionChange> changes, long disconnected) {
 
     /** The changes, if they belong to the claim with the given epoch. */
     List<SessionChange> of(long fencedEpoch) {
-        return epoch == fencedEpoch ? changes : List.of();
+        return epoch == fencedEpoch || epoch == Claimed.UNKNOWN ? changes : List.of();
     }
 
     Payload encode() {

@@ -51,7 +51,7 @@ public final class SessionOwnership {
     private static final Backoff OCCUPIED_PAUSES = new Backoff(250, 250);
     private static final CompletionStage<List<SessionChange>> NO_CHANGES = CompletableFuture.completedStage(List.of());
 
-    private static final SessionChange SESSION_ENDS = new SessionChange.ExpiresAfter(0);
+    
 
     private final NodeServices node;
     private final UnwrittenChanges unwritten;
@@ -294,7 +294,7 @@ public final class SessionOwnership {
                 last -> {
                     if (!ended) {
                         inherited = NO_CHANGES; // frees the memory
-                        onDone.accept(last.contains(SESSION_ENDS) ? emptied(claimed) : new Owned(claimed, last));
+                        onDone.accept(last.contains(LastChanges.SESSION_ENDS) ? emptied(claimed) : new Owned(claimed, last));
                     }
                 },
                 fault -> failed(fault, onFailure));
@@ -448,7 +448,7 @@ public final class SessionOwnership {
                 isStored ? node.takeovers().sends.addIfUnfinished(registered.permit, unsaved) : unsaved;
         boolean endsSession = newExpirySeconds != null && newExpirySeconds == 0;
         List<SessionChange> progress = withoutOffsets(changes);
-        unwritten.closed(held, endsSession ? List.of(SESSION_ENDS) : progress);
+        unwritten.closed(held, endsSession ? List.of(LastChanges.SESSION_ENDS) : progress);
         node.registry().remove(registered);
         if (reason.isClaimLost()) {
             // After the end of a lease, the client's next gateway may not reach this one.

@@ -102,7 +102,8 @@ public final class Takeovers implements RouteListener {
         Claim claim = endsAll ? new Claim(asked.client(), Long.MAX_VALUE) : asked;
         return registry.disconnectOlder(claim, node)
                 .thenCompose(closed -> whenStored(sends.settledBefore(claim)))
-                .thenCombine(unwritten.before(claim), (closed, last) -> {
+                .thenCombine(unwritten.before(claim), (closed, kept) -> {
+                    LastChanges last = endsAll || sessions.storesSentAhead() ? kept : ofFenced(claim, kept, false);
                     long disconnected = wills.discardedEpoch(claim.client());
                     Payload answer = new LastChanges(last.epoch(), last.changes(), disconnected).encode();
                     if (answer.size() <= MAX_ANSWER_BYTES) {
@@ -124,6 +125,14 @@ public final class Takeovers implements RouteListener {
     /** Lets messages precede those of the client's next connection, but a slow broker must not keep the client out. */
     CompletionStage<Void> whenStored(CompletionStage<Void> messages) {
         return host.within(patience, messages).exceptionally(late -> null);
+    }
+
+    /** A session must end with its DISCONNECT also if the store does not tell the fenced claim [MQTT5-3.1.2-23]. */
+    private LastChanges ofFenced(Claim later, LastChanges last, boolean isHere) {
+        return last.changes().contains(LastChanges.SESSION_ENDS)
+                        && unwritten.isDirectlyFollowed(new Claim(later.client(), last.epoch()), isHere)
+                ? new LastChanges(Claimed.UNKNOWN, last.changes())
+                : last;
     }
 
     static Payload encode(Claim claim) {
@@ -244,15 +253,20 @@ public final class Takeovers implements RouteListener {
      * @return completes on any thread; never fails
      */
     CompletionStage<List<SessionChange>> inherited(Claimed claimed, CompletionStage<LastChanges> elsewhere) {
-        long fenced = fencedEpoch(claimed);
-        if (!claimed.isPresent() || fenced == 0) {
+        if (!claimed.isPresent() || claimed.fencedEpoch() == 0) {
             return CompletableFuture.completedStage(List.of());
         }
-        return (claimed.previousNode() == null ? unwritten.before(claimed.claim()) : elsewhere)
+        long fenced = fencedEpoch(claimed);
+        if (claimed.previousNode() != null) {
+            return elsewhere.thenApply(last -> last.of(fenced));
+        }
+        return unwritten
+                .before(claimed.claim())
+                .thenApply(last -> claimed.fencedEpoch() == Claimed.UNKNOWN ? ofFenced(claimed.claim(), last, true) : last)
                 .thenApply(last -> last.of(fenced));
     }
 
-    /** If the store of a plug-in does not tell, only a connection that is still open here can have changes. */
+    /** If the store does not tell, only a connection that is still open here passes its progress on. */
     private long fencedEpoch(Claimed claimed) {
         if (claimed.fencedEpoch() != Claimed.UNKNOWN) {
             return claimed.fencedEpoch();
@@ -270,6 +284,7 @@ public final class Takeovers implements RouteListener {
     /** The metadata reports the client at another node. */
     @Override
     public void joined(ClientId client, String node) {
+        unwritten.claimedElsewhere(client);
         registry.disconnect(client, node);
     }
 }

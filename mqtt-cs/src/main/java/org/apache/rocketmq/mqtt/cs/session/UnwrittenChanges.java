@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
+import org.jspecify.annotations.Nullable;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +30,7 @@ final class UnwrittenChanges {
     private static final int BYTES_PER_CHANGE = 80;
     private static final int BYTES_PER_LOG_POSITION = 24;
 
-    private final ConcurrentNavigableMap<Claim, CompletableFuture<List<SessionChange>>> byClaim =
+    private final ConcurrentNavigableMap<Claim, Last> byClaim =
             new ConcurrentSkipListMap<>(
                     Comparator.comparing((Claim claim) -> claim.client().value())
                             .thenComparingLong(Claim::epoch));
@@ -45,12 +46,27 @@ final class UnwrittenChanges {
 
     private record Kept(Claim claim, long bytes) {}
 
+    private static final class Last {
+        final CompletableFuture<List<SessionChange>> changes = new CompletableFuture<>();
+        volatile boolean hasEnded;
+
+        /** Whether another node has claimed the client since. */
+        volatile boolean isFollowedElsewhere;
+
+        /** Whether this node has requested a claim after this one was over, or has ended a later one. */
+        volatile boolean isFollowedHere;
+    }
+
     UnwrittenChanges(long maxBytes) {
         this.maxBytes = maxBytes;
     }
 
     /** A claim is requested. The caller completes the result after {@link #claimed}, or after a failure. */
     CompletableFuture<Void> claimRequested(ClientId client, boolean cleanStart) {
+        Map.Entry<Claim, Last> last = entryBefore(new Claim(client, Long.MAX_VALUE));
+        if (last != null && (last.getValue().hasEnded || last.getValue().isFollowedElsewhere)) {
+            last.getValue().isFollowedHere = true;
+        }
         CompletableFuture<Void> answered = new CompletableFuture<>();
         if (cleanStart) {
             return answered; // it has no changes to pass on, so no question waits for it
@@ -62,22 +78,48 @@ final class UnwrittenChanges {
 
     /** This node has the claim of a stored session. {@link #closed} and {@link #ended} must follow. */
     void claimed(Claim claim) {
-        byClaim.put(claim, new CompletableFuture<>());
+        byClaim.put(claim, new Last());
+    }
+
+    void claimedElsewhere(ClientId client) {
+        Map.Entry<Claim, Last> last = entryBefore(new Claim(client, Long.MAX_VALUE));
+        if (last != null) {
+            last.getValue().isFollowedElsewhere = true;
+        }
+    }
+
+    /**
+     * For a store that does not tell which claim a later one has fenced.
+     *
+     * @param isHere whether the later claim is of this node
+     * @return false if another claim may have come between the two
+     */
+    boolean isDirectlyFollowed(Claim earlier, boolean isHere) {
+        Last last = byClaim.get(earlier);
+        return last != null && !last.isFollowedHere && !(isHere && last.isFollowedElsewhere);
     }
 
     /** The session of a claim has stopped changing. Ignores claims without a stored session, like {@link #ended}. */
     void closed(Claim claim, List<SessionChange> unwritten) {
-        CompletableFuture<List<SessionChange>> last = byClaim.get(claim);
+        Last last = byClaim.get(claim);
         if (last != null) {
-            last.complete(unwritten);
+            last.changes.complete(unwritten);
         }
     }
 
     /** The claim has ended in the metadata, with its changes or through a later claim. */
     void ended(Claim claim) {
         closed(claim, List.of()); // if it has failed before that, the next claim must not wait forever
-        CompletableFuture<List<SessionChange>> last = byClaim.get(claim);
-        List<SessionChange> changes = last == null ? List.of() : last.getNow(List.of());
+        Last last = byClaim.get(claim);
+        if (last == null) {
+            return;
+        }
+        last.hasEnded = true;
+        Map.Entry<Claim, Last> earlier = entryBefore(claim);
+        if (earlier != null) {
+            earlier.getValue().isFollowedHere = true;
+        }
+        List<SessionChange> changes = last.changes.getNow(List.of());
         if (changes.isEmpty()) {
             byClaim.remove(claim);
             return;
@@ -113,10 +155,14 @@ final class UnwrittenChanges {
     }
 
     private CompletionStage<LastChanges> knownBefore(Claim later) {
-        Map.Entry<Claim, CompletableFuture<List<SessionChange>>> last = byClaim.lowerEntry(later);
-        return last == null || !last.getKey().client().equals(later.client())
+        Map.Entry<Claim, Last> last = entryBefore(later);
+        return last == null
                 ? CompletableFuture.completedStage(LastChanges.NONE)
-                : last.getValue()
-                        .thenApply(changes -> new LastChanges(last.getKey().epoch(), changes));
+                : last.getValue().changes.thenApply(changes -> new LastChanges(last.getKey().epoch(), changes));
+    }
+
+    private Map.@Nullable Entry<Claim, Last> entryBefore(Claim later) {
+        Map.Entry<Claim, Last> last = byClaim.lowerEntry(later);
+        return last != null && last.getKey().client().equals(later.client()) ? last : null;
     }
 }

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
+import org.junit.jupiter.api.Test;
+import java.util.List;
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -68,8 +71,9 @@ final class EndedSessionTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void startsWithoutTheSession(boolean isElsewhere) {
+    @CsvSource({"false, false", "true, false", "false, true", "true, true"})
+    void startsWithoutTheSession(boolean isElsewhere, boolean hasFormerFormats) {
+        fakes.metadata.hasFormerFormats = hasFormerFormats;
         TestClient device = here.open();
         device.send(Bytes5.resume("device", Bytes5.sessionExpiry(60)), Bytes5.subscribe(1, "a", 1));
         here.store("a", "in-flight", 1);
@@ -91,6 +95,49 @@ final class EndedSessionTest {
         TestClient again = resume(next);
         assertThat(again.received()).containsExactly("CONNACK 0 present");
         again.drop();
+        settle();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void keepsASessionThatBeganElsewhereAfterTheEnd(boolean isReleaseLate) {
+        fakes.metadata.hasFormerFormats = true;
+        ClientId id = new ClientId("device");
+        TestClient device = here.open();
+        device.send(Bytes5.resume("device", Bytes5.sessionExpiry(60)));
+        if (isReleaseLate) {
+            fakes.releases.shut();
+        }
+        device.send(Bytes5.disconnect(0, Bytes5.sessionExpiry(0)));
+        fakes.metadata.claim(id, false, null).thenCompose(other -> fakes.metadata.release(other.claim(), List.of()));
+        if (isReleaseLate) {
+            fakes.routes.addPeerElsewhere(id, "there");
+            fakes.routes.removePeerElsewhere(id, "there");
+        }
+
+        TestClient back = resume(here);
+        fakes.releases.open();
+
+        assertThat(back.received()).containsExactly("CONNACK 0 present");
+    }
+
+    @Test
+    void keepsALaterSessionOfTheSameGateway() {
+        fakes.metadata.hasFormerFormats = true;
+        TestClient device = here.open();
+        device.send(Bytes5.resume("device", Bytes5.sessionExpiry(60)));
+        fakes.releases.shut();
+        device.send(Bytes5.disconnect(0, Bytes5.sessionExpiry(0)));
+        TestClient second = resume(here);
+        fakes.releases.open();
+        second.drop();
+        settle();
+        fakes.metadata.claimedElsewhere(new ClientId("device"), "here");
+
+        TestClient third = resume(there);
+
+        assertThat(third.received()).containsExactly("CONNACK 0 present");
+        third.drop();
         settle();
     }
 }
