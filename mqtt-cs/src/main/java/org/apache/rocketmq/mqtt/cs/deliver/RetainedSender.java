@@ -75,6 +75,9 @@ public final class RetainedSender extends MessageSource {
     /** A page is being read or waits for a retry, even if its query has ended meanwhile. */
     private boolean reading;
 
+    /** Since when no read of a page has succeeded, in nanoseconds; null if none is needed. */
+    private @Nullable Long unansweredSince;
+
     private Duration retryDelay;
     private @Nullable Future<?> retry;
 
@@ -241,6 +244,14 @@ public final class RetainedSender extends MessageSource {
                 });
     }
 
+    /** How long the store has not answered; null unless messages of the subscription wait for it. */
+    @Nullable
+    Duration waitForStore(QueueSubscription subscription) {
+        return reading && unansweredSince != null && !subscription.retainedQueries.isEmpty()
+                ? Duration.ofNanos(context.loop.executor.ticker().nanoTime() - unansweredSince)
+                : null;
+    }
+
     boolean hasQueries() {
         return !withPage.isEmpty() || !withoutPage.isEmpty();
     }
@@ -320,6 +331,7 @@ public final class RetainedSender extends MessageSource {
         if (query == withoutPage.peek() && retry != null) {
             retry.cancel(false);
             retry = null;
+            unansweredSince = null;
             reading = false;
         }
         if (withPage.remove(query) || withoutPage.remove(query)) {
@@ -452,6 +464,9 @@ public final class RetainedSender extends MessageSource {
             return false;
         }
         reading = true;
+        if (unansweredSince == null) {
+            unansweredSince = context.loop.executor.ticker().nanoTime();
+        }
         query.pauseLive();
         context.call(
                 () -> find(query, pageLimit(query.subscription)),
@@ -490,6 +505,7 @@ public final class RetainedSender extends MessageSource {
         } else { // the query has ended
             found.release();
         }
+        unansweredSince = null;
         retryDelay = context.loop.settings.retryMin();
         readDone();
     }
@@ -497,6 +513,7 @@ public final class RetainedSender extends MessageSource {
     private void retryLater(RetainedQuery query, Throwable fault) {
         query.resumeLive();
         if (withoutPage.isEmpty()) {
+            unansweredSince = null;
             reading = false;
             return;
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -242,6 +243,13 @@ public final class SessionDelivery {
     /** The same, unless the metadata does not answer: clients continue without it. */
     public boolean sendsRetainedSoon() {
         return retained != null && retained.hasQueries() && !retained.isStoreSilent();
+    }
+
+    /** How long retained messages of a subscription have waited for their store; null if none does, or the client has no room. */
+    public @Nullable Duration retainedWait(QueueSubscription subscription) {
+        return retained == null || window.room() == 0 || context.output.isCongested()
+                ? null
+                : retained.waitForStore(subscription);
     }
 
     /** How many messages are in the light queues behind the last ones that were read. */

@@ -159,8 +159,8 @@ final class PacketOrder {
             }
             return !published || areKnownMessagesSent();
         }
-        if (input instanceof Packet.Unsubscribe) {
-            return !isStoring && !isSubscribing && areKnownMessagesSent();
+        if (input instanceof Packet.Unsubscribe unsubscribe) {
+            return !isStoring && !isSubscribing && areKnownMessagesSent() && areRetainedSent(unsubscribe);
         }
         if (input instanceof Packet.Ack ack && ack.type() == PacketType.PUBREL) {
             return !isStoring || !session.publishes.awaitsPubRec(ack.packetId());
@@ -192,6 +192,16 @@ final class PacketOrder {
                     () -> !connection.hasInputEnded());
         }
         return known == KnownMessages.SENT;
+    }
+
+    /** The wait for known messages does not outlast a failure of the metadata, so it begins again. */
+    private boolean areRetainedSent(Packet.Unsubscribe packet) {
+        if (connection.hasInputEnded()
+                || !session.subscribes.awaitsRetained(packet.filters())) {
+            return true;
+        }
+        known = KnownMessages.NOT_AWAITED;
+        return areKnownMessagesSent();
     }
 
     private int sizeOf(Object input) {

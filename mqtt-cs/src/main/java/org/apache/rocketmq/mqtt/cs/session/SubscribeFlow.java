@@ -96,6 +96,27 @@ final class SubscribeFlow {
                 .anyMatch(request -> request.wanted.filter().matches(topic));
     }
 
+    /**
+     * Whether retained messages of these filters are still being read, so that an UNSUBSCRIBE must wait. If that takes
+     * as long as a SUBSCRIBE may, the connection is closed.
+     */
+    boolean awaitsRetained(List<TopicFilter> filters) {
+        for (TopicFilter filter : filters) {
+            SubscriptionState subscription = subscriptions.find(filter);
+            Duration wait = subscription == null || subscription.delivery == null
+                    ? null
+                    : delivery.retainedWait(subscription.delivery);
+            if (wait != null) {
+                if (wait.compareTo(settings.metadataTimeout().multipliedBy(MAX_WAITS)) >= 0) {
+                    connection.execute(() ->
+                            connection.close(DisconnectReason.SUBSCRIBE_FAILED, "its retained messages cannot be read"));
+                }
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** The packet waits behind others, and that counts towards its deadline. */
     void onQueued(Subscribe packet) {
         PendingSubscribe pending = new PendingSubscribe(packet, this::decided);

@@ -634,4 +634,34 @@ final class PacketOrderTest {
         assertThat(client.received()).containsExactly("PUBACK 2");
         open(fakes.finds);
     }
+
+    @Test
+    void anUnsubscribeFollowsRetainedMessagesThatWaitForTheMetadata() {
+        unsubscribeWithoutMetadata();
+        passMetadataTimeouts(2);
+        assertThat(client.received()).isEmpty();
+
+        open(fakes.finds);
+
+        assertThat(client.received()).containsExactly("PUBLISH q0 retain a kept", "UNSUBACK 2");
+    }
+
+    @Test
+    void anUnsubscribeClosesTheConnectionIfRetainedMessagesCannotBeRead() {
+        unsubscribeWithoutMetadata();
+
+        passMetadataTimeouts(6);
+
+        assertThat(client.received()).isEmpty();
+        assertThat(client.isOpen()).isFalse();
+        open(fakes.finds);
+    }
+
+    private void unsubscribeWithoutMetadata() {
+        client.send(retain("a", "kept"));
+        fakes.finds.shut();
+        client.send(subscribe(1, "a", 0), unsubscribe(2, "a"));
+        passMetadataTimeouts(1);
+        assertThat(client.received()).containsExactly("SUBACK 1 [0]");
+    }
 }
