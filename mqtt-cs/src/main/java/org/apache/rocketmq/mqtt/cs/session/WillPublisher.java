@@ -62,6 +62,7 @@ public final class WillPublisher {
     private final PauseDetector pauses;
     private final PendingWrites pendingWrites;
     private final Counter refused;
+    private final WillRepeats repeats = new WillRepeats(Duration.ofMillis(PAUSES.longestMillis()));
 
     /** Wills that are being published. */
     private final Map<Claim, CompletableFuture<Void>> publishing = new ConcurrentHashMap<>();
@@ -262,7 +263,9 @@ public final class WillPublisher {
         Message message = will.will().message(will.claim().client(), host.millis());
 
         return Retry.on(loop, PAUSES)
-                .run(failures -> storeIfDue(will, message, attempts.apply(failures)))
+                .run(failures -> failures == 0
+                        ? storeIfDue(will, message, attempts.apply(0))
+                        : repeats.run(loop, () -> storeIfDue(will, message, attempts.apply(failures))))
                 .exceptionallyCompose(fault -> {
                     if (GatewayException.of(fault).category() == Category.RETRY) {
                         return CompletableFuture.failedStage(fault); // this node stops, and another one publishes it

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.model.Will;
 import static org.apache.rocketmq.mqtt.cs.Bytes.connect;
 import static org.apache.rocketmq.mqtt.cs.Bytes.disconnect;
 import static org.apache.rocketmq.mqtt.cs.Bytes.text;
@@ -108,5 +112,33 @@ final class FencedWillTest {
         gateway.pass(Duration.ofSeconds(1));
         assertThat(fakes.lookedFor).hasValue(1);
         assertThat(fakes.store.appended()).hasSize(1);
+    }
+
+    @Test
+    void repeatsFewOfManyWillsWhileTheStoreIsAway() {
+        Will will = new Will(new TopicName("status"), Payload.ofUtf8("offline"), Qos.AT_MOST_ONCE, false);
+        int count = 10 * WillRepeats.MOST;
+        device.send(disconnect());
+        for (int i = 0; i < count; i++) {
+            fakes.metadata.claim(new ClientId("device-" + i), true, will);
+        }
+        gateway.publishDueWills();
+        fakes.appends.breakDown();
+        fakes.metadata.nodeDied();
+        passSeconds(3);
+
+        fakes.lookedFor.set(0);
+        passSeconds(5);
+        assertThat(fakes.lookedFor).hasValueBetween(1, 5 * WillRepeats.MOST);
+
+        fakes.appends.repair();
+        passSeconds(1);
+        assertThat(fakes.store.appended()).hasSize(count);
+    }
+
+    private void passSeconds(int seconds) {
+        for (int i = 0; i < 10 * seconds; i++) {
+            gateway.pass(Duration.ofMillis(100));
+        }
     }
 }
