@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.port;
 
+import org.apache.rocketmq.mqtt.common.internal.LeaseRenewals;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -130,12 +131,13 @@ public final class InMemoryCluster {
     }
 
     /** The view of one node. */
-    public final class Member implements Nodes, Peers, Duties {
+    public final class Member implements Nodes, Peers, Duties, LeaseRenewals {
 
         private final Node node;
         private final Set<Feature> features;
         private final List<Runnable> listeners = new ArrayList<>();
         private final List<Consumer<String>> links = new ArrayList<>();
+        private final List<Runnable> renewals = new ArrayList<>();
         private final Map<Service, Handler> handlers = new HashMap<>();
         private final Map<String, Duty> duties = new HashMap<>();
         private boolean sure = true;
@@ -185,6 +187,14 @@ public final class InMemoryCluster {
         /** Simulates that this node's lease is or is not certainly valid. */
         public void leaseIsSure(boolean now) {
             sure = now;
+            if (now) {
+                renewals.forEach(Runnable::run);
+            }
+        }
+
+        @Override
+        public void onRenewal(Runnable listener) {
+            renewals.add(listener);
         }
 
         @Override

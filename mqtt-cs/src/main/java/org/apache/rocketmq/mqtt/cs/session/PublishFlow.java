@@ -66,7 +66,7 @@ final class PublishFlow {
     private final ConnectSettings settings;
     private final SessionMeters meters;
     private final PauseDetector pauses;
-    private final Nodes nodes;
+    private final LeaseWaiters leaseWaiters;
     private final EarlierSends earlierSends;
     private final Origin.Published origin;
     private final PublishStore store;
@@ -85,8 +85,7 @@ final class PublishFlow {
     private long keys;
     private UnfinishedSends unfinished = UnfinishedSends.NONE;
 
-    /** Null until the client repeats a message of an earlier connection. */
-    private @Nullable CompletableFuture<Void> earlierSent;
+    
     /** Null until a persistent session publishes at QoS 2. */
     private @Nullable RecordQueue records;
     /** Waiting messages that are being retained: see {@link #retainAhead}. Null while there was none. */
@@ -122,7 +121,7 @@ final class PublishFlow {
         this.observer = node.observer();
         this.store = node.store();
         this.permissions = node.permissions();
-        this.nodes = node.ports().nodes();
+        this.leaseWaiters = node.leaseWaiters();
         this.earlierSends = node.takeovers().sends;
         this.pauses = node.ports().pauses();
         this.tracer = node.ports().tracer();
@@ -185,6 +184,12 @@ final class PublishFlow {
     /** The client has ended a clean session, so its next connection must not withdraw the messages that follow. */
     void willNotBeSentAgain() {
         permit = new PublishPermit();
+    }
+
+    void close() {
+        if (records != null) {
+            records.close();
+        }
     }
 
     void onPublish(Publish publish) {
@@ -283,7 +288,7 @@ final class PublishFlow {
             records = new RecordQueue(
                     connection,
                     settings.metadataTimeout(),
-                    () -> nodes.isLeaseSure() && (earlierSent == null || earlierSent.isDone()));
+                    leaseWaiters);
         }
         return records;
     }
@@ -358,8 +363,8 @@ final class PublishFlow {
         if (writer.isStored()) {
             if (isNew) {
                 writer.add(new SessionChange.Received(packetId, key));
-            } else if (earlierSent == null) {
-                earlierSent = awaitUnfinished().toCompletableFuture();
+            } else {
+                records().awaitEarlier(this::awaitUnfinished);
             }
             CompletionStage<Void> recorded = isNew
                     ? writer.flush().exceptionallyCompose(PublishFlow::withdrawn)

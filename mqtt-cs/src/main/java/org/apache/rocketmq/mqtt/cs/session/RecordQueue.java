@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
+import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
@@ -16,7 +17,7 @@ import java.util.function.Supplier;
  */
 final class RecordQueue {
 
-    private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
+    
 
     private final ArrayDeque<Entry> waiting = new ArrayDeque<>(0);
 
@@ -25,7 +26,11 @@ final class RecordQueue {
 
     private final ClientConnection connection;
     private final Duration patience;
-    private final BooleanSupplier isOnlyWriter;
+    private final LeaseWaiters lease;
+    private final Runnable wake;
+
+    /** Null until the client repeats a message of an earlier connection. */
+    private @Nullable CompletableFuture<Void> earlierSent;
 
     private static final class Entry {
         final CompletableFuture<Void> first = new CompletableFuture<>();
@@ -33,10 +38,19 @@ final class RecordQueue {
     }
 
     /** @param patience after this time, messages of QoS 0 and 1 continue without the metadata */
-    RecordQueue(ClientConnection connection, Duration patience, BooleanSupplier isOnlyWriter) {
+    RecordQueue(ClientConnection connection, Duration patience, LeaseWaiters lease) {
         this.connection = connection;
         this.patience = patience;
-        this.isOnlyWriter = isOnlyWriter;
+        this.lease = lease;
+        this.wake = () -> connection.execute(this::checkHeld);
+    }
+
+    /** Holds recorded messages until earlier connections have finished their sends. Only the first call asks. */
+    void awaitEarlier(Supplier<CompletionStage<Void>> sends) {
+        if (earlierSent == null) {
+            earlierSent = sends.get().toCompletableFuture();
+            CompletionStage<Void> unused = earlierSent.whenComplete((done, fault) -> wake.run());
+        }
     }
 
     /** Stores a message that needs no record, behind the earlier ones. */
@@ -73,10 +87,18 @@ final class RecordQueue {
         return allowed;
     }
 
-    /** The store refuses the messages of a connection that has ended. */
+    private boolean isOnlyWriter() {
+        return (earlierSent == null || earlierSent.isDone()) && lease.isSureOrWakes(wake, connection.executor());
+    }
+
+    /** The store refuses the held messages, because the permit of the connection ends before the task runs. */
+    void close() {
+        lease.remove(wake);
+        wake.run();
+    }
+
     private void checkHeld() {
-        if (!isOnlyWriter.getAsBoolean() && !connection.hasEnded()) {
-            Future<?> unused = connection.schedule(this::checkHeld, CHECK_INTERVAL);
+        if (held.isEmpty() || (!connection.hasEnded() && !isOnlyWriter())) {
             return;
         }
         while (!held.isEmpty()) {

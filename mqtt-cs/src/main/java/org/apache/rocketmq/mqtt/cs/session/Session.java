@@ -401,6 +401,7 @@ final class Session {
         delivery.close(); // first, so that no subscription has to search its part in a long list
         subscriptions.close();
         subscribes.close();
+        publishes.close();
         operatorRequests.forEach(each -> each.completeExceptionally(notConnected(client().id())));
     }
 

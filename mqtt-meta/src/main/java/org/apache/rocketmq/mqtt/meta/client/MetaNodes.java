@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.client;
 
+import org.apache.rocketmq.mqtt.common.internal.LeaseRenewals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -13,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The live nodes, as the {@link RoutePoller} last received them. Its thread calls the listeners. Reads never wait. */
-final class MetaNodes implements Nodes, WillBacklog {
+final class MetaNodes implements Nodes, WillBacklog, LeaseRenewals {
 
     private static final Logger LOG = LoggerFactory.getLogger(MetaNodes.class);
 
@@ -55,6 +56,11 @@ final class MetaNodes implements Nodes, WillBacklog {
     @Override
     public boolean isLeaseSure() {
         return lease.isSure();
+    }
+
+    @Override
+    public void onRenewal(Runnable listener) {
+        lease.onRenewal(() -> call(listener));
     }
 
     @Override

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.client;
 
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.List;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -43,6 +45,7 @@ final class NodeLease implements AutoCloseable {
     private final Runnable joinedAgain;
     private final long leaseNanos;
     private final Scheduler.RepeatingTask renewal;
+    private final List<Runnable> renewalListeners = new CopyOnWriteArrayList<>();
 
     /** Identifies the current run. Differs from earlier runs unless the system clock was set back. */
     private volatile long incarnation;
@@ -177,6 +180,11 @@ final class NodeLease implements AutoCloseable {
         renewedAt = sentAt;
         isHeld = !hasLeft;
         joined = true;
+        renewalListeners.forEach(Runnable::run);
+    }
+
+    void onRenewal(Runnable listener) {
+        renewalListeners.add(listener);
     }
 
     private void renew() {
