@@ -87,6 +87,11 @@ public final class PublishStore {
             return getAsBoolean();
         }
 
+        /** See {@link #retainAhead}. */
+        default boolean hasJustLeft() {
+            return false;
+        }
+
         /** The message is stored, or the store has given up. */
         void finished();
     }
@@ -195,7 +200,8 @@ public final class PublishStore {
      * Retains a message of QoS 0 or 1 before its turn to be stored. The earlier messages of its publisher must have begun
      * to be retained.
      *
-     * @param hasJustLeft asked, on any thread, if the client's next connection was faster than a message of QoS 0
+     * @param hasJustLeft asked, on any thread, if the client's next connection was faster: whether the message is
+     *     retained nevertheless, because it does not come again
      * @return the argument for {@link #storeRetained}; null if this message is never retained
      */
     @Nullable
@@ -258,7 +264,7 @@ public final class PublishStore {
             @Nullable PublishHistory history,
             @Nullable Person author) {
         if (once == null || once.begin()) {
-            return appendInOrder(message, retain(message, origin, () -> false), origin, once, history, author);
+            return appendInOrder(message, retain(message, origin, () -> once != null && once.hasJustLeft()), origin, once, history, author);
         }
         return connectionEnded(message);
     }
@@ -297,8 +303,7 @@ public final class PublishStore {
             Message message, Origin origin, BooleanSupplier hasJustLeft, long nowMillis) {
         return ifStorable(message, () -> retained.put(ReceiptRequest.removeFrom(message), origin))
                 .thenApply(revision -> message.withRevision(revision == null ? LOWEST_REVISION : revision))
-                .exceptionallyCompose(fault -> message.qos() == Qos.AT_MOST_ONCE
-                                && GatewayException.of(fault).category() == Category.REFUSED
+                .exceptionallyCompose(fault -> GatewayException.of(fault).category() == Category.REFUSED
                                 && !GatewayException.of(fault).isTooLarge()
                                 && GatewayException.of(fault).quota() == null
                                 && hasJustLeft.getAsBoolean()

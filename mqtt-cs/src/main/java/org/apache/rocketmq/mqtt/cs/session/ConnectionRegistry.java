@@ -29,6 +29,9 @@ public final class ConnectionRegistry {
     /** Closed connections with an ended permit, until their last message is stored. */
     private final ConcurrentHashMap<ClientId, ConnectionSlot> unsettled = new ConcurrentHashMap<>();
 
+    /** Closed connections until the store has finished their messages of any QoS. */
+    private final ConcurrentHashMap<ClientId, ConnectionSlot> storing = new ConcurrentHashMap<>();
+
     private final ConcurrentHashMap<ClientId, PendingClaims> pendingClaims = new ConcurrentHashMap<>();
 
     /**
@@ -52,6 +55,9 @@ public final class ConnectionRegistry {
         volatile long firstEpoch;
 
         final PublishPermit permit = new PublishPermit();
+
+        /** Completes when the store has finished all messages; null unless the connection has ended before that. */
+        volatile @Nullable CompletableFuture<Void> lastMessages;
         /** Completes, on any thread, when all older connections of the client are closed. */
         final CompletionStage<Void> othersClosed;
 
@@ -157,7 +163,7 @@ public final class ConnectionRegistry {
         return slot;
     }
 
-    /** Removes a closed connection. If the client may send its messages again, the permit must have ended before. */
+    /** Removes a closed connection. If it has stored messages, the permit must have ended before. */
     void remove(ConnectionSlot slot) {
         ClientId client = slot.claim.client();
         if (slot.permit.hasEnded()
@@ -165,6 +171,11 @@ public final class ConnectionRegistry {
             unsettled.put(client, slot);
             CompletionStage<Void> unused =
                     slot.permit.settled().whenComplete((done, fault) -> unsettled.remove(client, slot));
+        }
+        CompletableFuture<Void> last = slot.lastMessages;
+        if (last != null) {
+            storing.put(client, slot);
+            CompletionStage<Void> unused = last.thenRun(() -> storing.remove(client, slot));
         }
         Runnable forget = () -> {
             slots.remove(client, slot);
@@ -210,6 +221,13 @@ public final class ConnectionRegistry {
             slot = unsettled.get(later.client());
         }
         return slot == null || slot.claim.epoch() >= later.epoch() ? null : slot;
+    }
+
+    /** Completes when the store has finished the messages of the client's closed connections. */
+    CompletionStage<Void> lastMessagesOf(ClientId client) {
+        ConnectionSlot slot = storing.get(client);
+        CompletionStage<Void> last = slot == null ? null : slot.lastMessages;
+        return last == null ? CompletableFuture.completedStage(null) : last;
     }
 
     /** Disconnects a client that is connected to another node now. */

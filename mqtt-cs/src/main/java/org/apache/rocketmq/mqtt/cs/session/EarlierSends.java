@@ -97,12 +97,8 @@ final class EarlierSends {
     }
 
     private boolean isSendingBefore(Claim later) {
-        return !settledBefore(later).toCompletableFuture().isDone();
-    }
-
-    /** Completes when the client's last connection to this gateway has finished its messages of QoS 2. */
-    CompletionStage<Void> settledBefore(Claim later) {
+        
         ConnectionSlot last = registry.before(later);
-        return last == null ? CompletableFuture.completedStage(null) : last.permit.settled();
+        return last != null && !last.permit.settled().toCompletableFuture().isDone();
     }
 }

@@ -81,7 +81,13 @@ final class PublishFlow {
     private Map<Integer, String> earlierUnreleased = Collections.emptyMap();
 
     private final PublishHistory history = new PublishHistory();
-    private PublishPermit permit;
+    private final ConnectionSlot slot;
+    private final Nodes nodes;
+
+    /** A clean session has its own, because a takeover must not withdraw messages that do not come again. */
+    private final PublishPermit permit;
+
+    private boolean keepsPermit;
     private long keys;
     private UnfinishedSends unfinished = UnfinishedSends.NONE;
 
@@ -115,7 +121,9 @@ final class PublishFlow {
         this.requests = requests;
         this.onFinished = onFinished;
         this.origin = new Origin.Published(slot.claim());
-        this.permit = slot.permit;
+        this.slot = slot;
+        this.nodes = node.ports().nodes();
+        this.permit = writer.isStored() ? slot.permit : new PublishPermit();
         this.settings = node.settings();
         this.meters = node.meters();
         this.observer = node.observer();
@@ -181,12 +189,21 @@ final class PublishFlow {
         return !pubRecs.isEmpty();
     }
 
-    /** The client has ended a clean session, so its next connection must not withdraw the messages that follow. */
+    /** The client has left a clean session, so the end of the connection must not withdraw its messages. */
     void willNotBeSentAgain() {
-        permit = new PublishPermit();
+        keepsPermit = true;
+        if (leftAt == null && nodes.isLeaseSure()) { // otherwise it may have left long ago
+            leftAt = pauses.now();
+        }
     }
 
     void close() {
+        if (!keepsPermit) {
+            permit.end();
+        }
+        if (storing > 0) {
+            slot.lastMessages = new CompletableFuture<>();
+        }
         if (records != null) {
             records.close();
         }
@@ -245,7 +262,7 @@ final class PublishFlow {
                 return;
             }
             CompletionStage<Message> retained =
-                    store.retainAhead(publish.message(person.client()), origin, this::hasJustLeft);
+                    store.retainAhead(publish.message(person.client()), origin, () -> hasJustLeft(publish.qos()));
             if (retained != null) {
                 retainedAhead.put(publish, retained);
             }
@@ -253,20 +270,20 @@ final class PublishFlow {
     }
 
     /**
-     * Whether the client's next connection still waits for the end of this one, so that it has published nothing. After a
-     * pause of this process, the packets may be much older than they seem.
+     * Whether the client does not send a message again, and its next connection still waits for the end of this one, so
+     * that it has published nothing. After a pause of this process, the packets may be much older than they seem.
      */
-    private boolean hasJustLeft() {
+    private boolean hasJustLeft(Qos qos) {
         Long at = leftAt;
         long patience = settings.takeoverTimeout().toNanos();
-        return at != null && pauses.now() - at < patience && !pauses.pausedSince(at - patience);
+        return (qos == Qos.AT_MOST_ONCE || !writer.isStored()) && at != null && pauses.now() - at < patience && !pauses.pausedSince(at - patience);
     }
 
     private CompletionStage<Void> store(Publish publish, Message message) {
         CompletionStage<Message> ahead = retainedAhead == null ? null : retainedAhead.remove(publish);
         return inOrder(() -> {
             CompletionStage<Message> retained =
-                    ahead != null || !message.retain() ? ahead : store.retainAhead(message, origin, this::hasJustLeft);
+                    ahead != null || !message.retain() ? ahead : store.retainAhead(message, origin, () -> hasJustLeft(message.qos()));
             return retained == null
                     ? store.store(
                             message, origin, null, history, connection.client().person())
@@ -358,7 +375,7 @@ final class PublishFlow {
         }
         unreleased.set(packetId);
         String key = earlierKey != null ? earlierKey : origin.claim().epoch() + "-" + keys++; // epochs are unique
-        StoreAttempt attempt = permit.attempt(key, !isNew, pauses.now());
+        StoreAttempt attempt = permit.attempt(key, !isNew, pauses.now(), () -> hasJustLeft(Qos.EXACTLY_ONCE));
         PendingAck ack = pubRecs.add(packetId);
         if (writer.isStored()) {
             if (isNew) {
@@ -459,7 +476,10 @@ final class PublishFlow {
     }
 
     private void finished(int size) {
-        storing--;
+        CompletableFuture<Void> last = slot.lastMessages;
+        if (--storing == 0 && last != null) {
+            last.complete(null);
+        }
         requests.answered(size);
         onFinished.run();
     }
@@ -524,11 +544,11 @@ final class PublishFlow {
 
     /** The client will send the message again. Later messages must not be stored before it [MQTT-4.6.0-5]. */
     private CompletionStage<Void> endPermitOnFailure(Message message, CompletionStage<Void> appended) {
-        PublishPermit present = permit;
+        
         return appended.whenComplete((stored, fault) -> {
             if (fault != null && !canSayRefused(message, fault)) {
                 history.withdraw();
-                present.end();
+                permit.end();
             }
         });
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
+import java.util.function.BooleanSupplier;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
@@ -22,9 +23,11 @@ final class PublishPermit {
         private final String key;
         private final boolean mayBeStored;
         private final long receivedAt;
+        private final BooleanSupplier hasJustLeft;
         private boolean begun;
 
-        private StoreAttempt(String key, boolean mayBeStored, long receivedAt) {
+        private StoreAttempt(String key, boolean mayBeStored, long receivedAt, BooleanSupplier hasJustLeft) {
+ this.hasJustLeft = hasJustLeft;
             this.key = key;
             this.mayBeStored = mayBeStored;
             this.receivedAt = receivedAt;
@@ -43,6 +46,11 @@ final class PublishPermit {
         @Override
         public long receivedAt() {
             return receivedAt;
+        }
+
+        @Override
+        public boolean hasJustLeft() {
+            return hasJustLeft.getAsBoolean();
         }
 
         @Override
@@ -75,7 +83,11 @@ final class PublishPermit {
      * @param receivedAt on the clock of {@link PauseDetector}
      */
     StoreAttempt attempt(String key, boolean mayBeStored, long receivedAt) {
-        return new StoreAttempt(key, mayBeStored, receivedAt);
+        return attempt(key, mayBeStored, receivedAt, () -> false);
+    }
+
+    StoreAttempt attempt(String key, boolean mayBeStored, long receivedAt, BooleanSupplier hasJustLeft) {
+        return new StoreAttempt(key, mayBeStored, receivedAt, hasJustLeft);
     }
 
     /** May be called again. */

@@ -340,8 +340,9 @@ final class Session {
      * @param hasDisconnected whether the client has sent DISCONNECT
      */
     void applyAtEnd(List<Object> waiting, DisconnectReason cause, boolean hasDisconnected) {
-        boolean hasLeft = hasDisconnected || cause == DisconnectReason.CONNECTION_LOST;
-        if (hasDisconnected && !writer.isStored()) {
+        boolean isBroken = cause == DisconnectReason.TAKEN_OVER || cause == DisconnectReason.KEEP_ALIVE;
+        boolean hasLeft = hasDisconnected || cause == DisconnectReason.CONNECTION_LOST || (isBroken && !writer.isStored());
+        if (hasLeft && !writer.isStored()) {
             publishes.willNotBeSentAgain();
         }
         if (writer.isStored()) {

@@ -437,13 +437,10 @@ public final class SessionOwnership {
         Claim held = Objects.requireNonNull(claim);
         ConnectionSlot registered = Objects.requireNonNull(slot);
         ended = true;
-        boolean disconnected = reason == DisconnectReason.DISCONNECT;
-        if (disconnected || reason == DisconnectReason.DISCONNECT_WITH_WILL) {
+        if (reason == DisconnectReason.DISCONNECT || reason == DisconnectReason.DISCONNECT_WITH_WILL) {
             node.connectionLimiter().forgive(client);
         }
-        if (isStored || !disconnected) { // the client may send its messages again
-            registered.permit.end();
-        }
+        registered.permit.end();
         List<SessionChange> changes =
                 isStored ? node.takeovers().sends.addIfUnfinished(registered.permit, unsaved) : unsaved;
         boolean endsSession = newExpirySeconds != null && newExpirySeconds == 0;

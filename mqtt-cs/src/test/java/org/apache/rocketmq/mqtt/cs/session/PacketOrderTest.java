@@ -664,4 +664,27 @@ final class PacketOrderTest {
         passMetadataTimeouts(1);
         assertThat(client.received()).containsExactly("SUBACK 1 [0]");
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"closes", "resets", "vanishes"})
+    void waitingMessagesOfACleanSessionAreStoredIfItsClientReturnsAtOnce(String end) {
+        TestClient device = gateway.connect(device(CLEAN | WILL));
+        fakes.routeAdds.shut();
+        fakes.appends.shut();
+        device.send(publish("b", "first", 2, 6), subscribe(1, "c", 1), publish("b", "1", 1, 8));
+        device.send(retainOnce(0, 7, "kept"), publish("b", "last", 1, 9));
+        switch (end) {
+            case "closes" -> device.fire(ChannelInputShutdownEvent.INSTANCE);
+            case "resets" -> device.drop();
+            default -> {}
+        }
+
+        gateway.open().send(device(CLEAN));
+        open(fakes.appends);
+        open(fakes.routeAdds);
+
+        assertThat(stored()).containsExactly("first", "1", "kept", "last", "will");
+        client.send(subscribe(1, "a", 0));
+        assertThat(client.received()).containsExactly("SUBACK 1 [0]", "PUBLISH q0 retain a kept");
+    }
 }

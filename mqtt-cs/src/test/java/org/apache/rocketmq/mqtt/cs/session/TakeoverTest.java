@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
+import java.util.concurrent.CompletionStage;
 import static org.apache.rocketmq.mqtt.cs.Bytes.connect;
 import static org.apache.rocketmq.mqtt.cs.Bytes.publish;
 import static org.apache.rocketmq.mqtt.cs.Bytes.publishAgain;
@@ -274,12 +275,15 @@ final class TakeoverTest {
 
     @Test
     void leavesUnsentQos2MessagesToTheOtherNode_MQTT_4_3_3_2() {
-        TestClient client = here.connect("c");
+        TestClient client = here.connect(connect("MQTT", 4, 0, 0, text("c")));
         fakes.appends.shut();
         client.send(publish("a", "waits", 2, 1), publish("a", "is not kept by its client"));
-        assertThat(takeOver(1_000)).isCompleted();
+        CompletionStage<Payload> answered = takeOver(1_000);
+        assertThat(answered).as("before the last messages are stored").isNotDone();
         fakes.appends.open();
         here.run();
+
+        assertThat(answered).isCompleted();
 
         assertThat(stored()).containsExactly("is not kept by its client");
         assertThat(fakes.meters.discarded("store_failed")).isZero();
