@@ -78,15 +78,19 @@ public final class StoreWriter implements MessageStore, RetryStore, Redelivery {
 
     @Override
     public CompletionStage<Void> append(Message message) {
+        return appendIf(message, () -> true);
+    }
+
+    private CompletionStage<Void> appendIf(Message message, BooleanSupplier permit) {
         ReceiptRequest receipt = message.properties().receipt();
         return publish(
-                message, receipt == null ? StoreArchive.newId(host.random()) : receipt.messageId(), false, () -> true);
+                message, receipt == null ? StoreArchive.newId(host.random()) : receipt.messageId(), false, permit);
     }
 
     /** The store itself decides what subscribers get from memory. */
     @Override
     public CompletionStage<Void> append(Message message, PublishHistory history) {
-        return append(message);
+        return appendIf(message, () -> !history.isWithdrawn(message));
     }
 
     @Override

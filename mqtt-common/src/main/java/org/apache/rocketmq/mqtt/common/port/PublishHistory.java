@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.port;
 
+import java.util.function.BooleanSupplier;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -19,6 +20,16 @@ public final class PublishHistory {
 
     private @Nullable Map<TopicName, String> brokers; // null until the first message
     private volatile boolean isWithdrawn;
+    private final BooleanSupplier isOvertaken;
+
+    public PublishHistory() {
+        this(() -> false);
+    }
+
+    /** @param isOvertaken whether the client may have published later messages on its next connection */
+    public PublishHistory(BooleanSupplier isOvertaken) {
+        this.isOvertaken = isOvertaken;
+    }
 
     /**
      * A message was stored. Returns whether subscribers may get it before they could read it from the broker.
@@ -51,8 +62,11 @@ public final class PublishHistory {
         isWithdrawn = true;
     }
 
-    /** Whether the store must not begin with a message, which would overtake one that has failed [MQTT-4.6.0-5]. */
+    /**
+     * Whether the store must not begin with a message. It would overtake one that has failed [MQTT-4.6.0-5], or at QoS 0
+     * follow later ones.
+     */
     public boolean isWithdrawn(Message message) {
-        return isWithdrawn && message.qos() != Qos.AT_MOST_ONCE;
+        return message.qos() == Qos.AT_MOST_ONCE ? isOvertaken.getAsBoolean() : isWithdrawn;
     }
 }

@@ -41,6 +41,9 @@ public final class ConnectionRegistry {
      */
     private record PendingClaims(int count, long highestEpoch) {}
 
+    /** Completes at the next loss of the lease. */
+    private volatile CompletableFuture<Void> leaseEnd = new CompletableFuture<>();
+
     ConnectionRegistry(Host host) {
         this.host = host;
     }
@@ -62,6 +65,7 @@ public final class ConnectionRegistry {
         final CompletionStage<Void> othersClosed;
 
         private final CompletableFuture<Void> closed = new CompletableFuture<>();
+        private final CompletableFuture<Void> leaseEnd;
         /** The client's new connection, if it ended this one; the gateway is empty if it is this one. */
         volatile @Nullable Successor successor;
         /** Until then, a claim of the client counts as that of an operator. In milliseconds since 1970. */
@@ -71,8 +75,9 @@ public final class ConnectionRegistry {
                 Claim claim,
                 SessionOwner owner,
                 @Nullable ConnectionSlot previous,
-                CompletionStage<Void> closedElsewhere) {
-            this.claim = claim;
+                CompletionStage<Void> closedElsewhere, CompletableFuture<Void> leaseEnd) {
+ this.claim = claim;
+ this.leaseEnd = leaseEnd;
             this.firstEpoch = claim.epoch();
             this.owner = owner;
             this.othersClosed =
@@ -102,10 +107,18 @@ public final class ConnectionRegistry {
                     : 0;
         }
 
-        private void takenOver(Successor by) {
+        boolean hasLostLease() {
+            return leaseEnd.isDone();
+        }
+
+        private void followedBy(Successor by) {
             if (successor == null) {
                 successor = by;
             }
+        }
+
+        private void takenOver(Successor by) {
+            followedBy(by);
             disconnect(EndRequest.TAKEN_OVER);
         }
 
@@ -148,12 +161,13 @@ public final class ConnectionRegistry {
             if (previous != null && previous.claim.epoch() >= claim.epoch()) {
                 return null;
             }
-            slot = new ConnectionSlot(claim, owner, previous, closedElsewhere);
+            slot = new ConnectionSlot(claim, owner, previous, closedElsewhere, leaseEnd);
             slot.connectedAtMillis = host.millis();
         } while (previous == null ? slots.putIfAbsent(client, slot) != null : !slots.replace(client, previous, slot));
         if (previous != null) {
             previous.takenOver(new Successor("", slot.address()));
         }
+        tellStoring(client, claim.epoch(), "");
         refuseOlder(claim);
         PendingClaims others = pendingClaims.get(client);
         if (others != null && others.highestEpoch > claim.epoch()) {
@@ -192,6 +206,9 @@ public final class ConnectionRegistry {
 
     /** This node has lost its lease, and all its claims with it. */
     public void disconnectAll() {
+        CompletableFuture<Void> ended = leaseEnd;
+        leaseEnd = new CompletableFuture<>();
+        ended.complete(null);
         pendingClaims.replaceAll((client, all) -> new PendingClaims(all.count, Long.MAX_VALUE));
         slots.values().forEach(slot -> slot.disconnect(EndRequest.LEASE_LOST));
     }
@@ -206,6 +223,7 @@ public final class ConnectionRegistry {
     CompletionStage<Void> disconnectOlder(Claim claim, String node) {
         refuseOlder(claim);
         ConnectionSlot slot = slots.get(claim.client());
+        tellStoring(claim.client(), claim.epoch(), node);
         if (slot == null || slot.claim.epoch() >= claim.epoch()) {
             return CompletableFuture.completedStage(null);
         }
@@ -235,6 +253,15 @@ public final class ConnectionRegistry {
         ConnectionSlot slot = slots.get(client);
         if (slot != null) {
             slot.takenOver(new Successor(node, ""));
+        }
+        tellStoring(client, Long.MAX_VALUE, node);
+    }
+
+    /** To be called after the open connection was looked up, because it may be closing. */
+    private void tellStoring(ClientId client, long laterEpoch, String node) {
+        ConnectionSlot slot = storing.get(client);
+        if (slot != null && slot.claim.epoch() < laterEpoch) {
+            slot.followedBy(new Successor(node, ""));
         }
     }
 

@@ -80,7 +80,7 @@ final class PublishFlow {
     /** The same of earlier connections, with the keys of the messages, which may be stored. Only shrinks. */
     private Map<Integer, String> earlierUnreleased = Collections.emptyMap();
 
-    private final PublishHistory history = new PublishHistory();
+    private final PublishHistory history = new PublishHistory(this::isOvertaken);
     private final ConnectionSlot slot;
     private final Nodes nodes;
 
@@ -277,6 +277,14 @@ final class PublishFlow {
         Long at = leftAt;
         long patience = settings.takeoverTimeout().toNanos();
         return (qos == Qos.AT_MOST_ONCE || !writer.isStored()) && at != null && pauses.now() - at < patience && !pauses.pausedSince(at - patience);
+    }
+
+    /**
+     * The client's next gateway waits for this one only during its lease. If that is in doubt, the store first gets the
+     * latest routes, which tell of the takeover. Any thread.
+     */
+    private boolean isOvertaken() {
+        return slot.successor != null && (slot.hasLostLease() || !nodes.isLeaseSure());
     }
 
     private CompletionStage<Void> store(Publish publish, Message message) {
@@ -486,7 +494,10 @@ final class PublishFlow {
 
     private void notStored(Publish publish, Message message, @Nullable PendingAck ack, Throwable fault) {
         if (GatewayException.of(fault).category() == Category.UNWANTED) {
-            return; // the connection is closing, and the client will send the message again
+            if (ack == null) {
+                meters.overtaken.increment();
+            }
+            return; // the connection is closing, and the client will send other messages again
         }
         meters.notStored(message, fault);
         traceFailure(message, fault);

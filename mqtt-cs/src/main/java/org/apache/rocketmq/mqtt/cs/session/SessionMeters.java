@@ -36,6 +36,7 @@ public final class SessionMeters {
 
     private final Counter storeFailed;
     final Counter willFailed;
+    final Counter overtaken;
     final Counter deniedDropped;
     final Counter writeFailed;
     final Counter resumed;
@@ -68,6 +69,7 @@ public final class SessionMeters {
         writeFailed = meters.counter("mqtt_endings_failed");
         resumed = meters.counter("mqtt_sessions_resumed");
         willFailed = meters.discard("will_failed");
+        overtaken = meters.discard("qos0_overtaken");
         deniedDropped = meters.discard("publish_denied");
         subscriptionsRefused = meters.counter("mqtt_subscriptions_refused");
         subscriptionsFailed = meters.discard("subscription_failed");

@@ -78,7 +78,7 @@ record Publication(
         boolean isWithdrawn = history != null && history.isWithdrawn(message);
         if (isWithdrawn) {
             finish(new GatewayException(
-                    Category.UNWANTED, "topic " + message.topic() + ": an earlier message has failed"));
+                    Category.UNWANTED, "topic " + message.topic() + ": its connection has withdrawn it"));
         }
         return isWithdrawn;
     }

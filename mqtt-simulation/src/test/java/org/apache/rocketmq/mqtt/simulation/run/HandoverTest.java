@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.run;
 
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import java.util.TreeMap;
 import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -95,6 +97,27 @@ final class HandoverTest {
                 new ClientStep(leaves.plusMillis(1), new Action.Leave(device, Connection.End.DISCONNECTED, 100, 1)));
 
         assertThat(outcome.findings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"CLOSED", "DISCONNECTED", "SILENT"})
+    void aSuspendedGatewayDropsMessagesThatLaterOnesHaveOvertaken(Connection.End end) {
+        Profile sensor = Profile.of("sensor", Profile.Protocol.MQTT5, 0, 0);
+        Action publish = new Action.Publish(sensor, Content.of("a/x", 0));
+
+        Outcome outcome = run(
+                Profile.of("reader", Profile.Protocol.MQTT5, 1, 0),
+                new ClientStep(Plans.BEGIN, new Action.Connect(sensor)),
+                new ServerFault(FAULT_AT, Target.gateway(0), ServerFault.How.PAUSE, Duration.ofSeconds(15)),
+                new ClientStep(FAULT_AT.plusSeconds(1), publish),
+                new ClientStep(FAULT_AT.plusSeconds(2), new Action.Leave(sensor, end, 10_000, 1)),
+                new ClientStep(FAULT_AT.plusSeconds(13), publish));
+
+        assertThat(outcome.findings()).isEmpty();
+        assertThat(outcome.counts()).anySatisfy((name, count) -> {
+            assertThat(name).contains("qos0_overtaken");
+            assertThat(count).isOne();
+        });
     }
 
     private static Variant compatibleWith(String release) {
