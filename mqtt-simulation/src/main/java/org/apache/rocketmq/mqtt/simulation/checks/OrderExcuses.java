@@ -45,7 +45,14 @@ record OrderExcuses(Limits limits, Disturbances faults, Causes causes) {
                         && !message.topic.equals(later.message.topic)
                         && faults.hit(overtaken.connection.gateway, message.sent, to, PEER_CUT)))
                 .or(() -> Excuse.GATEWAY_SUSPENDED.when(
-                        moved && message.qos == 0 && causes.hitPublisher(message, message.sent, to, GATEWAY_PAUSED)));
+                        moved && message.qos == 0 && mayBeUnchecked(message, to)));
+    }
+
+    /** A gateway checks a message that it reads after a suspension, if it has the metadata. */
+    private boolean mayBeUnchecked(Message message, long to) {
+        boolean lacksMetadata = causes.hitPublisher(message, message.sent, to, META_CUT);
+        return faults.during(message.attempts.get(0).connection().gateway, message.sent, to, GATEWAY_PAUSED)
+                .anyMatch(pause -> lacksMetadata || pause.from() > message.sent);
     }
 
     /** For a delivery that has left the flow of its publisher and QoS without any fault. */
