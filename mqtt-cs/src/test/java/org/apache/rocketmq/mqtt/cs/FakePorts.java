@@ -117,8 +117,6 @@ public final class FakePorts {
 
     public volatile boolean fencesWills;
 
-    
-
     /** The clients whose wills are discarded, or due to another node. */
     public final Set<ClientId> foreignWills = ConcurrentHashMap.newKeySet();
 
@@ -297,13 +295,17 @@ public final class FakePorts {
 
         @Override
         public CompletionStage<Void> discardDue(Claim ended) {
-            metadata.due().stream().filter(will -> will.claim().equals(ended)).toList().forEach(metadata::published);
+            metadata.due().stream()
+                    .filter(will -> will.claim().equals(ended))
+                    .toList()
+                    .forEach(metadata::published);
             return CompletableFuture.completedStage(null);
         }
 
         @Override
         public CompletionStage<Boolean> isDueAfterTakeover(Claim ended) {
-            return CompletableFuture.completedStage(metadata.due().stream().anyMatch(will -> will.claim().equals(ended)));
+            return CompletableFuture.completedStage(
+                    metadata.due().stream().anyMatch(will -> will.claim().equals(ended)));
         }
 
         @Override

@@ -264,7 +264,13 @@ public final class PublishStore {
             @Nullable PublishHistory history,
             @Nullable Person author) {
         if (once == null || once.begin()) {
-            return appendInOrder(message, retain(message, origin, () -> once != null && once.hasJustLeft()), origin, once, history, author);
+            return appendInOrder(
+                    message,
+                    retain(message, origin, () -> once != null && once.hasJustLeft()),
+                    origin,
+                    once,
+                    history,
+                    author);
         }
         return connectionEnded(message);
     }

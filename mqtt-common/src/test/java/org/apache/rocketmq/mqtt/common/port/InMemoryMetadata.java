@@ -118,8 +118,13 @@ public final class InMemoryMetadata
         }
         sessions.put(client, now);
         long fenced = before == null || before.released || before.seal != null ? 0 : before.claim.epoch();
-        return CompletableFuture.completedStage(
-                new Claimed(claim, present, now.state, overtaken, previousNode(client), hasFormerFormats ? Claimed.UNKNOWN : fenced));
+        return CompletableFuture.completedStage(new Claimed(
+                claim,
+                present,
+                now.state,
+                overtaken,
+                previousNode(client),
+                hasFormerFormats ? Claimed.UNKNOWN : fenced));
     }
 
     @Override

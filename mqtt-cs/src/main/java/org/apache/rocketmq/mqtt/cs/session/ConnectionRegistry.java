@@ -75,9 +75,10 @@ public final class ConnectionRegistry {
                 Claim claim,
                 SessionOwner owner,
                 @Nullable ConnectionSlot previous,
-                CompletionStage<Void> closedElsewhere, CompletableFuture<Void> leaseEnd) {
- this.claim = claim;
- this.leaseEnd = leaseEnd;
+                CompletionStage<Void> closedElsewhere,
+                CompletableFuture<Void> leaseEnd) {
+            this.claim = claim;
+            this.leaseEnd = leaseEnd;
             this.firstEpoch = claim.epoch();
             this.owner = owner;
             this.othersClosed =

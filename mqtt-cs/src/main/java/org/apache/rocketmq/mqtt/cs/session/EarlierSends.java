@@ -97,7 +97,7 @@ final class EarlierSends {
     }
 
     private boolean isSendingBefore(Claim later) {
-        
+
         ConnectionSlot last = registry.before(later);
         return last != null && !last.permit.settled().toCompletableFuture().isDone();
     }

@@ -196,8 +196,7 @@ final class PacketOrder {
 
     /** The wait for known messages does not outlast a failure of the metadata, so it begins again. */
     private boolean areRetainedSent(Packet.Unsubscribe packet) {
-        if (connection.hasInputEnded()
-                || !session.subscribes.awaitsRetained(packet.filters())) {
+        if (connection.hasInputEnded() || !session.subscribes.awaitsRetained(packet.filters())) {
             return true;
         }
         known = KnownMessages.NOT_AWAITED;

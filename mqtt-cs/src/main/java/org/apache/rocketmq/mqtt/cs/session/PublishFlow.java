@@ -91,7 +91,6 @@ final class PublishFlow {
     private long keys;
     private UnfinishedSends unfinished = UnfinishedSends.NONE;
 
-    
     /** Null until a persistent session publishes at QoS 2. */
     private @Nullable RecordQueue records;
     /** Waiting messages that are being retained: see {@link #retainAhead}. Null while there was none. */
@@ -276,7 +275,10 @@ final class PublishFlow {
     private boolean hasJustLeft(Qos qos) {
         Long at = leftAt;
         long patience = settings.takeoverTimeout().toNanos();
-        return (qos == Qos.AT_MOST_ONCE || !writer.isStored()) && at != null && pauses.now() - at < patience && !pauses.pausedSince(at - patience);
+        return (qos == Qos.AT_MOST_ONCE || !writer.isStored())
+                && at != null
+                && pauses.now() - at < patience
+                && !pauses.pausedSince(at - patience);
     }
 
     /**
@@ -290,8 +292,9 @@ final class PublishFlow {
     private CompletionStage<Void> store(Publish publish, Message message) {
         CompletionStage<Message> ahead = retainedAhead == null ? null : retainedAhead.remove(publish);
         return inOrder(() -> {
-            CompletionStage<Message> retained =
-                    ahead != null || !message.retain() ? ahead : store.retainAhead(message, origin, () -> hasJustLeft(message.qos()));
+            CompletionStage<Message> retained = ahead != null || !message.retain()
+                    ? ahead
+                    : store.retainAhead(message, origin, () -> hasJustLeft(message.qos()));
             return retained == null
                     ? store.store(
                             message, origin, null, history, connection.client().person())
@@ -310,10 +313,7 @@ final class PublishFlow {
 
     private RecordQueue records() {
         if (records == null) {
-            records = new RecordQueue(
-                    connection,
-                    settings.metadataTimeout(),
-                    leaseWaiters);
+            records = new RecordQueue(connection, settings.metadataTimeout(), leaseWaiters);
         }
         return records;
     }
@@ -555,7 +555,7 @@ final class PublishFlow {
 
     /** The client will send the message again. Later messages must not be stored before it [MQTT-4.6.0-5]. */
     private CompletionStage<Void> endPermitOnFailure(Message message, CompletionStage<Void> appended) {
-        
+
         return appended.whenComplete((stored, fault) -> {
             if (fault != null && !canSayRefused(message, fault)) {
                 history.withdraw();

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
-import java.util.function.BooleanSupplier;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 
@@ -27,7 +27,7 @@ final class PublishPermit {
         private boolean begun;
 
         private StoreAttempt(String key, boolean mayBeStored, long receivedAt, BooleanSupplier hasJustLeft) {
- this.hasJustLeft = hasJustLeft;
+            this.hasJustLeft = hasJustLeft;
             this.key = key;
             this.mayBeStored = mayBeStored;
             this.receivedAt = receivedAt;

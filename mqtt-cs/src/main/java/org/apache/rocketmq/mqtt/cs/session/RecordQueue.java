@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
-import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the messages of one connection in order while one of QoS 2 waits until the session has recorded its packet id.
@@ -16,8 +15,6 @@ import java.util.function.Supplier;
  * PendingRequests} limits the messages. Event loop only; ends with the session.
  */
 final class RecordQueue {
-
-    
 
     private final ArrayDeque<Entry> waiting = new ArrayDeque<>(0);
 

@@ -341,7 +341,8 @@ final class Session {
      */
     void applyAtEnd(List<Object> waiting, DisconnectReason cause, boolean hasDisconnected) {
         boolean isBroken = cause == DisconnectReason.TAKEN_OVER || cause == DisconnectReason.KEEP_ALIVE;
-        boolean hasLeft = hasDisconnected || cause == DisconnectReason.CONNECTION_LOST || (isBroken && !writer.isStored());
+        boolean hasLeft =
+                hasDisconnected || cause == DisconnectReason.CONNECTION_LOST || (isBroken && !writer.isStored());
         if (hasLeft && !writer.isStored()) {
             publishes.willNotBeSentAgain();
         }

@@ -51,8 +51,6 @@ public final class SessionOwnership {
     private static final Backoff OCCUPIED_PAUSES = new Backoff(250, 250);
     private static final CompletionStage<List<SessionChange>> NO_CHANGES = CompletableFuture.completedStage(List.of());
 
-    
-
     private final NodeServices node;
     private final UnwrittenChanges unwritten;
     private final EventExecutor loop;
@@ -294,7 +292,8 @@ public final class SessionOwnership {
                 last -> {
                     if (!ended) {
                         inherited = NO_CHANGES; // frees the memory
-                        onDone.accept(last.contains(LastChanges.SESSION_ENDS) ? emptied(claimed) : new Owned(claimed, last));
+                        onDone.accept(
+                                last.contains(LastChanges.SESSION_ENDS) ? emptied(claimed) : new Owned(claimed, last));
                     }
                 },
                 fault -> failed(fault, onFailure));

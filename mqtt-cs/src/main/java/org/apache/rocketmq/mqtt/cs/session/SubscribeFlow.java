@@ -108,8 +108,8 @@ final class SubscribeFlow {
                     : delivery.retainedWait(subscription.delivery);
             if (wait != null) {
                 if (wait.compareTo(settings.metadataTimeout().multipliedBy(MAX_WAITS)) >= 0) {
-                    connection.execute(() ->
-                            connection.close(DisconnectReason.SUBSCRIBE_FAILED, "its retained messages cannot be read"));
+                    connection.execute(() -> connection.close(
+                            DisconnectReason.SUBSCRIBE_FAILED, "its retained messages cannot be read"));
                 }
                 return true;
             }

@@ -262,7 +262,8 @@ public final class Takeovers implements RouteListener {
         }
         return unwritten
                 .before(claimed.claim())
-                .thenApply(last -> claimed.fencedEpoch() == Claimed.UNKNOWN ? ofFenced(claimed.claim(), last, true) : last)
+                .thenApply(
+                        last -> claimed.fencedEpoch() == Claimed.UNKNOWN ? ofFenced(claimed.claim(), last, true) : last)
                 .thenApply(last -> last.of(fenced));
     }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
-import org.jspecify.annotations.Nullable;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +16,7 @@ import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The last changes of the stored sessions of this node, for the claim that follows. That claim can reach the metadata
@@ -30,10 +30,8 @@ final class UnwrittenChanges {
     private static final int BYTES_PER_CHANGE = 80;
     private static final int BYTES_PER_LOG_POSITION = 24;
 
-    private final ConcurrentNavigableMap<Claim, Last> byClaim =
-            new ConcurrentSkipListMap<>(
-                    Comparator.comparing((Claim claim) -> claim.client().value())
-                            .thenComparingLong(Claim::epoch));
+    private final ConcurrentNavigableMap<Claim, Last> byClaim = new ConcurrentSkipListMap<>(
+            Comparator.comparing((Claim claim) -> claim.client().value()).thenComparingLong(Claim::epoch));
 
     /** Completes when the claims that this node has requested for a client so far are answered. */
     private final Map<ClientId, CompletableFuture<Void>> requested = new ConcurrentHashMap<>();
@@ -158,7 +156,9 @@ final class UnwrittenChanges {
         Map.Entry<Claim, Last> last = entryBefore(later);
         return last == null
                 ? CompletableFuture.completedStage(LastChanges.NONE)
-                : last.getValue().changes.thenApply(changes -> new LastChanges(last.getKey().epoch(), changes));
+                : last.getValue()
+                        .changes
+                        .thenApply(changes -> new LastChanges(last.getKey().epoch(), changes));
     }
 
     private Map.@Nullable Entry<Claim, Last> entryBefore(Claim later) {

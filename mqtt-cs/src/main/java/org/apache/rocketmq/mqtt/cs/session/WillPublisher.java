@@ -112,8 +112,9 @@ public final class WillPublisher {
      */
     CompletionStage<Void> publishOvertaken(DueWill will, CompletionStage<Void> closed, EventExecutor loop) {
         CompletionStage<Boolean> isDue = closed.thenCompose(done -> Retry.on(loop, PAUSES)
-                .run(failures ->
-                        isDiscarded(will) ? CompletableFuture.completedStage(fence() == null) : isDueAfterTakeover(will)));
+                .run(failures -> isDiscarded(will)
+                        ? CompletableFuture.completedStage(fence() == null)
+                        : isDueAfterTakeover(will)));
         CompletionStage<Void> unused = publish(
                 will,
                 () -> isDue.thenCompose(
@@ -167,9 +168,7 @@ public final class WillPublisher {
 
     /** Without fencing, the store learns of a {@link #discard} only now. The client's next gateway may not reach this one. */
     void claimEnded(Claim claim, EventExecutor loop) {
-        if (discardedEpoch(claim.client()) == claim.epoch()
-                && due instanceof FencedWills store
-                && !store.isFencing()) {
+        if (discardedEpoch(claim.client()) == claim.epoch() && due instanceof FencedWills store && !store.isFencing()) {
             CompletionStage<Void> unused = Retry.on(loop, PAUSES).run(failures -> store.discardDue(claim));
         }
     }

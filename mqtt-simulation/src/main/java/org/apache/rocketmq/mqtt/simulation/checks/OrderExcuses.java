@@ -44,8 +44,7 @@ record OrderExcuses(Limits limits, Disturbances faults, Causes causes) {
                 .or(() -> Excuse.PEERS_APART.when(moved
                         && !message.topic.equals(later.message.topic)
                         && faults.hit(overtaken.connection.gateway, message.sent, to, PEER_CUT)))
-                .or(() -> Excuse.GATEWAY_SUSPENDED.when(
-                        moved && message.qos == 0 && mayBeUnchecked(message, to)));
+                .or(() -> Excuse.GATEWAY_SUSPENDED.when(moved && message.qos == 0 && mayBeUnchecked(message, to)));
     }
 
     /** A gateway checks a message that it reads after a suspension, if it has the metadata. */

@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.run;
 
-import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.TreeMap;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -25,6 +21,7 @@ import org.apache.rocketmq.mqtt.simulation.kernel.Plan;
 import org.apache.rocketmq.mqtt.simulation.kernel.Step;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A gateway keeps its work exactly as long as its lease. */
@@ -90,7 +87,11 @@ final class HandoverTest {
                 compatibleWith("9dc8cae3"),
                 device,
                 new NetworkFault(
-                        FAULT_AT, Target.gateway(0), List.of(Target.gateway(1)), NetworkFault.How.PARTITION, THREE_LEASES),
+                        FAULT_AT,
+                        Target.gateway(0),
+                        List.of(Target.gateway(1)),
+                        NetworkFault.How.PARTITION,
+                        THREE_LEASES),
                 // The DISCONNECT waits for a SUBACK, and that for the lease of this gateway.
                 new ServerFault(FAULT_AT, Target.gateway(2), ServerFault.How.CRASH, THREE_LEASES),
                 new ClientStep(leaves, new Action.Subscribe(device, "a/new", 1, List.of())),
