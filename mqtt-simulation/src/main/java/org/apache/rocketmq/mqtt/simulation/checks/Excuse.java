@@ -24,7 +24,7 @@ enum Excuse {
     STORED_AFTER_RECONNECT,
     /** A QoS 2 message may be in a broker that is away. */
     QOS2_WAITS,
-    /** A send of QoS 0 or 1 without an answer is repeated (adr/010). */
+    /** A QoS 1 message whose send got no answer is sent again. */
     SEND_REPEATED,
     /** The assumption that a send reaches its broker before a gateway searches for it. */
     LATE_SEND,
