@@ -26,7 +26,7 @@ record LossExcuses(Limits limits, Disturbances faults, Causes causes) {
         long to = storedBy(message);
         return causes.destroyed(message)
                 .or(() -> Excuse.BROKER_LOST_ENTRY.when(message.entryDestroyed != NEVER
-                        && (limits.brokers() > 1
+                        && (message.entryWasElsewhere
                                 || causes.hitPublisher(
                                         message,
                                         from,

@@ -109,10 +109,11 @@ public final class History {
         });
     }
 
-    public void entryDestroyed(byte[] body) {
+    public void entryDestroyed(byte[] body, boolean isElsewhere) {
         find(body).ifPresent(message -> {
             message.entryDestroyed = Math.min(message.entryDestroyed, now());
             message.lastEntryDestroyed = now();
+            message.entryWasElsewhere |= isElsewhere;
         });
     }
 

@@ -57,6 +57,9 @@ public final class Message {
 
     public long lastEntryDestroyed = NEVER;
 
+    /** Whether such an entry was on another broker than the message. */
+    public boolean entryWasElsewhere;
+
     /** How often it had been stored when it was destroyed. */
     public int storedUntilLoss;
 

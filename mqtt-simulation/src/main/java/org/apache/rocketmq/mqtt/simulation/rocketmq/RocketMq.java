@@ -40,7 +40,7 @@ public final class RocketMq {
     private Consumer<StoredMessage> onStored = message -> {};
     private BiConsumer<StoredMessage, Boolean> onLost = (message, isLost) -> {};
     private Consumer<byte[]> onDestroyed = body -> {};
-    private Consumer<byte[]> onEntryDestroyed = body -> {};
+    private BiConsumer<byte[], Boolean> onEntryDestroyed = (body, isElsewhere) -> {};
     private long sent;
 
     public RocketMq(World world, SimNetwork network, Machine nameServer) {
@@ -142,9 +142,10 @@ public final class RocketMq {
      * Tells what a master lacks of the messages that were acknowledged or readable, within a second of its election.
      *
      * @param message gets the body of a message that no master has
-     * @param entry gets the body of a message that a master has, if a copy of it or a reference to it is lost
+     * @param entry gets the body of a message that a master has, if a copy of it or a reference to it is lost; and
+     *     whether another broker has it
      */
-    public void onDestroyed(Consumer<byte[]> message, Consumer<byte[]> entry) {
+    public void onDestroyed(Consumer<byte[]> message, BiConsumer<byte[], Boolean> entry) {
         onDestroyed = onDestroyed.andThen(message);
         onEntryDestroyed = onEntryDestroyed.andThen(entry);
     }
@@ -169,20 +170,25 @@ public final class RocketMq {
             // A copy for light queues does not replace the message: consumers do not read it.
             // Nor does an unanswered attempt of its burst, which no reference names.
             String burst = Reference.idIn(lost.message);
-            boolean isCopy = messages()
+            List<StoredMessage> copies = messages()
                     .filter(each -> burst == null
                             || each.offset() >= lost.offset()
                             || !burst.equals(Reference.idIn(each.message)))
                     .filter(each ->
                             !each.topic().equals(DISPATCH_TOPIC) || lost.topic().equals(DISPATCH_TOPIC))
-                    .anyMatch(each -> Arrays.equals(each.body(), lost.body()));
-            (isCopy ? onEntryDestroyed : onDestroyed).accept(lost.body());
+                    .filter(each -> Arrays.equals(each.body(), lost.body()))
+                    .toList();
+            if (copies.isEmpty()) {
+                onDestroyed.accept(lost.body());
+            } else {
+                onEntryDestroyed.accept(lost.body(), !copies.stream().allMatch(remaining::contains));
+            }
             return;
         }
         for (Reference.Target target : reference.targets()) {
             StoredMessage kept = remaining.at(target.logOffset());
             if (kept != null) {
-                onEntryDestroyed.accept(kept.body());
+                onEntryDestroyed.accept(kept.body(), false);
             }
         }
     }
