@@ -85,7 +85,7 @@ public final class Broker {
     private volatile @Nullable BrokerProgress progress;
     private volatile @Nullable LogEnd logEnd;
 
-    private @Nullable Checked checked; // of the owner of the log checks
+    private volatile @Nullable Checked checked;
 
     private record Checked(MasterTerm term, String address) {}
 
@@ -441,7 +441,15 @@ public final class Broker {
 
     /** Whether this gateway has met the master of the known term at another address. */
     boolean hasMoved() {
-        return checked != null && checked.term.equals(logState().term()) && !checked.address.equals(address());
+        String known = checkedAddress();
+        return known != null && !known.equals(address());
+    }
+
+    /** Where this gateway has met the master of the known term; null if it has not. */
+    @Nullable
+    String checkedAddress() {
+        Checked last = checked;
+        return last != null && last.term.equals(logState().term()) ? last.address : null;
     }
 
     /** The master reported the end of its log, and has lost no messages of the present generation. */

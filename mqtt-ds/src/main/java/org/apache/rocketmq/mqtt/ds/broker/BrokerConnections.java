@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
+import io.netty.util.NetUtil;
+import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -212,9 +214,22 @@ final class BrokerConnections {
         }
         boolean isOwn =
                 message.getStoreHost() != null && message.getStoreHost().equals(pulls.resolved(server.address()));
-        CompletionStage<?> check =
-                server.isMaster() ? checkIfCopied(broker, isOwn) : requireCopy(broker, server, position, isOwn);
+        CompletionStage<?> check = server.isMaster()
+                ? checkIfCopied(broker, isOwn)
+                : requireCopy(broker, server, position, isOwn || isOfNextMaster(broker, server, message));
         return check.thenRun(() -> requireGeneration(broker, generation));
+    }
+
+    /** The new master writes at the offsets of lost messages. The former one shows these as its slave, and so do the others. */
+    private static boolean isOfNextMaster(Broker broker, Replica slave, MessageExt message) {
+        String known = broker.checkedAddress();
+        String author =
+                message.getStoreHost() instanceof InetSocketAddress host ? NetUtil.toSocketAddressString(host) : "";
+        return slave.address().equals(known)
+                || (known != null
+                        && !author.equals(known)
+                        && broker.slaves().stream()
+                                .anyMatch(each -> each.address().equals(author)));
     }
 
     /** A master that a controller has replaced keeps its connections, and answers with copies from the new one. */
@@ -223,12 +238,12 @@ final class BrokerConnections {
     }
 
     /** Beyond the mark, a slave may follow a master that has restarted, unless that is down or without doubt. */
-    private CompletionStage<?> requireCopy(Broker broker, Replica slave, long position, boolean isOwn) {
+    private CompletionStage<?> requireCopy(Broker broker, Replica slave, long position, boolean isOfOtherMaster) {
         boolean isRemoved = !broker.hasMaster() && !broker.isMissing(); // then no other log is left
         CompletionStage<Boolean> isCopy;
         if (position < broker.mark()) {
-            isCopy = CompletableFuture.completedStage(!isOwn || isRemoved);
-        } else if (isOwn || broker.hasController()) {
+            isCopy = CompletableFuture.completedStage(!isOfOtherMaster || isRemoved);
+        } else if (isOfOtherMaster || broker.hasController()) {
             isCopy = CompletableFuture.completedStage(false);
         } else if (broker.hasMaster()) {
             isCopy = CompletableFuture.completedStage(broker.answers() && !broker.isSuspect());

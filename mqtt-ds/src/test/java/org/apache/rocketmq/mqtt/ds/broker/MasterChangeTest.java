@@ -403,6 +403,16 @@ final class MasterChangeTest {
         assertFails(gateway.calls().messageAt(broker(gateway), offset), "of another master");
     }
 
+    @Test
+    void usesNoMessageThatTheFormerMasterShowsAsASlave() throws Exception {
+        firstMaster("");
+        Cluster gateway = gateway();
+        broker(gateway).listed(Map.of(1L, server.address()), false);
+        shows(message(BOOT, 7_000, 1), RequestCode.PULL_MESSAGE);
+
+        assertFails(gateway.calls().pullLatest(queueAt(gateway), 0, 1, 0), "of another master");
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void theFirstOfSeveralGatewaysStartsAGenerationAfterARestart(boolean isRegistered) throws Exception {
