@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param position log position of the message
  * @param queues empty if no queue needs the message now
  * @param again whether a copy or a reference may be stored already
+ * @param isRepeated whether an earlier attempt may still be on its way to a broker, even if no search has found it
  * @param done completes when the queues have the message, or it is refused for good
  */
 record Dispatch(
@@ -26,6 +27,7 @@ record Dispatch(
         Message message,
         Set<QueueName> queues,
         boolean again,
+        boolean isRepeated,
         CompletableFuture<Void> done) {
 
     static final int BLOCK_SIZE = DispatchKeys.BLOCK_SIZE;
@@ -46,13 +48,13 @@ record Dispatch(
     }
 
     Dispatch withAgain(boolean mayBeStored) {
-        return new Dispatch(stored, position, key, message, queues, mayBeStored, done);
+        return new Dispatch(stored, position, key, message, queues, mayBeStored, isRepeated || mayBeStored, done);
     }
 
     /** For the queues that a reference names, but that the broker has not added it to. */
     Dispatch replacing(Set<String> dropped) {
         Set<QueueName> lacking = new LinkedHashSet<>(queues);
         lacking.removeIf(queue -> !dropped.contains(queue.value()));
-        return new Dispatch(stored, position, key + "/dropped", message, lacking, true, done);
+        return new Dispatch(stored, position, key + "/dropped", message, lacking, true, isRepeated, done);
     }
 }

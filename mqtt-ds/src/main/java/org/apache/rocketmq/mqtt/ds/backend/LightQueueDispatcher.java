@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
@@ -23,6 +24,7 @@ import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Source;
 import org.apache.rocketmq.mqtt.ds.send.ReferenceStore;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the light queues that lack a message of a backend service, and stores what a {@link QueueDispatcher} has planned
@@ -30,7 +32,7 @@ import org.apache.rocketmq.mqtt.ds.send.ReferenceStore;
  */
 public final class LightQueueDispatcher {
 
-    private final QueueStore store;
+    private final CopyStore store;
     private final ReferenceStore references;
     private final QueueDirectory queues;
     private final ArrivalListener arrivals;
@@ -46,9 +48,21 @@ public final class LightQueueDispatcher {
                 Message message, Collection<QueueName> queues, String key, boolean again, BooleanSupplier wanted);
     }
 
+    /** Like {@link QueueStore}. {@code since}: an earlier attempt may arrive behind it; null if there was none. */
+    @FunctionalInterface
+    public interface CopyStore {
+        CompletionStage<Void> store(
+                Message message,
+                Collection<QueueName> queues,
+                String key,
+                boolean again,
+                @Nullable StartPoint since,
+                BooleanSupplier wanted);
+    }
+
     /** @param indexed whether brokers add the messages of a topic to light queues */
     public LightQueueDispatcher(
-            QueueStore store,
+            CopyStore store,
             ReferenceStore references,
             QueueDirectory queues,
             ArrivalListener arrivals,
@@ -106,11 +120,16 @@ public final class LightQueueDispatcher {
 
     /** Completes when the copy is stored or refused for good; fails if the assignment ends before. */
     CompletionStage<Void> copy(
-            Message message, Set<QueueName> missing, String key, boolean again, ShardAssignment assignment) {
+            Message message,
+            Set<QueueName> missing,
+            String key,
+            boolean again,
+            @Nullable StartPoint since,
+            ShardAssignment assignment) {
         // The store may keep the message until after the assignment, so it asks again before it sends.
         return writes.run(
                 message,
                 assignment,
-                repeated -> store.store(message, missing, key, again || repeated, assignment::isActive));
+                repeated -> store.store(message, missing, key, again || repeated, since, assignment::isActive));
     }
 }

@@ -15,6 +15,7 @@ import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.format.DispatchKeys;
 import org.apache.rocketmq.mqtt.ds.format.InnerBatches;
@@ -78,7 +79,14 @@ final class QueueDispatcher implements QueueHandler {
         }
         long position = broker.positionOf(stored.getCommitLogOffset());
         Dispatch dispatch = new Dispatch(
-                stored, position, key(handler, position, stored), message, queues, again, new CompletableFuture<>());
+                stored,
+                position,
+                key(handler, position, stored),
+                message,
+                queues,
+                again,
+                again,
+                new CompletableFuture<>());
         pulled.add(dispatch);
         return dispatch.done();
     }
@@ -154,7 +162,8 @@ final class QueueDispatcher implements QueueHandler {
                         Reference.Target.ofService(each.stored(), each.message().weight()),
                         each.message(),
                         each.queues(),
-                        each.key()))
+                        each.key(),
+                        each.isRepeated()))
                 .toList();
         // The log of a new master can have other bytes at the offsets of the messages.
         long last = messages.get(messages.size() - 1).position();
@@ -174,7 +183,8 @@ final class QueueDispatcher implements QueueHandler {
 
     /** A fault that concerns only this message does not stop the others: the reader skips and counts it. */
     private CompletionStage<Void> copy(Dispatch message) {
-        return store.copy(message.message(), message.queues(), message.key(), message.again(), assignment)
+        StartPoint since = message.isRepeated() ? StartPoint.EARLIEST.with(broker.name(), message.position()) : null;
+        return store.copy(message.message(), message.queues(), message.key(), message.again(), since, assignment)
                 .exceptionally(fault -> {
                     finish(message, fault);
                     return null;

@@ -13,9 +13,11 @@ import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.bucket.LightQueue;
+import org.apache.rocketmq.mqtt.ds.format.DispatchKeys;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.OnceKeys;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the second copies of messages in light queues. A broker can store a send at any time after its time-out, and has
@@ -118,7 +120,26 @@ final class LateCopies {
         return queue.broker().positionOf(entry.getCommitLogOffset());
     }
 
-    /** @param hasKeys false if it is known only by its unique key */
+    /** The key that a later attempt for a message of an entry would name; null if there is none. */
+    private static @Nullable String keyOf(
+            LightQueue queue, MessageExt entry, @Nullable Reference reference, int number) {
+        if (MessageCodec.isCopy(entry)) {
+            return null;
+        }
+        if (reference == null) {
+            return MessageCodec.uniqueKey(entry);
+        }
+        Reference.Target target = reference.targets().get(number);
+        if (target.service() == null) {
+            return null;
+        }
+        String handler = MessageCodec.isDirectQueue(queue.name()) ? DispatchKeys.DIRECT : DispatchKeys.ROUTED;
+        Broker broker = queue.broker();
+        return MessageCodec.uniqueKeyOf(
+                DispatchKeys.byPosition(handler, broker.positionOf(target.logOffset()), "", broker.name()));
+    }
+
+    /** @param hasKeys false if the entry does not name the key */
     private record Copy(long position, boolean hasKeys) {}
 
     /** The keys of consecutive entries. */
@@ -141,24 +162,27 @@ final class LateCopies {
                 return;
             }
             OnceKeys once = OnceKeys.of(entry);
-            if (once == null) {
-                String key = MessageCodec.uniqueKey(entry);
-                Copy earlier = key == null || MessageCodec.isCopy(entry)
-                        ? null
-                        : keys.putIfAbsent(key, new Copy(position, false));
-                if (earlier != null && earlier.hasKeys && Reference.decode(entry) == null) {
-                    copies.add(position); // the first attempt of QoS 1, behind the second
-                }
-                return;
-            }
             Reference reference = Reference.decode(entry, queue.name());
             for (int number : reference == null ? List.of(0) : reference.numbersIn(queue.name())) {
-                String key = once.keys().get(number);
-                Copy earlier = key.isEmpty() ? null : keys.put(key, new Copy(position + number, true));
-                if (earlier != null && earlier.position >= once.since()) {
+                boolean isLate = once == null
+                        ? addFirstAttempt(keyOf(queue, entry, reference, number), position + number)
+                        : add(once, number, position + number);
+                if (isLate) {
                     copies.add(position + number);
                 }
             }
+        }
+
+        private boolean add(OnceKeys once, int number, long position) {
+            String key = once.keys().get(number);
+            Copy earlier = key.isEmpty() ? null : keys.put(key, new Copy(position, true));
+            return earlier != null && earlier.position >= once.since();
+        }
+
+        /** The first attempt of QoS 1 has no keys. Returns whether it is behind a later one. */
+        private boolean addFirstAttempt(@Nullable String key, long position) {
+            Copy earlier = key == null ? null : keys.putIfAbsent(key, new Copy(position, false));
+            return earlier != null && earlier.hasKeys;
         }
 
         /** If the range before has no entries, they have expired, and so have all earlier ones. */

@@ -21,6 +21,7 @@ import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.ReceiptRequest;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.TraceStep;
 import org.apache.rocketmq.mqtt.common.port.MessageStore;
@@ -277,8 +278,24 @@ public final class LmqMessageStore implements MessageStore {
     /** Copies a backend message into light queues that lack it: see {@link #appendOnce}. Only they read the copy. */
     public CompletionStage<Void> dispatch(
             Message message, Collection<QueueName> missing, String key, boolean mayBeStored, BooleanSupplier permit) {
+        return dispatch(message, missing, key, mayBeStored, null, permit);
+    }
+
+    /** @param since readers skip the copy if an earlier attempt has arrived since then; null if the caller knows of none */
+    public CompletionStage<Void> dispatch(
+            Message message,
+            Collection<QueueName> missing,
+            String key,
+            boolean mayBeStored,
+            @Nullable StartPoint since,
+            BooleanSupplier permit) {
         dispatched.increment();
-        return store(prepare(settings.dispatchTopic(), message, missing, new Once(key, mayBeStored, permit), null));
+        Publication copy =
+                prepare(settings.dispatchTopic(), message, missing, new Once(key, mayBeStored, permit), null);
+        if (since != null) {
+            copy.original().outgoing().identify(new Outgoing.Identity(List.of(MessageCodec.uniqueKeyOf(key)), since));
+        }
+        return store(copy);
     }
 
     /** For backend messages that need no {@linkplain #dispatch copy}. */
@@ -337,8 +354,10 @@ public final class LmqMessageStore implements MessageStore {
         List<Publication.Send> sends = new ArrayList<>(portions.size());
         sends.add(senders.prepare(keyOf(parent, message), encoded, portions.get(0), deduplication));
         Outgoing original = sends.get(0).outgoing();
-        boolean isDeliveredOnce = message.qos() == Qos.EXACTLY_ONCE || !parent.equals(settings.dispatchTopic());
-        if (original.key != null && isDeliveredOnce && !targets.isEmpty()) {
+        // A key costs readers a pull, so the first copy of a service's message has one only at QoS 2.
+        boolean needsKey =
+                message.qos() == Qos.EXACTLY_ONCE || !parent.equals(settings.dispatchTopic()) || original.mayBeStored();
+        if (original.key != null && needsKey && !targets.isEmpty()) {
             original.identify(new Outgoing.Identity(
                     List.of(original.key), senders.cluster().commitLogs().knownMarks()));
         }

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
@@ -73,6 +74,7 @@ final class Outgoing {
 
     private @Nullable Broker onlyBroker; // set before the sender owns the message
     private @Nullable Identity identity; // set before the sender owns the message
+    private @Nullable Supplier<Identity> identityOfRepeat; // set before the sender owns the message
     private boolean hasOwnKey; // set before the sender owns the message
     private boolean needsSlave = true; // set before the sender owns the message
     private @Nullable Search earlySearch; // set before the sender owns the message
@@ -143,6 +145,11 @@ final class Outgoing {
         identity = as;
     }
 
+    /** Like {@link #identify}, for a reference whose first send needs no keys. */
+    void identifyIfSentAgain(Supplier<Identity> as) {
+        identityOfRepeat = as;
+    }
+
     @Nullable
     Identity identity() {
         return identity;
@@ -160,7 +167,9 @@ final class Outgoing {
         }
         if (identity != null) {
             new OnceKeys(copiesFrom, identity.keys).writeTo(properties);
-        } else if (key == null && mayHaveCopy) {
+        } else if (mayHaveCopy && identityOfRepeat != null) {
+            new OnceKeys(copiesFrom, identityOfRepeat.get().keys).writeTo(properties);
+        } else if (mayHaveCopy && onlyBroker == null) { // no reference
             new OnceKeys(copiesFrom, List.of(properties.getOrDefault(MessageProperties.UNIQUE_KEY, "")))
                     .writeTo(properties);
         }

@@ -21,8 +21,12 @@ import org.jspecify.annotations.Nullable;
  */
 public interface ReferenceStore {
 
-    /** A message of a reference, the light queues that get it, and the key that its copy would have. */
-    record Entry(Reference.Target target, Message message, Set<QueueName> queues, String key) {}
+    /**
+     * A message of a reference, the light queues that get it, and the key that its copy would have.
+     *
+     * @param isRepeated whether an earlier attempt may still be on its way to a broker
+     */
+    record Entry(Reference.Target target, Message message, Set<QueueName> queues, String key, boolean isRepeated) {}
 
     /** What a search needs to know of a message, without its payload. */
     record Sought(String key, TopicName topic, @Nullable ClientId publisher) {}

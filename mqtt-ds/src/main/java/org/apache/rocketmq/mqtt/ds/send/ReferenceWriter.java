@@ -88,8 +88,11 @@ final class ReferenceWriter implements ReferenceStore {
         recent.add(reference.contentId(), broker, messages);
         Outgoing outgoing =
                 senders.outgoing(reference, broker, false, () -> permit.getAsBoolean() && canReferAt(broker, first));
-        if (messages.stream().anyMatch(each -> each.qos() == Qos.EXACTLY_ONCE)) {
+        if (entries.stream()
+                .anyMatch(each -> each.isRepeated() || each.message().qos() == Qos.EXACTLY_ONCE)) {
             outgoing.identify(identityOf(entries, broker));
+        } else {
+            outgoing.identifyIfSentAgain(() -> identityOf(entries, broker));
         }
         outgoing.allowWithoutSlave(); // the service has its acknowledgement already
         CompletionStage<Void> done = senders.submit(

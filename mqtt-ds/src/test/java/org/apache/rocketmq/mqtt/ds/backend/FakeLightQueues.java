@@ -17,15 +17,17 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.apache.rocketmq.mqtt.ds.send.ReferenceStore;
+import org.jspecify.annotations.Nullable;
 
 /** Light queues in memory, with copies and references. Stores nothing until the test {@link #answer}s; one thread. */
-final class FakeLightQueues implements LightQueueDispatcher.QueueStore, ReferenceStore {
+final class FakeLightQueues implements LightQueueDispatcher.CopyStore, ReferenceStore {
 
     /** The payloads in each queue. */
     final Map<QueueName, List<String>> payloads = new HashMap<>();
@@ -69,7 +71,12 @@ final class FakeLightQueues implements LightQueueDispatcher.QueueStore, Referenc
 
     @Override
     public CompletionStage<Void> store(
-            Message message, Collection<QueueName> queues, String key, boolean again, BooleanSupplier wanted) {
+            Message message,
+            Collection<QueueName> queues,
+            String key,
+            boolean again,
+            @Nullable StartPoint since,
+            BooleanSupplier wanted) {
         if (copiesWithoutMemory > 0) {
             copiesWithoutMemory--;
             return CompletableFuture.failedStage(new GatewayException(Category.RETRY, "no memory"));

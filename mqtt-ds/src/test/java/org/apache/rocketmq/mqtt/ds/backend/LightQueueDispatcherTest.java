@@ -34,7 +34,7 @@ final class LightQueueDispatcherTest {
     private boolean broken;
     private final FakeAssignment assignment = new FakeAssignment();
     private final LightQueueDispatcher dispatcher = new LightQueueDispatcher(
-            (message, queues, key, again, wanted) -> {
+            (message, queues, key, again, since, wanted) -> {
                 attempts.add(Set.copyOf(queues));
                 inStore.add(wanted);
                 if (broken) {
@@ -96,7 +96,7 @@ final class LightQueueDispatcherTest {
 
     private CompletableFuture<Void> dispatched(QueueName... missing) {
         return dispatcher
-                .copy(MESSAGE, Set.of(missing), "key", false, assignment)
+                .copy(MESSAGE, Set.of(missing), "key", false, null, assignment)
                 .toCompletableFuture();
     }
 }

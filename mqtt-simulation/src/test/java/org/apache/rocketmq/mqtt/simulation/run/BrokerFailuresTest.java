@@ -3,6 +3,8 @@ package org.apache.rocketmq.mqtt.simulation.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -128,6 +130,20 @@ final class BrokerFailuresTest {
 
         assertThat(run(Replication.NONE, 2).findings())
                 .noneMatch(finding -> finding.kind().equals("qos2-twice"));
+    }
+
+    /** One message gets a copy, three a reference. Gateway 2 reads the topic until its lease ends. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void subscribersGetTheLateSendOfAServicesReaderOnce(int messages) {
+        Content content = new Content(Collections.nCopies(messages, "a/x/0"), 1, Content.Option.NONE, 0);
+        Target reading = Target.gateway(2);
+        
+        steps.add(new NetworkFault(Duration.ofSeconds(7), reading, List.of(Target.MEMBERS), NetworkFault.How.PARTITION, Duration.ofSeconds(30)));
+        steps.add(new NetworkFault(Duration.ofSeconds(7), reading, List.of(Target.master(0)), NetworkFault.How.LATE_REQUESTS, Duration.ofSeconds(40)));
+        at(7_100, new Action.Send(content));
+
+        assertNoFindings(Replication.NONE);
     }
 
     @Test
