@@ -206,7 +206,12 @@ public final class Broker {
 
     /** Whether a controller elects its master. */
     public boolean hasController() {
-        return logState().term().epoch() > 0;
+        return epoch() > 0;
+    }
+
+    /** The number of the master's election; 0 without a controller. */
+    public long epoch() {
+        return logState().term().epoch();
     }
 
     /** Whether the broker has lately refused a message that needed a new light queue. */

@@ -149,6 +149,12 @@ public final class BrokerAdmin {
                         .orElse(List.of()));
     }
 
+    /** The commit-log offsets at which the masters of a controller have begun. */
+    public CompletionStage<List<Long>> epochStarts(Broker broker) {
+        return epochs(broker)
+                .thenApply(all -> all.stream().map(EpochEntry::getStartOffset).toList());
+    }
+
     /** Empty if the broker does not tell them. Fails with RETRY if the server is not the master at present. */
     CompletionStage<Map<String, String>> settingsOfMaster(Broker broker) {
         return askPatiently(broker, RequestCode.GET_BROKER_CONFIG, null).thenApply(response -> {

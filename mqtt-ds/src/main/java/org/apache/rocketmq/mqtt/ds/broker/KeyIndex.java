@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.ds.broker.health.BrokerFactsCalls;
+import org.apache.rocketmq.mqtt.ds.broker.log.MasterTerm;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.EncodedMessages;
 import org.apache.rocketmq.mqtt.ds.broker.topology.Replica;
@@ -33,7 +34,8 @@ public final class KeyIndex {
     private final BrokerConnections connections;
     private final Map<Broker, Sample> samples = new ConcurrentHashMap<>();
 
-    private record Sample(String topic, String key, int bodyBytes) {}
+    /** @param term an index that has a message of the present term has passed the offsets of a log that was cut */
+    private record Sample(String topic, String key, int bodyBytes, MasterTerm term) {}
 
     KeyIndex(BrokerConnections connections) {
         this.connections = connections;
@@ -55,8 +57,9 @@ public final class KeyIndex {
     /** Remembers a stored message for {@link #lastIndexed}. Prefers a small one, because each answer contains it. */
     public void stored(Broker broker, String topic, String key, int bodyBytes) {
         Sample known = samples.get(broker);
-        if (known == null || bodyBytes < known.bodyBytes() / 2) {
-            samples.put(broker, new Sample(topic, key, bodyBytes));
+        MasterTerm term = broker.logState().term();
+        if (known == null || bodyBytes < known.bodyBytes() / 2 || !known.term().equals(term)) {
+            samples.put(broker, new Sample(topic, key, bodyBytes, term));
         }
     }
 
@@ -66,7 +69,7 @@ public final class KeyIndex {
      */
     CompletionStage<Long> lastIndexed(Broker broker) {
         Sample sample = samples.get(broker);
-        if (sample == null) {
+        if (sample == null || !sample.term().equals(broker.logState().term())) {
             return CompletableFuture.completedStage(0L);
         }
         return connections

@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds out whether a message is already stored, before it is sent again. Asks every broker that may have it in four
  * steps: a request on the connection of the sends, so that the broker has read all earlier ones; its progress, until
- * they are stored and indexed; the index of keys; and the end of the queue, if the index is missing or lost its latest
- * entries in a crash. Any thread. One entry per broker.
+ * they are stored and indexed; the index of keys; and the end of the queue, if the index is missing, or has gaps
+ * after a crash or a failover. Any thread. One entry per broker.
  */
 final class DuplicateCheck {
 
@@ -59,8 +59,8 @@ final class DuplicateCheck {
     private final Meters.Counter found;
     private final Map<Broker, KeyIndexState> indexes = new ConcurrentHashMap<>();
 
-    /** Whether a broker has kept an index of message keys since its start. For the size see {@link IndexCoverage}. */
-    private record KeyIndexState(long bootMillis, boolean kept, long logFileBytes) {}
+    /** Whether a broker has kept an index of message keys since its start. See {@link IndexCoverage}. */
+    private record KeyIndexState(long bootMillis, long epoch, boolean kept, long logFileBytes, List<Long> cuts) {}
 
     /**
      * @param refresh asks a broker for its progress, naming a topic; concurrent callers share one request
@@ -287,21 +287,29 @@ final class DuplicateCheck {
 
     private CompletionStage<KeyIndexState> indexOf(Broker broker, BrokerProgress progress) {
         KeyIndexState known = indexes.get(broker);
-        if (known != null && known.bootMillis() == progress.bootMillis()) {
+        long epoch = broker.epoch();
+        if (known != null && known.bootMillis() == progress.bootMillis() && known.epoch() == epoch) {
             return CompletableFuture.completedStage(known);
         }
+        // A server cuts its log in the epoch of another master, and is elected in a third.
+        CompletionStage<List<Long>> cuts =
+                epoch > 2 ? calls.admin().epochStarts(broker) : CompletableFuture.completedStage(List.of());
         return calls.keys()
                 .settings(broker)
-                .thenApply(settings -> new KeyIndexState(
-                        progress.bootMillis(),
-                        settings.indexesKeys() && progress.bootMillis() > 0,
-                        settings.recoveredFileBytes()))
+                .thenCombine(
+                        cuts,
+                        (settings, starts) -> new KeyIndexState(
+                                progress.bootMillis(),
+                                epoch,
+                                settings.indexesKeys() && progress.bootMillis() > 0,
+                                settings.recoveredFileBytes(),
+                                starts))
                 .exceptionally(fault -> {
                     if (GatewayException.of(fault).category() == Category.RETRY) {
                         throw GatewayException.of(fault); // a busy broker must not get a scan for each search
                     }
                     LOG.warn("broker={} does not tell whether it indexes keys: {}", broker, fault.toString());
-                    return new KeyIndexState(progress.bootMillis(), false, 0);
+                    return new KeyIndexState(progress.bootMillis(), epoch, false, 0, List.of());
                 })
                 .thenApply(index -> {
                     if (!index.kept()) {
@@ -316,7 +324,7 @@ final class DuplicateCheck {
                 });
     }
 
-    /** Scans what the index lacks: everything, or the messages from before the broker's start. */
+    /** Scans what the index lacks: everything, or the messages around the master's start and election. */
     private CompletionStage<Optional<Long>> scan(QueueAddress queue, String key, KeyIndexState index) {
         if (!index.kept()) {
             return calls.maxOffset(queue)
@@ -325,9 +333,14 @@ final class DuplicateCheck {
         IndexCoverage coverage = new IndexCoverage(
                 calls::pullFromMaster,
                 (in, sought) -> calls.keys().find(in.broker(), in.topic(), sought),
-                index.logFileBytes());
-        return beforeStart.find(
-                queue, key, index.bootMillis(), coverage, () -> offsetAtStart(queue, index.bootMillis()));
+                index.logFileBytes(),
+                index.cuts());
+        return beforeStart
+                .find(queue, key, index.bootMillis(), coverage, () -> offsetAtStart(queue, index.bootMillis()))
+                .thenCompose(found -> found.isPresent() || index.cuts().isEmpty()
+                        ? CompletableFuture.completedStage(found)
+                        : beforeStart.findAfterCut(
+                                queue, key, index.epoch(), coverage.ofCutsOnly(), () -> calls.maxOffset(queue)));
     }
 
     private CompletionStage<Long> offsetAtStart(QueueAddress queue, long bootMillis) {

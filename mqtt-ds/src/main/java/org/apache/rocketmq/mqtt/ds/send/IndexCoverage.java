@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -11,11 +12,14 @@ import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 
 /**
  * Tells from two messages whether the index of keys has all those between them. After a crash, a broker drops the end of
- * its index, and indexes again from the start of a file of the commit log. So no gap lies inside one such file.
+ * its index, and indexes again from the start of a file of the commit log. A server whose log was cut at the start of an
+ * epoch indexes nothing from there to its former end. So inside one file and epoch, a gap includes the first or the last
+ * message.
  *
  * @param logFileBytes the size of these files; 0 if a gap can end anywhere
+ * @param epochStarts commit-log offsets at which the log may have been cut
  */
-record IndexCoverage(KeyScanner.Source source, Index index, long logFileBytes) {
+record IndexCoverage(KeyScanner.Source source, Index index, long logFileBytes, List<Long> epochStarts) {
 
     /** The log position of a message by its key, if the index has it. */
     interface Index {
@@ -27,14 +31,25 @@ record IndexCoverage(KeyScanner.Source source, Index index, long logFileBytes) {
         if (logFileBytes == 0) {
             return CompletableFuture.completedStage(false);
         }
-        return fileIfIndexed(queue, to - 1)
-                .thenCompose(file -> file.isEmpty()
+        return logOffsetIfIndexed(queue, to - 1)
+                .thenCompose(last -> last.isEmpty()
                         ? CompletableFuture.completedStage(false)
-                        : fileIfIndexed(queue, from).thenApply(file::equals));
+                        : logOffsetIfIndexed(queue, from)
+                                .thenApply(first -> first.isPresent() && isUnbroken(first.get(), last.get())));
     }
 
-    /** The number of the log file with a message; empty if the index lacks the message. */
-    private CompletionStage<Optional<Long>> fileIfIndexed(QueueAddress queue, long offset) {
+    private boolean isUnbroken(long first, long last) {
+        return first / logFileBytes == last / logFileBytes
+                && epochStarts.stream().noneMatch(start -> first < start && start <= last);
+    }
+
+    /** Ignores the gaps of crashes. */
+    IndexCoverage ofCutsOnly() {
+        return new IndexCoverage(source, index, Long.MAX_VALUE, epochStarts);
+    }
+
+    /** The commit-log offset of a message; empty if the index lacks the message. */
+    CompletionStage<Optional<Long>> logOffsetIfIndexed(QueueAddress queue, long offset) {
         return source.pull(queue, PullFilter.ALL, offset, 1).thenCompose(response -> {
             MessageExt message =
                     response.messages().isEmpty() ? null : response.messages().get(0);
@@ -46,7 +61,7 @@ record IndexCoverage(KeyScanner.Source source, Index index, long logFileBytes) {
             return index.find(queue, key)
                     .thenApply(found -> found.filter(
                                     position -> position == queue.broker().positionOf(inLog))
-                            .map(position -> inLog / logFileBytes));
+                            .map(position -> inLog));
         });
     }
 }

@@ -19,13 +19,13 @@ import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 
 /**
- * Finds keys among the last messages that a queue got before its broker started, which the broker's index lacks after a
- * crash. These messages never change, so those that the index may lack are read once, and a hash of each key is kept.
- * Any thread.
+ * Finds keys among the last messages that a queue got before its master started, which the master's index lacks after a
+ * crash, or before it was elected, which the index lacks if the log was cut. These messages never change, so those that the
+ * index may lack are read once, and a hash of each key is kept. Any thread.
  */
 final class KeysBeforeStart {
 
-    /** With 80 KB for each queue, at most 20 MB. Beyond it, the queue that was not searched for longest is dropped. */
+    /** With 80 KB for each reading, at most 20 MB. Beyond it, the one that was not used for longest is dropped. */
     static final int MOST_QUEUES = 256;
 
     private static final int MAX_MESSAGES_PER_PULL = 32;
@@ -38,21 +38,25 @@ final class KeysBeforeStart {
     private final KeyScanner scanner;
 
     /** In the order of their last use. Only the owner uses them. */
-    private final Map<QueueAddress, Reading> readings = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<Subject, Reading> readings = new LinkedHashMap<>(16, 0.75f, true);
 
-    private record Reading(long bootMillis, long logGeneration, CompletableFuture<Hashes> hashes) {
+    private record Subject(QueueAddress queue, boolean isElection) {}
+
+    /** @param start the boot time, or the epoch of an election */
+    private record Reading(long start, long logGeneration, CompletableFuture<Hashes> hashes) {
 
         boolean serves(Reading wanted) {
-            return bootMillis == wanted.bootMillis
-                    && logGeneration == wanted.logGeneration
-                    && !hashes.isCompletedExceptionally();
+            return start == wanted.start && logGeneration == wanted.logGeneration && !hashes.isCompletedExceptionally();
         }
     }
 
-    /** The hashes of the keys in a range of a queue, by offset. Not changed after the reading. */
+    /** The hashes of the keys in a range of a queue, by offset.  */
     private static final class Hashes {
         private final long from;
         private final int[] values;
+
+        /** Only after an election: the index has the message behind the range, and so all later ones. */
+        private volatile boolean isRestIndexed;
 
         Hashes(long to) {
             this.from = Math.max(0, to - DuplicateCheck.MOST_SCANNED);
@@ -94,8 +98,44 @@ final class KeysBeforeStart {
      */
     CompletionStage<Optional<Long>> find(
             QueueAddress queue, String key, long bootMillis, IndexCoverage index, Supplier<CompletionStage<Long>> end) {
-        return Stages.start(() -> hashesOf(queue, bootMillis, index, end), owner)
+        return Stages.start(() -> hashesOf(new Subject(queue, false), bootMillis, index, end), owner)
                 .thenCompose(hashes -> find(queue, key, hashes, hashes.from));
+    }
+
+    /**
+     * The same for a master whose log may have been cut while it was a slave. Its index may also skip its first own messages.
+     *
+     * @param end asks the broker for the end of the queue
+     */
+    CompletionStage<Optional<Long>> findAfterCut(
+            QueueAddress queue, String key, long epoch, IndexCoverage index, Supplier<CompletionStage<Long>> end) {
+        return Stages.start(() -> hashesOf(new Subject(queue, true), epoch, index, end), owner)
+                .thenCompose(hashes -> find(queue, key, hashes, hashes.from)
+                        .thenCompose(found -> found.isPresent() || hashes.isRestIndexed
+                                ? CompletableFuture.completedStage(found)
+                                : end.get().thenCompose(to -> findInRest(queue, key, hashes, index, to))));
+    }
+
+    private CompletionStage<Optional<Long>> findInRest(
+            QueueAddress queue, String key, Hashes hashes, IndexCoverage index, long to) {
+        if (to <= hashes.to()) {
+            return CompletableFuture.completedStage(Optional.empty());
+        }
+        return index.logOffsetIfIndexed(queue, hashes.to())
+                .thenComposeAsync(
+                        next -> {
+                            if (next.isPresent()) {
+                                hashes.isRestIndexed = true;
+                                return CompletableFuture.completedStage(Optional.empty());
+                            }
+                            // The next search reads up to the new end.
+                            readings.computeIfPresent(
+                                    new Subject(queue, true),
+                                    (same, reading) -> reading.hashes().isDone() ? null : reading);
+                            return scanner.find(
+                                    queue, key, Math.max(hashes.to(), to - DuplicateCheck.MOST_SCANNED), to);
+                        },
+                        owner);
     }
 
     /** Reads each message with the same hash, since other keys can have it, too. */
@@ -111,13 +151,14 @@ final class KeysBeforeStart {
     }
 
     private CompletionStage<Hashes> hashesOf(
-            QueueAddress queue, long bootMillis, IndexCoverage index, Supplier<CompletionStage<Long>> end) {
-        Reading fresh = new Reading(bootMillis, queue.broker().logGeneration(), new CompletableFuture<>());
-        Reading known = readings.get(queue);
+            Subject subject, long start, IndexCoverage index, Supplier<CompletionStage<Long>> end) {
+        QueueAddress queue = subject.queue();
+        Reading fresh = new Reading(start, queue.broker().logGeneration(), new CompletableFuture<>());
+        Reading known = readings.get(subject);
         if (known != null && known.serves(fresh)) {
             return known.hashes();
         }
-        readings.put(queue, fresh);
+        readings.put(subject, fresh);
         if (readings.size() > MOST_QUEUES) {
             readings.remove(readings.keySet().iterator().next());
         }

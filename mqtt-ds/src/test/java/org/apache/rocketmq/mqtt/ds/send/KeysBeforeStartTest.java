@@ -63,6 +63,34 @@ final class KeysBeforeStartTest {
     }
 
     @Test
+    void readsWhatTheIndexSkipsAfterACutUntilItHasPassedTheFormerEnd() {
+        isIndexed = offset -> offset < 50 || offset >= 102;
+        assertThat(findAfterCut("k50")).isCompletedWithValue(Optional.of(50L));
+        stored.addAll(List.of("k100", "k101", "k102"));
+        assertThat(findAfterCut("k101")).isCompletedWithValue(Optional.of(101L));
+        assertThat(findAfterCut("k100")).isCompletedWithValue(Optional.of(100L));
+        stored.add("k103");
+        assertThat(findAfterCut("new")).isCompletedWithValue(Optional.empty());
+
+        pulls.clear();
+        stored.add("k104");
+        assertThat(findAfterCut("new")).isCompletedWithValue(Optional.empty());
+        assertThat(pulls).isEmpty();
+    }
+
+    @Test
+    void readsAGapBetweenTwoIndexedMessagesOfDifferentEpochs() {
+        isIndexed = offset -> offset != 50;
+        assertThat(findAfterCut("k50")).isCompletedWithValue(Optional.of(50L));
+    }
+
+    private CompletableFuture<Optional<Long>> findAfterCut(String key) {
+        IndexCoverage index = new IndexCoverage(this::pull, this::findInIndex, 0, List.of(0L, 50L)).ofCutsOnly();
+        return keys.findAfterCut(queue, key, 3, index, () -> CompletableFuture.completedStage((long) stored.size()))
+                .toCompletableFuture();
+    }
+
+    @Test
     void findsAKeyBehindAnotherOneWithTheSameHash() {
         stored.set(3, "Aa");
         assertThat(find(queue, "BB", 1)).isCompletedWithValue(Optional.empty());
@@ -102,7 +130,7 @@ final class KeysBeforeStartTest {
     }
 
     private CompletableFuture<Optional<Long>> find(QueueAddress in, String key, long bootMillis) {
-        IndexCoverage index = new IndexCoverage(this::pull, this::findInIndex, logFileBytes);
+        IndexCoverage index = new IndexCoverage(this::pull, this::findInIndex, logFileBytes, List.of());
         return keys.find(in, key, bootMillis, index, () -> CompletableFuture.completedStage((long) stored.size()))
                 .toCompletableFuture();
     }

@@ -26,11 +26,16 @@ final class Index {
         this.log = broker.server.log;
     }
 
-    /** Indexes the whole log at once, as after a start, a truncation or an election. */
+    /**
+     * Indexes the whole log at once, as after a start, a truncation or an election. A controller's truncation leaves the
+     * key index as it is, like {@code DefaultMessageStore.truncateDirtyFiles}.
+     */
     void rebuild() {
         queues.values().forEach(List::clear);
-        keys.clear();
-        lastWithKey = null;
+        if (!broker.setup.replication().hasController()) {
+            keys.clear();
+            lastWithKey = null;
+        }
         dispatched = 0;
         queued = 0;
         dispatch(log.count());
@@ -69,8 +74,9 @@ final class Index {
         }
     }
 
+    /** Skips the offsets before the last key, like {@code IndexService.buildIndex}. */
     private void addKey(StoredMessage message, String key) {
-        if (!key.isEmpty()) {
+        if (!key.isEmpty() && (lastWithKey == null || message.offset() >= lastWithKey.offset())) {
             keys.computeIfAbsent(message.topic() + '#' + key, first -> new ArrayList<>())
                     .add(message);
             lastWithKey = message;
@@ -103,7 +109,10 @@ final class Index {
     }
 
     List<StoredMessage> withKey(String topic, String key) {
-        return keys.getOrDefault(topic + '#' + key, List.of());
+        return keys.getOrDefault(topic + '#' + key, List.of()).stream()
+                .filter(log::contains)
+                .distinct()
+                .toList();
     }
 
     @Nullable

@@ -3,8 +3,6 @@ package org.apache.rocketmq.mqtt.simulation.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -27,6 +25,8 @@ import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerSetup;
 import org.apache.rocketmq.mqtt.simulation.rocketmq.Flavour;
 import org.apache.rocketmq.mqtt.simulation.rocketmq.Replication;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Short stories about brokers that fail. Times are in milliseconds. */
 final class BrokerFailuresTest {
@@ -138,12 +138,35 @@ final class BrokerFailuresTest {
     void subscribersGetTheLateSendOfAServicesReaderOnce(int messages) {
         Content content = new Content(Collections.nCopies(messages, "a/x/0"), 1, Content.Option.NONE, 0);
         Target reading = Target.gateway(2);
-        
-        steps.add(new NetworkFault(Duration.ofSeconds(7), reading, List.of(Target.MEMBERS), NetworkFault.How.PARTITION, Duration.ofSeconds(30)));
-        steps.add(new NetworkFault(Duration.ofSeconds(7), reading, List.of(Target.master(0)), NetworkFault.How.LATE_REQUESTS, Duration.ofSeconds(40)));
+
+        steps.add(new NetworkFault(
+                Duration.ofSeconds(7),
+                reading,
+                List.of(Target.MEMBERS),
+                NetworkFault.How.PARTITION,
+                Duration.ofSeconds(30)));
+        steps.add(new NetworkFault(
+                Duration.ofSeconds(7),
+                reading,
+                List.of(Target.master(0)),
+                NetworkFault.How.LATE_REQUESTS,
+                Duration.ofSeconds(40)));
         at(7_100, new Action.Send(content));
 
         assertNoFindings(Replication.NONE);
+    }
+
+    @Test
+    void aSearchFindsAMessageThatTheIndexOfAFormerMasterHasSkipped() {
+        fault(7_000, BrokerFault.REPLICATION_LAG, 2_000);
+        at(7_100, new Action.Publish(WRITER, new Content(List.of("b/x", "b/x"), 0, Content.Option.PADDING, 50_000)));
+        fault(8_000, BrokerFault.FAILOVER, 10);
+        fault(18_000, BrokerFault.FAILOVER, 10);
+        fault(32_000, BrokerFault.SLOW_SENDS, 500);
+        at(32_100, PUBLISH);
+        at(32_200, new Action.Leave(WRITER, Connection.End.REPLACED, 0, 2));
+
+        assertNoFindings(Replication.CONTROLLER_ASYNC);
     }
 
     @Test
