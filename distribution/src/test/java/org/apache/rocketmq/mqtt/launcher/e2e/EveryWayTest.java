@@ -88,7 +88,7 @@ final class EveryWayTest extends AccessFixture {
     }
 
     @Test
-    @Way({"Subscriptions.deliver", "RetainedSender.sendNext"})
+    @Way({"SubscribeSteps.deliver", "RetainedSender.sendNext"})
     void subscriptionsAndRetainedMessages() throws Exception {
         service.retain(secret, PAYLOAD);
         denySecret();
@@ -119,7 +119,7 @@ final class EveryWayTest extends AccessFixture {
 
     @Test
     @Way({
-        "Subscriptions.join",
+        "SubscribeSteps.join",
         "FilterSession.resume",
         "FilterSession.subscribe",
         "GroupOwnership.servicesOf",
@@ -141,7 +141,7 @@ final class EveryWayTest extends AccessFixture {
     }
 
     @Test
-    @Way({"Subscriptions.replay", "ReplaySource.send"})
+    @Way({"SubscribeSteps.replay", "ReplaySource.send"})
     void replay() throws Throwable {
         service.publish(secret, PAYLOAD);
         PacketClient device = subscribed(stored(USER, "CONNACK 0"), open, "$s/earliest/" + secret);
@@ -154,7 +154,7 @@ final class EveryWayTest extends AccessFixture {
     }
 
     @Test
-    @Way({"Session.start", "Session.resume", "Subscriptions.resume", "InflightResender.send"})
+    @Way({"Session.start", "Session.resume", "SubscriptionResume.resume", "InflightResender.send"})
     void resendToADeviceWhoseRightsWereNarrowed() throws Exception {
         service.retain(secret, PAYLOAD);
         PacketClient device = subscribed(stored(USER, "CONNACK 0"), open, secret);

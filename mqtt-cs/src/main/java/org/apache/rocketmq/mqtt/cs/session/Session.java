@@ -45,6 +45,7 @@ final class Session {
     final SessionWriter writer;
     final SessionDelivery delivery;
     final Subscriptions subscriptions;
+    private final SubscriptionResume resumption;
     final PublishFlow publishes;
     final SubscribeFlow subscribes;
     final AckFlow acks;
@@ -97,9 +98,13 @@ final class Session {
                 ? loop.commits().open(owned.claimed().claim(), ownership.owner(), owned.unwritten(), this::writeRefused)
                 : SessionWriter.NONE;
         this.delivery = deliveries.apply(writer);
-        this.subscriptions = new Subscriptions(connection, ownership.owner(), loop, delivery, writer, events);
+        SubscriptionContext context =
+                new SubscriptionContext(connection, ownership.owner(), loop, delivery, writer, events);
+        this.subscriptions = new Subscriptions(context);
+        SubscribeSteps steps = new SubscribeSteps(context, subscriptions);
+        this.resumption = new SubscriptionResume(steps);
         this.publishes = new PublishFlow(connection, node, ownership.slot(), writer, requests, onFinished);
-        this.subscribes = new SubscribeFlow(connection, node, subscriptions, delivery, events, requests, onFinished);
+        this.subscribes = new SubscribeFlow(connection, node, steps, delivery, events, requests, onFinished);
         this.acks = new AckFlow(
                 connection, delivery, node.meters().acks, node.ports().tracer());
     }
@@ -173,7 +178,7 @@ final class Session {
 
     private void prepareResume(SessionState state, StartPoint now, Absence absence, Runnable then) {
         if (node.subscribeChecks().memory.allows(state.subscriptions().size())) {
-            subscriptions.prepare(state, now, absence, () -> subscribeAutomatically(state, then));
+            resumption.prepare(state, now, absence, () -> subscribeAutomatically(state, then));
         } else {
             refuse(SubscriptionMemory.FULL);
         }
@@ -284,7 +289,7 @@ final class Session {
         QueueName directQueue = node.ports().queues().peerQueueOf(client().id());
         publishes.resume(state);
         delivery.resume(directQueue, state.positions().getOrDefault(directQueue, now), absence, Qos.EXACTLY_ONCE);
-        subscriptions.resume(state, now, absence, routed);
+        resumption.resume(state, now, absence, routed);
         StartPoint retries = state.positions().get(node.ports().queues().retryQueueOf(client().id()));
         if (retries != null) {
             delivery.resumeRetries(retries, absence, UnwantedCopies.in(state));

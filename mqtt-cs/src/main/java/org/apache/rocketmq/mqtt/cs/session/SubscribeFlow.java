@@ -26,7 +26,7 @@ import org.apache.rocketmq.mqtt.cs.session.PendingSubscribe.Request;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers SUBSCRIBE. When the {@link Subscriptions} have decided all filters of a packet, it reads the retained messages,
+ * Answers SUBSCRIBE. When the {@link SubscribeSteps} have decided all filters of a packet, it reads the retained messages,
  * sends the SUBACK, and then sends the retained messages. No message of a new subscription precedes its SUBACK: MQTT
  * allows that, but mosquitto never does it, and many clients install their handler only then.
  *
@@ -43,7 +43,7 @@ final class SubscribeFlow {
     static final int REQUEST_SIZE = 200;
 
     private final ClientConnection connection;
-    private final Subscriptions subscriptions;
+    private final SubscribeSteps steps;
     private final SessionDelivery delivery;
     private final SessionEvents events;
     private final PendingRequests requests;
@@ -68,13 +68,13 @@ final class SubscribeFlow {
     SubscribeFlow(
             ClientConnection connection,
             NodeServices node,
-            Subscriptions subscriptions,
+            SubscribeSteps steps,
             SessionDelivery delivery,
             SessionEvents events,
             PendingRequests requests,
             Runnable onFinished) {
         this.connection = connection;
-        this.subscriptions = subscriptions;
+        this.steps = steps;
         this.delivery = delivery;
         this.events = events;
         this.requests = requests;
@@ -102,7 +102,7 @@ final class SubscribeFlow {
      */
     boolean awaitsRetained(List<TopicFilter> filters) {
         for (TopicFilter filter : filters) {
-            SubscriptionState subscription = subscriptions.find(filter);
+            SubscriptionState subscription = steps.subscriptions().find(filter);
             Duration wait = subscription == null || subscription.delivery == null
                     ? null
                     : delivery.retainedWait(subscription.delivery);
@@ -149,7 +149,7 @@ final class SubscribeFlow {
         unanswered.add(pending);
         requests.add(pending.requests.size() * REQUEST_SIZE);
         if (mayBegin) {
-            subscriptions.subscribe(pending.nextSlice());
+            steps.subscribe(pending.nextSlice());
         }
         if (!pending.isReady && pending.timeout == null) {
             await(pending, 1);
@@ -197,12 +197,12 @@ final class SubscribeFlow {
         PendingSubscribe next = firstWithSlice();
         if (next != null && hasRoom()) {
             lateSlices++;
-            subscriptions.subscribe(next.nextSlice());
+            steps.subscribe(next.nextSlice());
             scheduleSlice();
         }
     }
 
-    /** What the {@link Subscriptions} have not seen of the packets that have started. */
+    /** What the {@link SubscribeSteps} have not seen of the packets that have started. */
     List<Subscribe> notBegun() {
         return unanswered.stream().map(PendingSubscribe::rest).toList();
     }
