@@ -4,7 +4,6 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,7 +11,7 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
-import java.util.stream.Stream;
+import java.util.function.ToIntFunction;
 import org.apache.rocketmq.mqtt.common.internal.Receipts;
 import org.apache.rocketmq.mqtt.common.internal.UnwantedCopies;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -45,26 +44,29 @@ final class RetryQueue {
     private final IntConsumer onMoved;
     private final BiConsumer<Delivery, Omission> onDropped;
 
-    /** How many copies of each message this session has stored in the retry queue and not read back. */
-    private final Map<Fingerprint, Integer> copies = new HashMap<>(0);
-
-    /** Messages with copies that the client has acknowledged late. */
-    private final List<Fingerprint> acknowledged = new ArrayList<>(0);
+    /** The messages that have copies. */
+    private final Map<Fingerprint, Copies> copies = new LinkedHashMap<>(0);
 
     /** When the client last acknowledged a moved message, on the clock of the event loop; null if it has not. */
     private @Nullable Long lateAckNanos;
-
-    /** The copies that are on their way to the retry queue. */
-    private final List<Fingerprint> moving = new ArrayList<>(0);
-
-    /** The unwanted copies of earlier connections. Some may never have been stored. */
-    private final List<Fingerprint> inherited = new ArrayList<>(0);
 
     private int storing;
     private boolean repeating;
 
     /** One for each broker with copies. */
     private final List<Runnable> lateAckListeners = new ArrayList<>(0);
+
+    /** Counts the copies of one message. */
+    private static final class Copies {
+        int moving; // on their way to the retry queue
+        int stored; // by this connection, and not read back
+        int acknowledged; // of the stored ones: the client has acknowledged the message late
+        int inherited; // unwanted copies of earlier connections; some may never have been stored
+
+        int unwanted() {
+            return acknowledged + inherited;
+        }
+    }
 
     /**
      * @param onMoved gets the packet id of a message that has left the window
@@ -175,13 +177,15 @@ final class RetryQueue {
         storing++;
         Fingerprint fingerprint = Fingerprint.of(message);
         if (!last) {
-            moving.add(fingerprint);
-            inherited.removeIf(fingerprint::equals); // it must not hide this copy
+            change(fingerprint, its -> {
+                its.moving++;
+                its.inherited = 0; // it must not hide this copy
+            });
         }
         Runnable finished = () -> {
             storing--;
             if (!last) {
-                moving.remove(fingerprint);
+                change(fingerprint, its -> its.moving--);
             }
         };
         context.call(
@@ -222,7 +226,7 @@ final class RetryQueue {
             return;
         }
         if (inRetryQueue) {
-            copies.merge(fingerprint, 1, Integer::sum);
+            change(fingerprint, its -> its.stored++);
         }
         if (!inflight.move(delivery, fingerprint)) {
             acknowledgedLate(fingerprint); // while the message was being stored
@@ -244,8 +248,9 @@ final class RetryQueue {
     /** The client has acknowledged a message that was moved to the retry queue: its copy is not delivered. */
     private void acknowledgedLate(Fingerprint fingerprint) {
         lateAckNanos = context.loop.executor.ticker().nanoTime();
-        if (copies.getOrDefault(fingerprint, 0) > Collections.frequency(acknowledged, fingerprint)) {
-            acknowledged.add(fingerprint);
+        Copies its = copies.get(fingerprint);
+        if (its != null && its.stored > its.acknowledged) {
+            its.acknowledged++;
             lateAckListeners.forEach(Runnable::run);
         }
     }
@@ -257,7 +262,8 @@ final class RetryQueue {
 
     /** Like {@link #isAcknowledged}, but without an effect. */
     boolean isUnwanted(Fingerprint copy) {
-        return acknowledged.contains(copy) || inherited.contains(copy);
+        Copies its = copies.get(copy);
+        return its != null && its.unwanted() > 0;
     }
 
     /**
@@ -265,7 +271,7 @@ final class RetryQueue {
      * queue returns.
      */
     boolean isAcknowledged(StoredMessage copy) {
-        if (copies.isEmpty() && inherited.isEmpty()) {
+        if (copies.isEmpty()) {
             return false; // the copy is from an earlier connection
         }
         return remove(Fingerprint.of(copy.message()));
@@ -273,23 +279,40 @@ final class RetryQueue {
 
     /** Forgets one copy. Returns whether the client has acknowledged its message. */
     boolean remove(Fingerprint fingerprint) {
-        copies.computeIfPresent(fingerprint, (key, count) -> count == 1 ? null : count - 1);
-        return acknowledged.remove(fingerprint) || inherited.remove(fingerprint);
+        boolean isUnwanted = isUnwanted(fingerprint);
+        change(fingerprint, its -> {
+            its.stored = Math.max(0, its.stored - 1);
+            if (its.acknowledged > 0) {
+                its.acknowledged--;
+            } else if (its.inherited > 0) {
+                its.inherited--;
+            }
+        });
+        return isUnwanted;
+    }
+
+    private void change(Fingerprint fingerprint, Consumer<Copies> change) {
+        Copies its = copies.computeIfAbsent(fingerprint, first -> new Copies());
+        change.accept(its);
+        if (its.moving + its.stored + its.unwanted() == 0) {
+            copies.remove(fingerprint);
+        }
     }
 
     /** For the next connection. The message of a copy that is still on its way is acknowledged, or stays in flight. */
     UnwantedCopies unwanted() {
         Map<String, Long> counts = new LinkedHashMap<>();
-        Stream.of(moving, acknowledged, inherited)
-                .flatMap(List::stream)
-                .forEach(copy -> counts.merge(copy.text(), 1L, Long::sum));
+        copies.forEach((copy, its) -> {
+            if (its.moving + its.unwanted() > 0) {
+                counts.put(copy.text(), (long) its.moving + its.unwanted());
+            }
+        });
         return new UnwantedCopies(counts);
     }
 
     void inherit(UnwantedCopies earlier) {
         earlier.counts()
-                .forEach((copy, count) ->
-                        inherited.addAll(Collections.nCopies(count.intValue(), Fingerprint.parse(copy))));
+                .forEach((copy, count) -> change(Fingerprint.parse(copy), its -> its.inherited += count.intValue()));
     }
 
     /** How long all copies wait because the client works through their originals after a pause. */
@@ -315,13 +338,17 @@ final class RetryQueue {
     }
 
     DeliveryMemory.Retries memory() {
+        return new DeliveryMemory.Retries(each(its -> its.stored), each(its -> its.acknowledged));
+    }
+
+    private List<Fingerprint> each(ToIntFunction<Copies> count) {
         List<Fingerprint> all = new ArrayList<>();
-        copies.forEach((copy, count) -> all.addAll(Collections.nCopies(count, copy)));
-        return new DeliveryMemory.Retries(all, List.copyOf(acknowledged));
+        copies.forEach((copy, its) -> all.addAll(Collections.nCopies(count.applyAsInt(its), copy)));
+        return all;
     }
 
     void restore(DeliveryMemory.Retries memory) {
-        memory.copies().forEach(copy -> copies.merge(copy, 1, Integer::sum));
-        acknowledged.addAll(memory.acknowledged());
+        memory.copies().forEach(copy -> change(copy, its -> its.stored++));
+        memory.acknowledged().forEach(copy -> change(copy, its -> its.acknowledged++));
     }
 }
