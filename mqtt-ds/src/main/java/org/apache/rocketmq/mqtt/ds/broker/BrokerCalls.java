@@ -121,14 +121,15 @@ public final class BrokerCalls {
     /** Like a held {@link #pull}, but the answer may be that to the same request of another reader. */
     public CompletionStage<PullResponse> pullTogether(
             QueueAddress queue, PullFilter filter, long offset, int max, long holdMillis) {
-        return holdMillis == 0
-                ? pull(queue, filter, offset, max, holdMillis)
-                : hold(queue.broker().forPulls(), queue, filter, offset, max, holdMillis);
+        return pullShared(queue.broker().forPulls(), queue, filter, offset, max, holdMillis);
     }
 
-    /** Fails when a new log generation begins: the offset may be far behind the end of the queue then. */
-    private CompletionStage<PullResponse> hold(
+    /** Only held pulls are shared. They fail when a log generation begins: the offset may be far behind the end then. */
+    private CompletionStage<PullResponse> pullShared(
             Replica server, QueueAddress queue, PullFilter filter, long offset, int max, long holdMillis) {
+        if (holdMillis == 0) {
+            return pullFrom(server, queue, filter, offset, max, 0);
+        }
         Broker broker = queue.broker();
         PullFilter supported = supported(filter, broker, server);
         return sharedPulls
@@ -147,9 +148,7 @@ public final class BrokerCalls {
     public CompletionStage<PullResponse> pullAt(
             ReadSource source, QueueAddress queue, long offset, int max, long holdMillis) {
         Replica server = new Replica(source.serverId(), source.address());
-        return holdMillis == 0
-                ? pullFrom(server, queue, PullFilter.ALL, offset, max, 0)
-                : hold(server, queue, PullFilter.ALL, offset, max, holdMillis);
+        return pullShared(server, queue, PullFilter.ALL, offset, max, holdMillis);
     }
 
     /** Reads a queue from the master only, which has all messages. */

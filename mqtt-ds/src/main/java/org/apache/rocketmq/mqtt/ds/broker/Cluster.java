@@ -10,12 +10,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.apache.rocketmq.common.MixAll;
+import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.Retry;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.Meters;
@@ -44,7 +45,7 @@ import org.slf4j.LoggerFactory;
 public final class Cluster implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Cluster.class);
-    private static final long CONNECT_RETRY_MILLIS = 50;
+    private static final Backoff CONNECT_PAUSES = new Backoff(50, 50);
     private static final long SAVE_MILLIS = 2_000;
 
     private final List<String> nameServers;
@@ -169,26 +170,25 @@ public final class Cluster implements AutoCloseable {
     public CompletionStage<Void> start(long refreshMillis) {
         return store.load().thenCompose(loaded -> {
             brokers.restore();
-            CompletableFuture<Void> connected = new CompletableFuture<>();
-            return missing.load().thenCompose(known -> {
-                connect(connected, refreshMillis);
-                return connected;
-            });
+            return missing.load()
+                    .thenCompose(known -> new Retry(CONNECT_PAUSES, scheduler::after).run(failures -> connect()))
+                    .thenRun(() -> {
+                        refreshing = scheduler.every(refreshMillis, this::refreshInBackground);
+                        saving = scheduler.every(SAVE_MILLIS, commitLogs::save);
+                    });
         });
     }
 
-    private void connect(CompletableFuture<Void> connected, long refreshMillis) {
-        refresh().whenComplete((done, fault) -> {
+    private CompletionStage<Void> connect() {
+        return refresh().handle((done, fault) -> {
             if (isReachable()) { // even if a broker did not answer
-                refreshing = scheduler.every(refreshMillis, this::refreshInBackground);
-                saving = scheduler.every(SAVE_MILLIS, commitLogs::save);
-                connected.complete(null);
-            } else if (fault != null && GatewayException.of(fault).category() == Category.FATAL) {
-                connected.completeExceptionally(fault);
-            } else {
-                LOG.debug("{}, trying again", describeProblem(), fault);
-                scheduler.after(CONNECT_RETRY_MILLIS, () -> connect(connected, refreshMillis));
+                return null;
             }
+            if (fault != null && GatewayException.of(fault).category() == Category.FATAL) {
+                throw GatewayException.of(fault);
+            }
+            LOG.debug("{}, trying again", describeProblem(), fault);
+            throw new GatewayException(Category.RETRY, describeProblem());
         });
     }
 
