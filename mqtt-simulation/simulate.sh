@@ -8,7 +8,8 @@ BUILT=$("$HERE/../build.sh" simulation) || exit 3
 # A run has no hot spot, so with its usual inlining the compiler takes half of the time for minutes.
 COMPILER='-XX:FreqInlineSize=60 -XX:MaxInlineLevel=5 -XX:InlineSmallCode=600 -XX:LoopOptsCount=5 -XX:LoopUnrollLimit=0
     -XX:Tier0ProfilingStartPercentage=2000'
-MEMORY='-XX:+UseSerialGC -Xms384m -Xmn128m -XX:MetaspaceSize=256m'
+# A run allocates about 100 MB. In this young generation, most runs end before anything of them is copied.
+MEMORY='-XX:+UseSerialGC -Xms1g -Xmn768m -XX:MetaspaceSize=256m'
 if grep -qsv '\[never]' /sys/kernel/mm/transparent_hugepage/enabled; then
     MEMORY="$MEMORY -XX:+UseTransparentHugePages"
 fi

@@ -138,6 +138,7 @@ public final class Simulate implements Callable<Integer> {
                 story = () -> tellStory(plan, findings.get(0).kind());
             }
             summary.add(plan.seed(), outcome, findings);
+            summary.printProgress(out, Duration.ofNanos(host.nanos() - begin));
         } while (seeds.hasNext()
                 && !(stopsAtFirst && summary.hasFindings())
                 && (minutes == null || host.nanos() - begin < minutes * 60e9));

@@ -17,6 +17,7 @@ import org.apache.rocketmq.mqtt.simulation.checks.Finding;
 final class Summary {
     private static final int SEEDS_SHOWN = 12;
     private static final int EXAMPLES_SHOWN = 4;
+    private static final Duration PROGRESS_INTERVAL = Duration.ofMinutes(1);
 
     private final SortedMap<String, List<Long>> seedsByKind = new TreeMap<>();
     private final SortedMap<String, Long> counts = new TreeMap<>();
@@ -24,6 +25,8 @@ final class Summary {
     private Duration simulated = Duration.ZERO;
     private long seeds;
     private long failed;
+    private Duration simulatedAtProgress = Duration.ZERO;
+    private Duration elapsedAtProgress = Duration.ZERO;
 
     /** @param findings those of the outcome that count */
     void add(long seed, Outcome outcome, List<Finding> findings) {
@@ -46,6 +49,22 @@ final class Summary {
 
     boolean hasFindings() {
         return failed > 0;
+    }
+
+    /** Prints one line a minute, with the speed since the line before. */
+    void printProgress(PrintWriter out, Duration elapsed) {
+        Duration interval = elapsed.minus(elapsedAtProgress);
+        if (interval.compareTo(PROGRESS_INTERVAL) < 0) {
+            return;
+        }
+        out.printf(
+                Locale.ROOT,
+                "so far %d seeds, %d with findings; now %.0f simulated seconds a second%n",
+                seeds,
+                failed,
+                (double) simulated.minus(simulatedAtProgress).toNanos() / interval.toNanos());
+        simulatedAtProgress = simulated;
+        elapsedAtProgress = elapsed;
     }
 
     void printCounts(PrintWriter out) {
