@@ -294,10 +294,8 @@ final class BurstWriter {
     private CompletionStage<Void> copy(Publication publication, Stored original, boolean mayBeStored) {
         copies.increment();
         Once once = publication.deduplication();
-        Publication.Send copy = senders.prepareCopy(
-                publication.message(),
-                publication.original().queues(),
-                once == null ? null : new Once(once.key(), mayBeStored, once.permit()));
+        Publication.Send copy = senders.prepareCopyOfBurst(
+                publication, once == null ? null : new Once(once.key(), mayBeStored, once.permit()));
         return senders.store(publication, copy)
                 .thenAccept(stored -> storedReferences.add(publication, original, stored));
     }

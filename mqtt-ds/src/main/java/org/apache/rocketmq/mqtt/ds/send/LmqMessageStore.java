@@ -120,7 +120,8 @@ public final class LmqMessageStore implements MessageStore {
                 settings,
                 cluster,
                 arrivals,
-                new UnconfirmedMessages(new HostTicker(host)));
+                new UnconfirmedMessages(new HostTicker(host)),
+                directories.nodes());
         BurstWriter bursts = new BurstWriter(senders, directories.bursts(), meters);
         SharedBursts shared = new SharedBursts(senders, bursts, meters);
         this.sequences = new Owners<>((key, all) -> new PublisherSequence(key, senders, bursts, shared, all));

@@ -13,7 +13,9 @@ import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Part;
+import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.PublishHistory;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
@@ -37,7 +39,8 @@ record Senders(
         SendSettings settings,
         Cluster cluster,
         ArrivalListener arrivals,
-        UnconfirmedMessages unconfirmed) {
+        UnconfirmedMessages unconfirmed,
+        Nodes nodes) {
 
     private static final Logger LOG = LoggerFactory.getLogger(Senders.class);
 
@@ -74,6 +77,22 @@ record Senders(
                 deduplication == null
                         ? null
                         : deduplication.withKey(DispatchLists.keyOfCopy(deduplication.key(), queues)));
+    }
+
+    /**
+     * The one copy that replaces the reference to a message. Its key does not name the queues, so that a search finds it
+     * after the subscriptions have changed [MQTT-4.3.3-2]. Earlier releases search only for a key that does.
+     */
+    Send prepareCopyOfBurst(Publication publication, @Nullable Once deduplication) {
+        Message message = publication.message();
+        List<QueueName> queues = publication.original().queues();
+        return deduplication != null && nodes.allSupport(Feature.FLEETS)
+                ? prepare(
+                        senderOfCopies(message),
+                        encode(message),
+                        queues,
+                        deduplication.withKey(DispatchLists.keyOfCopy(deduplication.key(), List.of())))
+                : prepareCopy(message, queues, deduplication);
     }
 
     private OrderedSender.Key senderOfCopies(Message message) {

@@ -29,9 +29,11 @@ import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
+import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.ds.TestSettings;
@@ -70,6 +72,7 @@ final class DroppedEntriesTest {
     private final CountingMeters meters = new CountingMeters();
     private final ThreadScheduler scheduler = new ThreadScheduler("test-scheduler");
     private final InMemoryRoutes routes = new InMemoryRoutes();
+    private final InMemoryCluster gateways = new InMemoryCluster();
     private final Cluster cluster =
             new Cluster(List.of(server.address()), TestSettings.OPEN, new InMemoryMetadata(routes), scheduler, meters);
     private final LmqMessageStore store = new LmqMessageStore(
@@ -80,7 +83,8 @@ final class DroppedEntriesTest {
                     new TopicDirectory(cluster, false, 1, "default", Set.of(), meters),
                     new QueueDirectory(routes),
                     Buckets.inOwnQueues(),
-                    new RecentBursts()),
+                    new RecentBursts(),
+                    gateways.join("here")),
             scheduler,
             new PauseDetector(),
             (queue, at, position, content, source) -> {},
@@ -182,7 +186,18 @@ final class DroppedEntriesTest {
     }
 
     @Test
-    void readersCanSkipASecondCopyAfterTheSubscriptionsHaveChanged_MQTT_4_3_3_2() throws Exception {
+    void findsTheCopyOfABurstAfterTheSubscriptionsHaveChanged_MQTT_4_3_3_2() throws Exception {
+        add("a", original(Map.of(MessageProperties.REFERENCE, "copies.burst")));
+        repeat();
+        routes.add(new TopicFilter("a/#"));
+        repeat();
+
+        assertThat(entriesOf(OLD)).hasSize(1);
+    }
+
+    @Test
+    void readersCanSkipASecondCopyDuringAnUpgrade_MQTT_4_3_3_2() throws Exception {
+        gateways.join("earlier", Feature.compatibleWith("9dc8cae3"));
         add("a", original(Map.of(MessageProperties.REFERENCE, "copies.burst")));
         repeat();
         routes.add(new TopicFilter("a/#"));
