@@ -84,10 +84,12 @@ final class PublishFlow {
     private final ConnectionSlot slot;
     private final Nodes nodes;
 
-    /** A clean session has its own, because a takeover must not withdraw messages that do not come again. */
     private final PublishPermit permit;
 
-    private boolean keepsPermit;
+    /** Whether the session ends with the connection. Any thread reads it. */
+    private volatile boolean endsSession;
+
+    private boolean hasLeftSession;
     private long keys;
     private UnfinishedSends unfinished = UnfinishedSends.NONE;
 
@@ -122,7 +124,7 @@ final class PublishFlow {
         this.origin = new Origin.Published(slot.claim());
         this.slot = slot;
         this.nodes = node.ports().nodes();
-        this.permit = writer.isStored() ? slot.permit : new PublishPermit();
+        this.permit = slot.permit;
         this.settings = node.settings();
         this.meters = node.meters();
         this.observer = node.observer();
@@ -188,17 +190,27 @@ final class PublishFlow {
         return !pubRecs.isEmpty();
     }
 
-    /** The client has left a clean session, so the end of the connection must not withdraw its messages. */
+    /** The session will end with the connection, so a takeover must not withdraw messages: they do not come again. */
+    void sessionEnds() {
+        endsSession = true;
+        permit.keep();
+    }
+
+    boolean endsSession() {
+        return endsSession;
+    }
+
+    /** The client has left a session that ends, so the end of the connection does not withdraw its messages either. */
     void willNotBeSentAgain() {
-        keepsPermit = true;
+        hasLeftSession = true;
         if (leftAt == null && nodes.isLeaseSure()) { // otherwise it may have left long ago
             leftAt = pauses.now();
         }
     }
 
     void close() {
-        if (!keepsPermit) {
-            permit.end();
+        if (!hasLeftSession) {
+ permit.withdraw();
         }
         if (storing > 0) {
             slot.lastMessages = new CompletableFuture<>();
@@ -275,8 +287,7 @@ final class PublishFlow {
     private boolean hasJustLeft(Qos qos) {
         Long at = leftAt;
         long patience = settings.takeoverTimeout().toNanos();
-        return (qos == Qos.AT_MOST_ONCE || !writer.isStored())
-                && at != null
+        return (qos == Qos.AT_MOST_ONCE || endsSession) && at != null
                 && pauses.now() - at < patience
                 && !pauses.pausedSince(at - patience);
     }
@@ -392,7 +403,7 @@ final class PublishFlow {
                 records().awaitEarlier(this::awaitUnfinished);
             }
             CompletionStage<Void> recorded = isNew
-                    ? writer.flush().exceptionallyCompose(PublishFlow::withdrawn)
+                    ? writer.flush().exceptionallyCompose(this::notRecorded)
                     : CompletableFuture.completedStage(null);
             storeAndAcknowledge(
                     publish,
@@ -415,9 +426,9 @@ final class PublishFlow {
         }
     }
 
-    /** Not a failure of the store: the client sends the message again on its next connection. */
-    private static CompletionStage<Void> withdrawn(Throwable sessionEnded) {
-        return CompletableFuture.failedStage(
+    /** Not a failure of the store: the client sends the message again, unless it has ended its session. */
+    private CompletionStage<Void> notRecorded(Throwable sessionEnded) {
+        return hasLeftSession ? CompletableFuture.completedStage(null) : CompletableFuture.failedStage(
                 new GatewayException(Category.UNWANTED, "the packet id is not recorded", sessionEnded));
     }
 
@@ -459,7 +470,7 @@ final class PublishFlow {
     /** @param ack null at QoS 0 */
     private void storeAndAcknowledge(
             Publish publish, @Nullable PendingAck ack, Function<Message, CompletionStage<Void>> append) {
-        if (ack != null && permit.hasEnded()) {
+        if (ack != null && permit.refuses()) {
             return; // the connection is closing, and the client will send the message again
         }
         Message message = publish.message(connection.client().id());
@@ -559,7 +570,7 @@ final class PublishFlow {
         return appended.whenComplete((stored, fault) -> {
             if (fault != null && !canSayRefused(message, fault)) {
                 history.withdraw();
-                permit.end();
+ permit.withdraw();
             }
         });
     }

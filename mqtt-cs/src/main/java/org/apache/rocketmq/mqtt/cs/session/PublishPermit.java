@@ -16,9 +16,12 @@ final class PublishPermit {
 
     private final CompletableFuture<Void> settled = new CompletableFuture<>();
     private volatile boolean ended;
+    /** Whether attempts go on after the end. */
+    private volatile boolean isKept;
+
     private int storing;
 
-    /** An attempt that has permission as long as the permit has not ended. */
+    /** An attempt that has permission until the permit refuses. */
     final class StoreAttempt implements PublishStore.Attempt {
         private final String key;
         private final boolean mayBeStored;
@@ -56,11 +59,11 @@ final class PublishPermit {
         @Override
         public boolean getAsBoolean() {
             synchronized (PublishPermit.this) {
-                if (!ended && !begun) {
+                if (!refuses() && !begun) {
                     begun = true;
                     storing++;
                 }
-                return !ended;
+                return !refuses();
             }
         }
 
@@ -100,6 +103,20 @@ final class PublishPermit {
         if (none) {
             settled.complete(null);
         }
+    }
+
+    /** The session ends with the connection, so the client sends nothing again: only {@link #withdraw} refuses messages. */
+    void keep() {
+        isKept = true;
+    }
+
+    void withdraw() {
+        isKept = false;
+        end();
+    }
+
+    boolean refuses() {
+        return ended && !isKept;
     }
 
     boolean hasEnded() {

@@ -88,7 +88,7 @@ final class RecordQueue {
         return (earlierSent == null || earlierSent.isDone()) && lease.isSureOrWakes(wake, connection.executor());
     }
 
-    /** The store refuses the held messages, because the permit of the connection ends before the task runs. */
+    /** Releases the held messages after the end of the connection, when its permit decides about them. */
     void close() {
         lease.remove(wake);
         wake.run();

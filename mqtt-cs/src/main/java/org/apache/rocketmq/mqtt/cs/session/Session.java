@@ -104,7 +104,10 @@ final class Session {
         SubscribeSteps steps = new SubscribeSteps(context, subscriptions);
         this.resumption = new SubscriptionResume(steps);
         this.publishes = new PublishFlow(connection, node, ownership.slot(), writer, requests, onFinished);
-        this.subscribes = new SubscribeFlow(connection, node, steps, delivery, events, requests, onFinished);
+        if (ownership.expirySeconds == 0) {
+ publishes.sessionEnds();
+ }
+ this.subscribes = new SubscribeFlow(connection, node, steps, delivery, events, requests, onFinished);
         this.acks = new AckFlow(
                 connection, delivery, node.meters().acks, node.ports().tracer());
     }
@@ -347,8 +350,8 @@ final class Session {
     void applyAtEnd(List<Object> waiting, DisconnectReason cause, boolean hasDisconnected) {
         boolean isBroken = cause == DisconnectReason.TAKEN_OVER || cause == DisconnectReason.KEEP_ALIVE;
         boolean hasLeft =
-                hasDisconnected || cause == DisconnectReason.CONNECTION_LOST || (isBroken && !writer.isStored());
-        if (hasLeft && !writer.isStored()) {
+                hasDisconnected || cause == DisconnectReason.CONNECTION_LOST || (isBroken && publishes.endsSession());
+        if (hasLeft && publishes.endsSession()) {
             publishes.willNotBeSentAgain();
         }
         if (writer.isStored()) {

@@ -404,6 +404,9 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         }
         DisconnectReason reason = disconnects.onDisconnect(packet);
         leaving = reason;
+ if (disconnects.endsSession()) {
+ session.publishes.sessionEnds();
+ }
         if (reason == DisconnectReason.DISCONNECT && mayEndSessionAtOnce()) {
             close(reason, "");
         } else {

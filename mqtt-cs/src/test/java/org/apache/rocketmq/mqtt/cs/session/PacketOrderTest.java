@@ -687,4 +687,24 @@ final class PacketOrderTest {
         client.send(subscribe(1, "a", 0));
         assertThat(client.received()).containsExactly("SUBACK 1 [0]", "PUBLISH q0 retain a kept");
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void messagesBeforeADisconnectThatEndsTheSessionAreStoredIfTheClientReturnsAtOnce(boolean isBehindASubscribe) {
+        TestClient device = gateway.open();
+        device.send(Bytes5.resume("device", Bytes5.sessionExpiry(60)));
+        fakes.writes.shut();
+        if (isBehindASubscribe) {
+            device.send(Bytes5.subscribe(1, "a", 1));
+        }
+        device.send(Bytes5.publish("b", "once", 2, 2), Bytes5.publish("b", "last", 1, 3));
+        device.send(Bytes5.disconnect(0, Bytes5.sessionExpiry(0)));
+
+        TestClient back = gateway.open();
+        back.send(device(PERSISTENT));
+        open(fakes.writes);
+
+        assertThat(back.received()).containsExactly("CONNACK 0");
+        assertThat(stored()).containsExactly("once", "last");
+    }
 }
