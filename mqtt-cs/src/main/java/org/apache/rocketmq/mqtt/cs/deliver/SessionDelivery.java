@@ -307,6 +307,11 @@ public final class SessionDelivery {
         window.noticed(activity);
     }
 
+    /** The outlet takes no messages now, so nothing may wait until they are sent. */
+    public void blocked() {
+        endWaitsSoon();
+    }
+
     /** The outlet may be writable again. */
     public void writabilityChanged() {
         window.writabilityChanged();

@@ -210,7 +210,7 @@ final class PublishFlow {
 
     void close() {
         if (!hasLeftSession) {
- permit.withdraw();
+            permit.withdraw();
         }
         if (storing > 0) {
             slot.lastMessages = new CompletableFuture<>();
@@ -287,7 +287,8 @@ final class PublishFlow {
     private boolean hasJustLeft(Qos qos) {
         Long at = leftAt;
         long patience = settings.takeoverTimeout().toNanos();
-        return (qos == Qos.AT_MOST_ONCE || endsSession) && at != null
+        return (qos == Qos.AT_MOST_ONCE || endsSession)
+                && at != null
                 && pauses.now() - at < patience
                 && !pauses.pausedSince(at - patience);
     }
@@ -428,8 +429,10 @@ final class PublishFlow {
 
     /** Not a failure of the store: the client sends the message again, unless it has ended its session. */
     private CompletionStage<Void> notRecorded(Throwable sessionEnded) {
-        return hasLeftSession ? CompletableFuture.completedStage(null) : CompletableFuture.failedStage(
-                new GatewayException(Category.UNWANTED, "the packet id is not recorded", sessionEnded));
+        return hasLeftSession
+                ? CompletableFuture.completedStage(null)
+                : CompletableFuture.failedStage(
+                        new GatewayException(Category.UNWANTED, "the packet id is not recorded", sessionEnded));
     }
 
     /** Frees the packet id [MQTT-4.3.3-2]. An unknown id is answered too, because the first PUBCOMP may be lost. */
@@ -570,7 +573,7 @@ final class PublishFlow {
         return appended.whenComplete((stored, fault) -> {
             if (fault != null && !canSayRefused(message, fault)) {
                 history.withdraw();
- permit.withdraw();
+                permit.withdraw();
             }
         });
     }

@@ -105,9 +105,9 @@ final class Session {
         this.resumption = new SubscriptionResume(steps);
         this.publishes = new PublishFlow(connection, node, ownership.slot(), writer, requests, onFinished);
         if (ownership.expirySeconds == 0) {
- publishes.sessionEnds();
- }
- this.subscribes = new SubscribeFlow(connection, node, steps, delivery, events, requests, onFinished);
+            publishes.sessionEnds();
+        }
+        this.subscribes = new SubscribeFlow(connection, node, steps, delivery, events, requests, onFinished);
         this.acks = new AckFlow(
                 connection, delivery, node.meters().acks, node.ports().tracer());
     }

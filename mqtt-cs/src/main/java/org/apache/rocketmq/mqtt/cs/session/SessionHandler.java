@@ -404,9 +404,9 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         }
         DisconnectReason reason = disconnects.onDisconnect(packet);
         leaving = reason;
- if (disconnects.endsSession()) {
- session.publishes.sessionEnds();
- }
+        if (disconnects.endsSession()) {
+            session.publishes.sessionEnds();
+        }
         if (reason == DisconnectReason.DISCONNECT && mayEndSessionAtOnce()) {
             close(reason, "");
         } else {
@@ -494,6 +494,8 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
             unreadAnswers = 0;
             inbound.release(HoldReason.UNREAD);
             session.delivery.writabilityChanged();
+        } else {
+            session.delivery.blocked();
         }
     }
 
@@ -594,6 +596,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
             endInput(DisconnectReason.CONNECTION_LOST);
         } else if (event == ChannelOutputShutdownEvent.INSTANCE) { // a write has failed: read up to the end
             inbound.release(HoldReason.UNREAD);
+            session.delivery.blocked();
         } else if (event instanceof LinkActivity activity) { // from a front, or from the output
             noticed(activity);
         } else if (event instanceof Fault fault) { // from TLS or WebSocket

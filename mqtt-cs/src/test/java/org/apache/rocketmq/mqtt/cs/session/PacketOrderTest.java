@@ -15,6 +15,7 @@ import static org.apache.rocketmq.mqtt.cs.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.ChannelOutputShutdownEvent;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -706,5 +707,22 @@ final class PacketOrderTest {
 
         assertThat(back.received()).containsExactly("CONNACK 0");
         assertThat(stored()).containsExactly("once", "last");
+    }
+
+    @Test
+    void aWillDoesNotWaitForMessagesThatTheClientCannotGet() {
+        TestClient device = gateway.connect(device(CLEAN | WILL));
+        fakes.finds.shut();
+        device.send(subscribe(1, "a", 0), publish("b", "last"));
+        fakes.finds.fail(0);
+        gateway.run();
+        device.fire(ChannelInputShutdownEvent.INSTANCE);
+        assertThat(stored()).isEmpty();
+
+        device.setWritable(false);
+        device.fire(ChannelOutputShutdownEvent.INSTANCE);
+
+        assertThat(stored()).containsExactly("last", "will");
+        open(fakes.finds);
     }
 }

@@ -16,6 +16,7 @@ import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.History;
 import org.apache.rocketmq.mqtt.simulation.history.Message;
 import org.apache.rocketmq.mqtt.simulation.history.Request;
+import org.apache.rocketmq.mqtt.simulation.history.Subscription;
 
 /** When a client may lack answers, lose its connection, or have two. */
 record ConnectionExcuses(History history, Limits limits, Disturbances faults, Causes causes) {
