@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.checks;
 
+import org.apache.rocketmq.mqtt.simulation.history.Subscription;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.ANY;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_PAUSED;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_STOPPED;
@@ -57,7 +58,19 @@ record ConnectionExcuses(History history, Limits limits, Disturbances faults, Ca
         return causes.noService(connection, needsCluster, sent, to)
                 .or(() -> Excuse.NO_METADATA.when(
                         !withMetadata.isEmpty() && faults.hit(connection.gateway, sent, to, META_CUT)))
-                .or(() -> earlierAttemptOpen(connection, sent, to));
+                .or(() -> earlierAttemptOpen(connection, sent, to))
+                .or(() -> awaitsNewGroup(connection, sent) ? causes.brokerAway(ANY, sent, to) : Optional.empty());
+    }
+
+    /** Any gateway may read a group (docs/adr/018), and it asks RocketMQ where a new one starts. */
+    private boolean awaitsNewGroup(Connection connection, long sent) {
+        List<Subscription> shared = history.sessions.stream()
+                .flatMap(session -> session.subscriptions.stream())
+                .filter(each -> each.type == Subscription.Type.SHARED && each.requested <= sent)
+                .toList();
+        return shared.stream()
+                .filter(own -> own.connection == connection)
+                .anyMatch(own -> shared.stream().noneMatch(any -> any.filter.equals(own.filter) && any.granted < sent));
     }
 
     /** A repeated message of QoS 2 waits for the broker that may have it from another gateway, and later packets with it. */
