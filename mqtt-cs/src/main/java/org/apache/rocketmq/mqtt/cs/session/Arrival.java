@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
+import java.util.concurrent.CompletableFuture;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -56,6 +57,8 @@ public final class Arrival extends ChannelInboundHandlerAdapter {
     private final Set<TopicFilter> routed = new HashSet<>();
     /** Requests for the session, which does not run yet. */
     private final Set<Object> requests = new LinkedHashSet<>(0);
+
+    private final CompletableFuture<Void> finished = new CompletableFuture<>();
 
     private @Nullable SessionOwnership ownership;
     private SessionOwnership.@Nullable Owned unparked;
@@ -121,6 +124,7 @@ public final class Arrival extends ChannelInboundHandlerAdapter {
         SessionOwnership requested = new SessionOwnership(
                 loop, owner, client, ticket.terms().cleanStart(), ticket.terms().expirySeconds(), null);
         ownership = requested;
+        node.registry().arrives(client, finished);
         requested.unpark(
                 ticket,
                 Ticket.sealOf(handover.ticket()),
@@ -220,6 +224,7 @@ public final class Arrival extends ChannelInboundHandlerAdapter {
 
     private void finish() {
         isDone = true;
+        PortCall.execute(loop.executor(), () -> finished.complete(null)); // behind the packets that have waited
         routed.forEach(node.ports().routes()::remove);
         routed.clear();
         if (ownership != null) {

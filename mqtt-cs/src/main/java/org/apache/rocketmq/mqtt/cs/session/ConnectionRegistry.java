@@ -32,6 +32,9 @@ public final class ConnectionRegistry {
     /** Closed connections until the store has finished their messages of any QoS. */
     private final ConcurrentHashMap<ClientId, ConnectionSlot> storing = new ConcurrentHashMap<>();
 
+    /** Connections that are moving here, until they have read the packets that came with their tickets. */
+    private final ConcurrentHashMap<ClientId, CompletionStage<Void>> arrivals = new ConcurrentHashMap<>();
+
     private final ConcurrentHashMap<ClientId, PendingClaims> pendingClaims = new ConcurrentHashMap<>();
 
     /**
@@ -127,6 +130,17 @@ public final class ConnectionRegistry {
             permit.end();
             owner.end(why);
         }
+    }
+
+    void arrives(ClientId client, CompletionStage<Void> arrived) {
+        arrivals.put(client, arrived);
+        CompletionStage<Void> unused = arrived.thenRun(() -> arrivals.remove(client, arrived));
+    }
+
+    /** A takeover waits for this, because the packets of a moving connection may end with a DISCONNECT. */
+    CompletionStage<Void> afterArrival(ClientId client) {
+        CompletionStage<Void> arrived = arrivals.get(client);
+        return arrived == null ? CompletableFuture.completedStage(null) : arrived;
     }
 
     /** A connection requests a claim. {@link #claimAnswered} must follow in any case. */

@@ -248,7 +248,8 @@ public final class SessionOwnership {
                 .afterRelease(
                         client,
                         loop,
-                        () -> ended ? CompletableFuture.failedStage(new CancellationException()) : request.get());
+                        () -> ended ? CompletableFuture.failedStage(new CancellationException()) : request.get())
+                .thenCompose(answer -> node.registry().afterArrival(client).thenApply(arrived -> answer));
     }
 
     private void claimed(

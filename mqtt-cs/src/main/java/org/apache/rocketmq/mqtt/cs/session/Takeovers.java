@@ -100,7 +100,8 @@ public final class Takeovers implements RouteListener {
     private CompletionStage<Payload> answer(Claim asked, String node) {
         boolean endsAll = asked.epoch() == LEASE_ENDED && !nodes.isLeaseSure(); // it may have a new lease
         Claim claim = endsAll ? new Claim(asked.client(), Long.MAX_VALUE) : asked;
-        return registry.disconnectOlder(claim, node)
+        return registry.afterArrival(claim.client())
+.thenCompose(arrived -> registry.disconnectOlder(claim, node))
                 .thenCompose(closed -> whenStored(registry.lastMessagesOf(claim.client())))
                 .thenCombine(unwritten.before(claim), (closed, kept) -> {
                     LastChanges last = endsAll || sessions.storesSentAhead() ? kept : ofFenced(claim, kept, false);

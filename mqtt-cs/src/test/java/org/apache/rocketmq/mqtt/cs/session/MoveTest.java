@@ -175,6 +175,29 @@ final class MoveTest {
         assertThat(watched()).containsExactly("last");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aTakeoverThatIsFasterThanTheArrivalSeesTheDisconnect(boolean isElsewhere) {
+        TestClient device = device(true);
+        device.fire(MoveRequest.REQUIRED);
+        device.send(publish("up/a", "last"), disconnect());
+        fakes.claimAnswers.shut();
+        device.arriveAt(next);
+        if (isElsewhere) {
+            fakes.metadata.claimedElsewhere(DEVICE, "next");
+        }
+
+        TestClient again = (isElsewhere ? old : next).open();
+        again.send(connect("device"));
+        fakes.claimAnswers.carryOut(1);
+        assertThat(watched()).isEmpty();
+        fakes.claimAnswers.open();
+
+        assertThat(watched()).containsExactly("last");
+        assertThat(watched()).isEmpty();
+        assertThat(again.received()).containsExactly("CONNACK 0");
+    }
+
     @Test
     void publishesTheWillIfNoGatewayContinuesInTime() {
         TestClient device = device(true);
