@@ -91,7 +91,8 @@ record WillCheck(History history, Excuses excuses, Verdict verdict) {
                         stored <= due,
                         () -> excuses.wills()
                                 .lateWill(connection, due)
-                                .flatMap(reason -> excuses.wills().willStillHeld(connection, stored)),
+                                .flatMap(reason -> excuses.wills().willStillHeld(connection, stored))
+.or(() -> excuses.wills().behindNotices(connection, due, stored)),
                         () -> published.get() + ", so it was due at " + Times.text(due));
             }
         }

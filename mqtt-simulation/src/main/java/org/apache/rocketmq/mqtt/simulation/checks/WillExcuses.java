@@ -10,6 +10,7 @@ import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWA
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_STOPPED;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.LINK_CUT;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.META_CUT;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.PEER_CUT;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 
 import java.util.Optional;
@@ -18,6 +19,9 @@ import org.apache.rocketmq.mqtt.simulation.history.LeaseEnd;
 
 /** When a will, or the end of a lease that makes it due, may be late. */
 record WillExcuses(Disturbances faults, Causes causes, ConnectionExcuses connections) {
+
+    /** How long a gateway waits for the answer of another. */
+    private static final long PEER_SILENCE = SECOND * 3 / 2;
     /** The crash of the connection's own gateway is no excuse: the time limit allows for it. */
     Optional<Excuse> lateWill(Connection connection, long due) {
         long from = connection.heard;
@@ -37,6 +41,16 @@ record WillExcuses(Disturbances faults, Causes causes, ConnectionExcuses connect
                 .or(() -> Excuse.PATH_BROKEN.when(
                         faults.hit(connection.gateway, from, due, CLIENTS_CUT, FRONT_FAILED, LINK_CUT)))
                 .or(() -> connection.client.willDelaySeconds() > 0 ? causes.clocks(from, due) : Optional.empty());
+    }
+
+    /** A will follows messages that wait until a gateway knows them, or counts as silent (docs/adr/022). */
+    Optional<Excuse> behindNotices(Connection connection, long due, long stored) {
+        return Excuse.PEERS_APART.when(stored <= due + PEER_SILENCE
+                && causes.history().messages.stream()
+                        .anyMatch(message -> message.isDirect()
+                                && message.isSentOnlyOn(connection)
+                                && message.sent + PEER_SILENCE + SECOND / 2 > stored
+                                && faults.hit(ANY, message.sent, stored, GATEWAY_CRASHED, GATEWAY_PAUSED, PEER_CUT)));
     }
 
     /** A fault only postpones the time limit. After it, the cluster must notice the end and wait for the delay. */
