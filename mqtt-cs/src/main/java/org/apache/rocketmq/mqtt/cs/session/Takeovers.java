@@ -101,7 +101,7 @@ public final class Takeovers implements RouteListener {
         boolean endsAll = asked.epoch() == LEASE_ENDED && !nodes.isLeaseSure(); // it may have a new lease
         Claim claim = endsAll ? new Claim(asked.client(), Long.MAX_VALUE) : asked;
         return registry.afterArrival(claim.client())
-.thenCompose(arrived -> registry.disconnectOlder(claim, node))
+                .thenCompose(arrived -> registry.disconnectOlder(claim, node))
                 .thenCompose(closed -> whenStored(registry.lastMessagesOf(claim.client())))
                 .thenCombine(unwritten.before(claim), (closed, kept) -> {
                     LastChanges last = endsAll || sessions.storesSentAhead() ? kept : ofFenced(claim, kept, false);

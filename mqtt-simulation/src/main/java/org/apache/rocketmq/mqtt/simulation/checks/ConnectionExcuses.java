@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.checks;
 
-import org.apache.rocketmq.mqtt.simulation.history.Subscription;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.ANY;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_PAUSED;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_STOPPED;
