@@ -6,4 +6,9 @@ public interface LeaseRenewals {
 
     /** @param listener runs on any thread, and must not block */
     void onRenewal(Runnable listener);
+
+    /** Whether the lease may have ended while this process was suspended, and no renewal was tried to the end since. Cheap. */
+    default boolean isLeaseUnchecked() {
+        return false;
+    }
 }

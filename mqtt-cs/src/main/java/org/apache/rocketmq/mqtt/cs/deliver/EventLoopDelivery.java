@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.Replays;
@@ -55,7 +56,13 @@ public final class EventLoopDelivery {
                 host,
                 settings,
                 new Stores(
-                        queues, retries, sessions, DevicePorts.NONE.replays(), (client, message, outcome) -> {}, cache),
+                        queues,
+                        retries,
+                        sessions,
+                        DevicePorts.NONE.replays(),
+                        (client, message, outcome) -> {},
+                        cache,
+                        () -> false),
                 tracer,
                 meters,
                 executor);
@@ -67,7 +74,8 @@ public final class EventLoopDelivery {
             SessionStore sessions,
             Replays replays,
             ReceiptReporter.Sink receipts,
-            MessageCache cache) {}
+            MessageCache cache,
+            BooleanSupplier isLeaseUnchecked) {}
 
     /** @param meters shared by all event loops */
     public EventLoopDelivery(
@@ -88,7 +96,7 @@ public final class EventLoopDelivery {
         this.receipts = stores.receipts;
         this.cache = stores.cache;
         this.tracer = tracer;
-        this.scheduler = new SessionScheduler(host, executor);
+        this.scheduler = new SessionScheduler(host, executor, stores.isLeaseUnchecked);
     }
 
     public Host host() {

@@ -5,6 +5,7 @@ import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.cs.PortCall;
@@ -22,8 +23,11 @@ final class SessionScheduler implements Runnable {
     /** The first message of a queue costs a session much more than a later one, and a command needs several runs. */
     private static final int BROADCAST_SESSIONS_PER_RUN = 32;
 
+    private static final long LEASE_POLL_MILLIS = 20;
+
     private final Host host;
     private final EventExecutor loop;
+    private final BooleanSupplier isLeaseUnchecked;
     /** Sessions with something to deliver, each at most once. */
     private final ArrayDeque<Session> ready = new ArrayDeque<>();
 
@@ -41,7 +45,8 @@ final class SessionScheduler implements Runnable {
         SessionOwner owner();
     }
 
-    SessionScheduler(Host host, EventExecutor loop) {
+    SessionScheduler(Host host, EventExecutor loop, BooleanSupplier isLeaseUnchecked) {
+        this.isLeaseUnchecked = isLeaseUnchecked;
         this.host = host;
         this.loop = loop;
     }
@@ -72,12 +77,16 @@ final class SessionScheduler implements Runnable {
 
     @Override
     public void run() {
+        if (isLeaseUnchecked.getAsBoolean()) { // the routes end with the lease, so the queues may have gaps
+            runAfter(LEASE_POLL_MILLIS);
+            return;
+        }
         nowMillis = host.millis();
         serve(ready, MESSAGES_PER_RUN);
         serve(inBroadcast, BROADCAST_SESSIONS_PER_RUN);
         scheduled = !ready.isEmpty() || !inBroadcast.isEmpty();
         if (scheduled) {
-            runAfterInput();
+            runAfter(0);
         }
     }
 
@@ -100,9 +109,9 @@ final class SessionScheduler implements Runnable {
 
     /** The event loop reads its sockets before it runs a scheduled task, but after it runs an executed one. */
     @SuppressWarnings("FutureReturnValueIgnored") // the task is never cancelled
-    private void runAfterInput() {
+    private void runAfter(long millis) {
         if (!loop.isShuttingDown()) {
-            loop.schedule(this, 0, TimeUnit.NANOSECONDS);
+            loop.schedule(this, millis, TimeUnit.MILLISECONDS);
         }
     }
 }

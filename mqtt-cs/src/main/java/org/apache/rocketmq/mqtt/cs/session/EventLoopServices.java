@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.cs.session;
 
 import io.netty.util.concurrent.EventExecutor;
+import org.apache.rocketmq.mqtt.common.internal.LeaseRenewals;
 import org.apache.rocketmq.mqtt.cs.codec.IncompletePackets;
 import org.apache.rocketmq.mqtt.cs.deliver.EventLoopDelivery;
 import org.apache.rocketmq.mqtt.cs.group.GroupServices;
@@ -35,7 +36,10 @@ public record EventLoopServices(
                                 node.ports().sessions(),
                                 node.devices().replays(),
                                 new ReceiptWrites(node, executor),
-                                node.cache()),
+                                node.cache(),
+                                node.ports().nodes() instanceof LeaseRenewals lease
+                                        ? lease::isLeaseUnchecked
+                                        : () -> false),
                         node.ports().tracer(),
                         node.deliveryMeters(),
                         executor),

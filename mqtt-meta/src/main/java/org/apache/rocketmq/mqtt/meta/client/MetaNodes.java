@@ -59,6 +59,11 @@ final class MetaNodes implements Nodes, WillBacklog, LeaseRenewals {
     }
 
     @Override
+    public boolean isLeaseUnchecked() {
+        return lease.isUnchecked();
+    }
+
+    @Override
     public void onRenewal(Runnable listener) {
         lease.onRenewal(() -> call(listener));
     }

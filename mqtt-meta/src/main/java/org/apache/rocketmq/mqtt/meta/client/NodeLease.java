@@ -10,6 +10,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.LeaseRenewals;
 import org.apache.rocketmq.mqtt.common.internal.RouteCopy;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
@@ -62,6 +63,12 @@ final class NodeLease implements AutoCloseable {
     /** Up to which revision this node has the routes; -1 while it loads a snapshot. */
     private volatile long routeRevision = -1;
 
+    /** When {@link #renew} last ran. A long time since then shows that the process was suspended. */
+    private volatile long ranAt;
+
+    /** The end of the last suspension, until a later renewal has succeeded or failed; otherwise null. */
+    private volatile @Nullable Long resumedAt;
+
     private volatile boolean isKept;
     private volatile boolean isHeld;
     private volatile boolean joined;
@@ -92,6 +99,7 @@ final class NodeLease implements AutoCloseable {
         this.lost = lost;
         this.joinedAgain = joinedAgain;
         this.leaseNanos = TimeUnit.MILLISECONDS.toNanos(leaseMillis);
+        this.ranAt = host.nanos();
         this.renewal = scheduler.every(Math.max(20, leaseMillis / 3), this::renew);
     }
 
@@ -124,6 +132,15 @@ final class NodeLease implements AutoCloseable {
      */
     boolean isSure() {
         return isKept ? isHeld : isRenewed();
+    }
+
+    /** See {@link LeaseRenewals#isLeaseUnchecked}. */
+    boolean isUnchecked() {
+        return !isSure() && (wasSuspended() || resumedAt != null) && joined && !hasLeft && !closed;
+    }
+
+    private boolean wasSuspended() {
+        return host.nanos() - ranAt > leaseNanos / 2;
     }
 
     void setRouteRevision(long revision) {
@@ -189,6 +206,10 @@ final class NodeLease implements AutoCloseable {
 
     private void renew() {
         synchronized (this) {
+            if (wasSuspended()) {
+                resumedAt = host.nanos();
+            }
+            ranAt = host.nanos();
             if (!joined || isSending || hasLeft) {
                 return;
             }
@@ -216,7 +237,7 @@ final class NodeLease implements AutoCloseable {
         } else if (fault != null && !closed) {
             LOG.warn("lease not renewed node={}", node, fault);
         }
-        done();
+        done(sentAt);
     }
 
     /** Joins again after the lease was lost. Another process that has the name by now is newer, so it keeps it. */
@@ -241,12 +262,20 @@ final class NodeLease implements AutoCloseable {
             } else {
                 LOG.warn("cannot join, will be retried node={} outcome={}", node, outcome, fault);
             }
-            done();
+            done(host.nanos());
         });
     }
 
-    private synchronized void done() {
-        isSending = false;
+    private void done(long sentAt) {
+        synchronized (this) {
+            isSending = false;
+            Long resumed = resumedAt;
+            if (resumed == null || sentAt - resumed >= 0) {
+                resumedAt = null;
+                return;
+            }
+        }
+        renew(); // the result is from before the suspension
     }
 
     /** The {@link RoutePoller} has learned that the given run has no lease. */

@@ -125,6 +125,19 @@ final class HandoverTest {
         return new Variant(Variant.plain().brokers(), new TreeMap<>(Map.of("compatibleWith", release)));
     }
 
+    @Test
+    void aGatewayThatWasSuspendedBeyondItsLeaseDeliversNothingBehindAGap() {
+        Profile other = Profile.of("other", Profile.Protocol.MQTT5, 1, 0);
+        Action publish = new Action.Publish(WRITER, Content.of("a/x", 1));
+        Outcome outcome = run(
+                Profile.of("reader", Profile.Protocol.MQTT5, 0, 0),
+                new ServerFault(FAULT_AT, Target.gateway(0), ServerFault.How.PAUSE, Duration.ofMillis(11_500)),
+                new ClientStep(FAULT_AT.plusMillis(10_500), publish),
+                new ClientStep(FAULT_AT.plusSeconds(11), new Action.Subscribe(other, "a/x", 1, List.of(publish))));
+
+        assertThat(outcome.findings()).isEmpty();
+    }
+
     private static long count(Outcome outcome, String name) {
         return outcome.counts().getOrDefault(name, 0L);
     }
