@@ -208,15 +208,14 @@ final class BrokerConnections {
      */
     CompletionStage<Void> requireKnownLog(Broker broker, Replica server, MessageExt message) {
         long generation = broker.logGeneration();
-        long position = broker.positionOf(message.getCommitLogOffset());
-        if (CommitLogState.generationOf(position) < generation) {
+        if (CommitLogState.generationOf(broker.positionOf(message.getCommitLogOffset())) < generation) {
             return CompletableFuture.completedStage(null);
         }
         boolean isOwn =
                 message.getStoreHost() != null && message.getStoreHost().equals(pulls.resolved(server.address()));
         CompletionStage<?> check = server.isMaster()
                 ? checkIfCopied(broker, isOwn)
-                : requireCopy(broker, server, position, isOwn || isOfNextMaster(broker, server, message));
+                : requireCopy(broker, server, message, isOwn || isOfNextMaster(broker, server, message));
         return check.thenRun(() -> requireGeneration(broker, generation));
     }
 
@@ -237,11 +236,16 @@ final class BrokerConnections {
         return isOwn ? CompletableFuture.completedStage(null) : checkIfInDoubt(broker, true);
     }
 
-    /** Beyond the mark, a slave may follow a master that has restarted, unless that is down or without doubt. */
-    private CompletionStage<?> requireCopy(Broker broker, Replica slave, long position, boolean isOfOtherMaster) {
+    /**
+     * A slave may follow a master that has restarted, unless that is down or without doubt. Such a master writes beyond the
+     * mark, or at the offsets of lost messages after the mark was set.
+     */
+    private CompletionStage<?> requireCopy(Broker broker, Replica slave, MessageExt message, boolean isOfOtherMaster) {
         boolean isRemoved = !broker.hasMaster() && !broker.isMissing(); // then no other log is left
         CompletionStage<Boolean> isCopy;
-        if (position < broker.mark()) {
+        if (broker.positionOf(message.getCommitLogOffset()) < broker.mark()
+                && (isRemoved
+                        || message.getStoreTimestamp() <= broker.logState().markedMillis())) {
             isCopy = CompletableFuture.completedStage(!isOfOtherMaster || isRemoved);
         } else if (isOfOtherMaster || broker.hasController()) {
             isCopy = CompletableFuture.completedStage(false);

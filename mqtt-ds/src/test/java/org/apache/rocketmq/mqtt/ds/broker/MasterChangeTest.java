@@ -404,6 +404,21 @@ final class MasterChangeTest {
     }
 
     @Test
+    void usesNoMessageOfASlaveThatIsYoungerThanTheMarkWhileTheMasterRuns() throws Exception {
+        firstMaster("");
+        Cluster gateway = gateway();
+        broker(gateway).listed(Map.of(1L, server.address().replace("127.0.0.1", "localhost")), false);
+        server.answers(RequestCode.GET_MAX_OFFSET, ping -> ScriptedServer.code(ResponseCode.SUCCESS, ""));
+        long marked = broker(gateway).logState().markedMillis();
+        shows(message(marked, 7_000, 1), RequestCode.PULL_MESSAGE);
+        assertThat(done(gateway.calls().pullLatest(queueAt(gateway), 0, 1, 0)).messages())
+                .hasSize(1);
+
+        shows(message(marked + 1, 7_000, 1), RequestCode.PULL_MESSAGE);
+        assertFails(gateway.calls().pullLatest(queueAt(gateway), 0, 1, 0), "of another master");
+    }
+
+    @Test
     void usesNoMessageThatTheFormerMasterShowsAsASlave() throws Exception {
         firstMaster("");
         Cluster gateway = gateway();
