@@ -66,7 +66,7 @@ enum Excuse {
     ONLY_SECOND_COPY,
     /** Messages of different QoS can overtake each other (messages.md). */
     QOS_CHANGED,
-    /** When a client leaves, it sends the rest of its waiting messages again. */
+    /** When a client leaves, a stored session sends the rest of its waiting messages again. */
     WITHDRAWN,
     /** Each CONNECT takes the session over [MQTT-3.1.4-2]. */
     LATE_CONNECT,

@@ -64,7 +64,7 @@ record LossExcuses(Limits limits, Disturbances faults, Causes causes) {
 
     /** For an unacknowledged message that reached its gateway. After a takeover, only the next connection may store some. */
     Optional<Excuse> ignored(Message message, Connection connection) {
-        boolean needsClaim = (message.qos == 2 && connection.isPersistent()) || (message.qos > 0 && message.retain);
+        boolean needsClaim = connection.isPersistent() && (message.qos == 2 || (message.qos == 1 && message.retain));
         return causes.noService(connection, true, message.sent, message.sent + Checks.PROMPT)
                 .or(() -> Excuse.WITHDRAWN.when(needsClaim && connection.mayBeOvertaken()));
     }
