@@ -79,9 +79,13 @@ record Causes(History history, Limits limits, Disturbances faults) {
 
     /** With several brokers, one whose index stands still counts as failed: its topics move. */
     boolean hasStalledIndex(long from, long to) {
-        return limits.brokers() > 1
-                && faults.during(ANY, from, to, INDEX_LAG)
-                        .anyMatch(lag -> Math.min(to, lag.to()) - lag.from() > INDEX_STALL);
+        return limits.brokers() > 1 && standsStill(from, to);
+    }
+
+    /** Whether an index has stood still for so long that its broker's messages for subscribers are refused. */
+    boolean standsStill(long from, long to) {
+        return faults.during(ANY, from, to, INDEX_LAG)
+                .anyMatch(lag -> Math.min(to, lag.to()) - lag.from() > INDEX_STALL);
     }
 
     /** No notice tells the reader of a parent topic that its held pull has missed a message. */

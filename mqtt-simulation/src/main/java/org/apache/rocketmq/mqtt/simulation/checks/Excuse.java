@@ -16,7 +16,7 @@ enum Excuse {
     BROKER_AWAY,
     /** The order across topics holds if no broker fails, also while a session reads. */
     BROKER_UNREADABLE,
-    /** The assumption that the broker's index is at most seconds late. */
+    /** A broker whose index stands still cannot deliver (existing-cluster.md). */
     INDEX_STALLED,
     /** The assumption that notifications are at most seconds late. */
     PULL_LATE,

@@ -69,6 +69,11 @@ record LossExcuses(Limits limits, Disturbances faults, Causes causes) {
                 .or(() -> Excuse.WITHDRAWN.when(needsClaim && connection.mayBeOvertaken()));
     }
 
+    /** No later packet waits for a message of QoS 0 that was refused. Its client does not learn of that. */
+    Optional<Excuse> refused(Message message, long by) {
+        return Excuse.INDEX_STALLED.when(message.qos == 0 && causes.standsStill(message.sent, by));
+    }
+
     /** For an acknowledged message that no master has. */
     Optional<Excuse> notStored(Message message) {
         return limits.keepsAcknowledged() ? Optional.empty() : causes.destroyed(message);

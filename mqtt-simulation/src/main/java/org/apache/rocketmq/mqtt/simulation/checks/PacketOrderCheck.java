@@ -91,7 +91,8 @@ record PacketOrderCheck(History history, Excuses excuses, Verdict verdict) {
                     LossCheck.arrival(message, subscription) < answered,
                     () -> excuses.losses()
                             .loss(message, subscription)
-                            .or(() -> excuses.order().notAwaited(connection, requested, answered)),
+                            .or(() -> excuses.order().notAwaited(connection, requested, answered))
+                            .or(() -> excuses.losses().refused(message, answered)),
                     () -> message + " had not arrived when " + subscription + " was changed or ended at "
                             + Times.text(answered));
         }
@@ -158,9 +159,10 @@ record PacketOrderCheck(History history, Excuses excuses, Verdict verdict) {
     /** The same for an UNSUBSCRIBE. */
     private void unsubscribedAtEnd(Subscription subscription) {
         Session session = subscription.session;
-        for (Connection connection : session.connections) {
-            if (connection.end != Connection.End.DISCONNECTED
-                    || subscription.cancelRequested < connection.accepted
+        for (Connection connection : history.connections) {
+            if (!connection.client.equals(session.client)
+                    || connection.end != Connection.End.DISCONNECTED
+                    || subscription.cancelRequested < connection.opened
                     || subscription.cancelRequested > connection.ended
                     || subscription.cancelled < connection.ended) {
                 continue;
