@@ -62,9 +62,17 @@ record OrderExcuses(Limits limits, Disturbances faults, Causes causes) {
                 .when(message.stored.size() > 1
                         && ((overtaken.qos == 0 && message.firstStored() < overtaken.connection.accepted)
                                 || session.subscriptions.stream()
-                                        .noneMatch(subscription -> LossCheck.isOwed(message, subscription))))
+                                        .noneMatch(subscription -> isOwedFirstCopy(subscription, overtaken))))
                 .or(() -> Excuse.QOS_CHANGED.when(
                         !message.topic.equals(later.message.topic) && hasWaitedWithAnotherQos(session, overtaken)));
+    }
+
+    /** A subscription with only QoS 0 keeps no message for the next connection. */
+    private static boolean isOwedFirstCopy(Subscription subscription, Delivery delivery) {
+        Message message = delivery.message;
+        return LossCheck.isOwed(message, subscription)
+                && (message.firstStored() > delivery.connection.accepted
+                        || subscription.qosSince(message, delivery.at).anyMatch(qos -> qos > 0));
     }
 
     /** Messages of different QoS can overtake each other, also if a SUBSCRIBE makes their QoS equal afterwards. */

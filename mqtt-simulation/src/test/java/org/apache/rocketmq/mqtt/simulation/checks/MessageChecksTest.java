@@ -16,6 +16,7 @@ import org.apache.rocketmq.mqtt.simulation.history.Delivery;
 import org.apache.rocketmq.mqtt.simulation.history.Message;
 import org.apache.rocketmq.mqtt.simulation.history.Profile;
 import org.apache.rocketmq.mqtt.simulation.history.Receipt;
+import org.apache.rocketmq.mqtt.simulation.history.Session;
 import org.junit.jupiter.api.Test;
 
 class MessageChecksTest {
@@ -143,6 +144,22 @@ class MessageChecksTest {
         story.deliver(story.publish("a/2", 1), client);
         story.deliver(message, client);
         assertThat(story.findings()).containsExactly("out-of-order");
+    }
+
+    @Test
+    void acceptsTheSecondCopyOfAMessageWhoseFirstWasLostAtQos0() {
+        Connection client = story.subscriber("a/1", 0);
+        Session session = Story.session(client);
+        session.subscribe("b/1", 1, client, story.history.now()).granted = story.history.now();
+        Message message = story.publish("a/1", 1);
+        Message later = story.publish("b/1", 1);
+        Connection next = story.reconnect(client, Connection.End.CLOSED, 0);
+        session.subscribe("a/+", 1, next, story.history.now()).granted = story.history.now();
+        message.attempt(story.publisher, story.history.now());
+        story.store(message);
+        story.deliver(later, next);
+        story.deliver(message, next);
+        assertThat(story.findings()).isEmpty();
     }
 
     @Test
