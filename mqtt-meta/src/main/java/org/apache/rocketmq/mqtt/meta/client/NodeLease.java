@@ -238,6 +238,9 @@ final class NodeLease implements AutoCloseable {
             LOG.warn("lease not renewed node={}", node, fault);
         }
         done(sentAt);
+        if (isHeld && fault == null && host.nanos() - sentAt > leaseNanos / 3) {
+            renew(); // the next renewal was due meanwhile, and this one may be too old
+        }
     }
 
     /** Joins again after the lease was lost. Another process that has the name by now is newer, so it keeps it. */

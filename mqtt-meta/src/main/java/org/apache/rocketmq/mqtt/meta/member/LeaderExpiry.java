@@ -103,15 +103,18 @@ public final class LeaderExpiry {
         long now = replica.clockMillis();
         boolean isAnythingDue =
                 replica.state().isAnythingDue(now) || newClockLag().isPresent();
+        List<Answer.Living> nodes = ((Answer.ClusterView) replica.state().query(new Query.Cluster())).nodes();
+        // a regular entry also detects a log that stands still, which blocks all lease renewals
+        boolean isRegular = !nodes.isEmpty() && millisSince(sentAt) >= lease / 4;
         // nodes that could not reach a leader get a full lease to reach this one
         if (millisSince(leasesRestartedAt) < lease || replica.leadsForMillis() < lease) {
-            if (isAnythingDue) {
+            if (isAnythingDue || isRegular) {
                 send(List.of(WITHOUT_NODES));
             }
             return;
         }
         long sinceLastEntry = now - replica.state().clockMillis();
-        List<Answer.Living> nodes = ((Answer.ClusterView) replica.state().query(new Query.Cluster())).nodes();
+
         long left = shortestLease(nodes, sinceLastEntry, lease);
         boolean isAnyDead = left < 0;
         if (!isAnyDead && left < pauseMillis() && !isAwaitingEnd) {
@@ -121,8 +124,7 @@ public final class LeaderExpiry {
                 runOnce();
             });
         }
-        // a regular entry also detects a log that stands still, which blocks all lease renewals
-        boolean isRegular = !nodes.isEmpty() && millisSince(sentAt) >= lease / 4;
+
         Command expireNodes = new Command.ExpireNodes(now - lease);
         long sessionExpiry = timing.sessionExpiry().toMillis();
         if (hasMoreSessions || millisSince(sessionsCheckedAt) >= Math.min(SESSION_CHECK_MILLIS, sessionExpiry)) {

@@ -12,6 +12,7 @@ import org.apache.rocketmq.mqtt.simulation.clients.Action;
 import org.apache.rocketmq.mqtt.simulation.clients.ClientStep;
 import org.apache.rocketmq.mqtt.simulation.clients.Content;
 import org.apache.rocketmq.mqtt.simulation.cluster.Variant;
+import org.apache.rocketmq.mqtt.simulation.faults.MemberFault;
 import org.apache.rocketmq.mqtt.simulation.faults.NetworkFault;
 import org.apache.rocketmq.mqtt.simulation.faults.ServerFault;
 import org.apache.rocketmq.mqtt.simulation.faults.Target;
@@ -119,6 +120,15 @@ final class HandoverTest {
             assertThat(name).contains("qos0_overtaken");
             assertThat(count).isOne();
         });
+    }
+
+    @Test
+    void aSlowDiskOfTheLeaderEndsNoLease() {
+        Outcome outcome = run(
+                Profile.of("reader", Profile.Protocol.MQTT5, 0, Profile.LASTING),
+                new MemberFault(FAULT_AT.plusSeconds(6), Target.LEADER, MemberFault.How.SLOW_DISK, THREE_LEASES));
+
+        assertThat(outcome.findings()).isEmpty();
     }
 
     private static Variant compatibleWith(String release) {
