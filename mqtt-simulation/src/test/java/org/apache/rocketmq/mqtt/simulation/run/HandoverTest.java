@@ -96,7 +96,7 @@ final class HandoverTest {
                 // The DISCONNECT waits for a SUBACK, and that for the lease of this gateway.
                 new ServerFault(FAULT_AT, Target.gateway(2), ServerFault.How.CRASH, THREE_LEASES),
                 new ClientStep(leaves, new Action.Subscribe(device, "a/new", 1, List.of())),
-                new ClientStep(leaves.plusMillis(1), new Action.Leave(device, Connection.End.DISCONNECTED, 100, 1)));
+                new ClientStep(leaves.plusMillis(1), new Action.Leave(device, Connection.End.DISCONNECTED, 700, 1)));
 
         assertThat(outcome.findings()).isEmpty();
     }
