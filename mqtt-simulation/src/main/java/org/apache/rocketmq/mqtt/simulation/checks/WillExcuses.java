@@ -48,7 +48,8 @@ record WillExcuses(Disturbances faults, Causes causes, ConnectionExcuses connect
         return Excuse.PEERS_APART.when(stored <= due + PEER_SILENCE
                 && causes.history().messages.stream()
                         .anyMatch(message -> message.isDirect()
-                                && message.isSentOnlyOn(connection)
+                                && !message.attempts.isEmpty()
+                                && message.attempts.get(0).connection() == connection
                                 && message.sent + PEER_SILENCE + SECOND / 2 > stored
                                 && faults.hit(ANY, message.sent, stored, GATEWAY_CRASHED, GATEWAY_PAUSED, PEER_CUT)));
     }
