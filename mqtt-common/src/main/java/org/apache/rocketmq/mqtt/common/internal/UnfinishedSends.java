@@ -34,6 +34,10 @@ public record UnfinishedSends(Map<String, Long> incarnations) {
         return incarnations.isEmpty() ? NONE : new UnfinishedSends(incarnations);
     }
 
+    public static boolean isAddedBy(SessionChange change) {
+        return change instanceof SessionChange.Moved moved && moved.queue().equals(NAME);
+    }
+
     public static SessionChange at(Node node) {
         return new SessionChange.Moved(NAME, PREFIX + node.name(), node.incarnation());
     }

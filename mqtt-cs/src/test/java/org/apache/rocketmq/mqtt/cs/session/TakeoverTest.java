@@ -31,6 +31,8 @@ import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client moves from one node to another. */
 final class TakeoverTest {
@@ -534,8 +536,10 @@ final class TakeoverTest {
         assertThat(stored()).containsExactly("first", "second");
     }
 
-    @Test
-    void aSlowSendHoldsUpItsRepetitionButNotTheConnack_MQTT_4_3_3_2() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSlowSendHoldsUpItsRepetitionButNotTheConnack_MQTT_4_3_3_2(boolean hasFormerFormats) {
+        fakes.metadata.hasFormerFormats = hasFormerFormats;
         TestGateway second = new TestGateway(fakes, fakes.ports(there), ConnectSettings.builder());
         TestClient young = repeatASlowSendAt(second);
 
