@@ -386,7 +386,7 @@ final class Session {
         cancelStartTimeout();
         try {
             if (accepted && ownership.hasWill() && reason.discardsWill()) {
-                node.wills().discard(ownership.slot().claim(), connection.executor());
+                ownership.discardWill();
             }
             if (accepted) {
                 events.disconnected(reason, detail, subscriptions.all());

@@ -79,6 +79,9 @@ public final class SessionOwnership {
     /** A claim that waits reads it on any thread. */
     private volatile boolean ended;
 
+    /** Null unless the will is discarded. Set before the write that ends the claim, whose thread completes it. */
+    private @Nullable CompletableFuture<Void> claimEnd;
+
     /** @param expirySeconds as in {@link SessionStore.ClaimRequest} */
     public SessionOwnership(
             EventLoopServices loop,
@@ -342,7 +345,7 @@ public final class SessionOwnership {
         }
         CompletionStage<Void> closed = elsewhere.thenAccept(last -> {
             if (last.disconnected() == due.claim().epoch()) {
-                node.wills().discard(due.claim(), loop);
+                node.wills().discard(due.claim(), CompletableFuture.completedStage(null), loop);
             }
         });
         return node.wills().publishOvertaken(due, closed, loop);
@@ -373,7 +376,7 @@ public final class SessionOwnership {
     /** A claim without a session lasts until the claim before it has ended, and passes its changes on. */
     private void releaseUnused(Claim held) {
         if (will != null) { // the next claim may come first
-            node.wills().discard(held, loop);
+            discardWill();
         }
         if (slot != null) {
             slot.permit.end();
@@ -390,6 +393,12 @@ public final class SessionOwnership {
 
     public SessionOwner owner() {
         return owner;
+    }
+
+    /** To be called before the end of the claim. */
+    void discardWill() {
+        claimEnd = new CompletableFuture<>();
+        node.wills().discard(Objects.requireNonNull(claim), claimEnd, loop);
     }
 
     boolean hasWill() {
@@ -527,6 +536,9 @@ public final class SessionOwnership {
     private void claimEnded(Claim held) {
         unwritten.ended(held);
         node.wills().claimEnded(held, loop);
+        if (claimEnd != null) {
+            claimEnd.complete(null);
+        }
     }
 
     private CompletionStage<Void> release(Claim held, List<SessionChange> last) {

@@ -150,8 +150,10 @@ public final class WillPublisher {
     /**
      * The client has sent DISCONNECT, but its next connection may reach the metadata before the end of this one. The will
      * then becomes due, and must not be published [MQTT-3.14.4-3].
+     *
+     * @param ended completes, on any thread, when the claim has ended in the metadata
      */
-    void discard(Claim claim, EventExecutor loop) {
+    void discard(Claim claim, CompletionStage<Void> ended, EventExecutor loop) {
         if (loop.isShuttingDown()) {
             return;
         }
@@ -159,7 +161,9 @@ public final class WillPublisher {
         Runnable forget = () -> discarded.remove(claim.client(), claim.epoch());
         FencedWills fence = fence();
         if (fence == null) {
-            Future<?> unused = loop.schedule(forget, DISCARD_MEMORY.toMillis(), TimeUnit.MILLISECONDS);
+            CompletionStage<Void> unused = ended.thenRun(() -> {
+                Future<?> unusedTimer = loop.schedule(forget, DISCARD_MEMORY.toMillis(), TimeUnit.MILLISECONDS);
+            });
         } else {
             CompletionStage<Void> unused =
                     Retry.on(loop, PAUSES).run(failures -> fence.discard(claim)).thenRun(forget);

@@ -132,6 +132,16 @@ final class DiscardedWillTest {
     }
 
     @Test
+    void aDisconnectIsRememberedWhileTheMetadataIsAway() {
+        TestClient device = connectWithWill(PERSISTENT);
+        fakes.releases.shut();
+        device.send(disconnect());
+        here.pass(Duration.ofSeconds(30));
+
+        assertThat(publishedAfter(returnAt("there"))).isEmpty();
+    }
+
+    @Test
     void theMetadataTellsOfADisconnectIfTheGatewaysAreApart() {
         leaveBehindAnUnsubscribe();
         fakes.cluster.cut("here", "there");
