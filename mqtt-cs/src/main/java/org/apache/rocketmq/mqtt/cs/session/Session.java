@@ -385,7 +385,7 @@ final class Session {
     void end(DisconnectReason cause, DisconnectReason reason, String detail, @Nullable Long newExpirySeconds) {
         cancelStartTimeout();
         try {
-            if (accepted && ownership.hasWill() && reason.discardsWill()) {
+            if (accepted && reason.discardsWill()) {
                 ownership.discardWill();
             }
             if (accepted) {

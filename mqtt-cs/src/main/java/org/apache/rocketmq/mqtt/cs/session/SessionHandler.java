@@ -412,6 +412,9 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         } else {
             endInput(reason);
         }
+        if (reason.discardsWill() && !ended) { // the gateway may fail while the DISCONNECT waits [MQTT-3.14.4-3]
+            ownership.discardWill();
+        }
     }
 
     /**

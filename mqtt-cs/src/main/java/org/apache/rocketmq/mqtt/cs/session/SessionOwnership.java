@@ -395,10 +395,12 @@ public final class SessionOwnership {
         return owner;
     }
 
-    /** To be called before the end of the claim. */
+    /** To be called before the end of the claim. May be called again. */
     void discardWill() {
-        claimEnd = new CompletableFuture<>();
-        node.wills().discard(Objects.requireNonNull(claim), claimEnd, loop);
+        if (hasWill() && claimEnd == null) {
+            claimEnd = new CompletableFuture<>();
+            node.wills().discard(Objects.requireNonNull(claim), claimEnd, loop);
+        }
     }
 
     boolean hasWill() {
@@ -471,7 +473,7 @@ public final class SessionOwnership {
         if (newExpirySeconds != null && isStored) {
             last.add(new SessionChange.ExpiresAfter(newExpirySeconds));
         }
-        if (!hasWill() || !accepted || reason.discardsWill()) {
+        if (!hasWill() || !accepted || reason.discardsWill() || claimEnd != null) {
             // without the will [MQTT-3.1.2-10] [MQTT-3.14.4-3]
             endClaim("claim of " + client, held, () -> release(held, last));
             return;

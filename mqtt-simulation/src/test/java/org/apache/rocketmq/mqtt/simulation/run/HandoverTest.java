@@ -101,6 +101,22 @@ final class HandoverTest {
         assertThat(outcome.findings()).isEmpty();
     }
 
+    @Test
+    void aDisconnectThatWaitsDiscardsTheWillBeforeItsGatewayCrashes() {
+        Profile device = new Profile("device", Profile.Protocol.MQTT5, 0, Profile.LASTING, 10, 20, 1, 0);
+        Duration leaves = FAULT_AT.plusSeconds(1);
+
+        Outcome outcome = run(
+                device,
+                // The DISCONNECT waits for a SUBACK, and that for the lease of this gateway.
+                new ServerFault(FAULT_AT, Target.gateway(2), ServerFault.How.CRASH, THREE_LEASES),
+                new ClientStep(leaves, new Action.Subscribe(device, "a/new", 1, List.of())),
+                new ClientStep(leaves.plusMillis(1), new Action.Leave(device, Connection.End.DISCONNECTED, 15_000, 1)),
+                new ServerFault(leaves.plusSeconds(2), Target.gateway(0), ServerFault.How.CRASH, THREE_LEASES));
+
+        assertThat(outcome.findings()).isEmpty();
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"CLOSED", "DISCONNECTED", "SILENT"})
     void aSuspendedGatewayDropsMessagesThatLaterOnesHaveOvertaken(Connection.End end) {
