@@ -67,6 +67,9 @@ public final class ConnectionRegistry {
         /** Completes, on any thread, when all older connections of the client are closed. */
         final CompletionStage<Void> othersClosed;
 
+        /** Completes, on any thread, when the client's next connection asks for the last changes of this one. */
+        final CompletableFuture<Void> asked = new CompletableFuture<>();
+
         private final CompletableFuture<Void> closed = new CompletableFuture<>();
         private final CompletableFuture<Void> leaseEnd;
         /** The client's new connection, if it ended this one; the gateway is empty if it is this one. */
@@ -183,6 +186,7 @@ public final class ConnectionRegistry {
             previous.takenOver(new Successor("", slot.address()));
         }
         tellStoring(client, claim.epoch(), "");
+        tellAsked(previous, claim);
         refuseOlder(claim);
         PendingClaims others = pendingClaims.get(client);
         if (others != null && others.highestEpoch > claim.epoch()) {
@@ -239,6 +243,7 @@ public final class ConnectionRegistry {
         refuseOlder(claim);
         ConnectionSlot slot = slots.get(claim.client());
         tellStoring(claim.client(), claim.epoch(), node);
+        tellAsked(slot, claim);
         if (slot == null || slot.claim.epoch() >= claim.epoch()) {
             return CompletableFuture.completedStage(null);
         }
@@ -277,6 +282,13 @@ public final class ConnectionRegistry {
         ConnectionSlot slot = storing.get(client);
         if (slot != null && slot.claim.epoch() < laterEpoch) {
             slot.followedBy(new Successor(node, ""));
+        }
+    }
+
+    private void tellAsked(@Nullable ConnectionSlot open, Claim later) {
+        ConnectionSlot last = open != null ? open : storing.get(later.client());
+        if (last != null && last.claim.epoch() < later.epoch()) {
+            last.asked.complete(null);
         }
     }
 

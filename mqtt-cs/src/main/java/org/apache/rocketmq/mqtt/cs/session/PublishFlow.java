@@ -67,7 +67,7 @@ final class PublishFlow {
     private final SessionMeters meters;
     private final PauseDetector pauses;
     private final LeaseWaiters leaseWaiters;
-    private final EarlierSends earlierSends;
+    private final Takeovers takeovers;
     private final Origin.Published origin;
     private final PublishStore store;
     private final Permissions permissions;
@@ -131,7 +131,7 @@ final class PublishFlow {
         this.store = node.store();
         this.permissions = node.permissions();
         this.leaseWaiters = node.leaseWaiters();
-        this.earlierSends = node.takeovers().sends;
+        this.takeovers = node.takeovers();
         this.pauses = node.ports().pauses();
         this.tracer = node.ports().tracer();
         this.pubAcks = new AckQueue(connection, PacketType.PUBACK);
@@ -149,7 +149,8 @@ final class PublishFlow {
     }
 
     private CompletionStage<Void> awaitUnfinished() {
-        return earlierSends
+        return takeovers
+                .sends
                 .await(unfinished, origin.claim(), permit, connection.executor())
                 .thenRun(() -> connection.execute(this::forgetUnfinished));
     }
@@ -427,12 +428,25 @@ final class PublishFlow {
         }
     }
 
-    /** Not a failure of the store: the client sends the message again, unless it has ended its session. */
+    /**
+     * Not a failure of the store: the client sends the message again, and it gets another key. So it is stored only if
+     * the client has ended its session, and its next connection learns that. It waits for the answer only during the lease.
+     */
     private CompletionStage<Void> notRecorded(Throwable sessionEnded) {
-        return hasLeftSession
-                ? CompletableFuture.completedStage(null)
-                : CompletableFuture.failedStage(
-                        new GatewayException(Category.UNWANTED, "the packet id is not recorded", sessionEnded));
+        GatewayException unwanted =
+                new GatewayException(Category.UNWANTED, "the packet id is not recorded", sessionEnded);
+        if (!hasLeftSession) {
+            return CompletableFuture.failedStage(unwanted);
+        }
+        return takeovers
+                .whenAsked(slot)
+                .thenAcceptAsync(
+                        isAsked -> {
+                            if (!isAsked || slot.hasLostLease() || !nodes.isLeaseSure()) {
+                                throw unwanted;
+                            }
+                        },
+                        connection.executor());
     }
 
     /** Frees the packet id [MQTT-4.3.3-2]. An unknown id is answered too, because the first PUBCOMP may be lost. */

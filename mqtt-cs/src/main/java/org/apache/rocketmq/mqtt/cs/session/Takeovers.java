@@ -128,6 +128,11 @@ public final class Takeovers implements RouteListener {
         return host.within(patience, messages).exceptionally(late -> null);
     }
 
+    /** Whether the client's next connection asks for the last changes of this one in time. Never fails. */
+    CompletionStage<Boolean> whenAsked(ConnectionSlot slot) {
+        return host.within(patience, slot.asked).handle((asked, late) -> late == null);
+    }
+
     /** A session must end with its DISCONNECT also if the store does not tell the fenced claim [MQTT5-3.1.2-23]. */
     private LastChanges ofFenced(Claim later, LastChanges last, boolean isHere) {
         return last.changes().contains(LastChanges.SESSION_ENDS)
