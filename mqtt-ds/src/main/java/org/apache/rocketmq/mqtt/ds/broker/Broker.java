@@ -100,7 +100,7 @@ public final class Broker {
         this.replicas = new ReplicaChoice(host);
         this.interruptedSends = new InterruptedSends(host);
         this.name = name;
-        this.servers = new AtomicValue<>(new BrokerServers(address, true, List.of(), host.nanos()));
+        this.servers = new AtomicValue<>(new BrokerServers(address, true, List.of(), host.nanos(), host.nanos()));
         this.commitLog = new AtomicValue<>(stored == null ? CommitLogState.UNKNOWN : stored);
         this.lastRunMark = stored == null ? -1 : stored.mark();
         if (stored != null) {
@@ -134,6 +134,10 @@ public final class Broker {
         listedGeneration = logGeneration();
     }
 
+    void listFailed() {
+        servers.update(now -> now.withoutList(host.nanos()));
+    }
+
     /** Whether the name server lists the master or a slave. */
     public boolean isListed() {
         BrokerServers now = servers.get();
@@ -145,6 +149,7 @@ public final class Broker {
         return servers.get().hasMaster();
     }
 
+    /** Does not count the time in which no name server has answered. */
     long nanosSinceListed() {
         return host.nanos() - servers.get().masterListedNanos();
     }
@@ -156,7 +161,8 @@ public final class Broker {
 
     /** The master was missing before this gateway started. */
     void missingFor(long nanos) {
-        servers.update(now -> new BrokerServers(now.master(), now.hasMaster(), now.slaves(), host.nanos() - nanos));
+        servers.update(now ->
+                new BrokerServers(now.master(), now.hasMaster(), now.slaves(), host.nanos() - nanos, host.nanos()));
     }
 
     /** Whether the name server lists a slave. */

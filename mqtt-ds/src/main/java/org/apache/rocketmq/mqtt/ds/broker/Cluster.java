@@ -249,7 +249,12 @@ public final class Cluster implements AutoCloseable {
     CompletionStage<Void> refresh() {
         return nameServer
                 .members()
-                .whenComplete((members, fault) -> nameServerAnswers = fault == null)
+                .whenComplete((members, fault) -> {
+                    nameServerAnswers = fault == null;
+                    if (fault != null) {
+                        brokers.all().forEach(Broker::listFailed);
+                    }
+                })
                 .thenApply(choice::own)
                 .thenCompose(members -> answering(brokers.recentlyListed(members.servers()))
                         .thenCompose(answering -> {

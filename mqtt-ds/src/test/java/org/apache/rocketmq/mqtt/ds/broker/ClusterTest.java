@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -13,6 +14,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
@@ -25,6 +28,8 @@ import org.apache.rocketmq.mqtt.ds.broker.health.Failure;
 import org.apache.rocketmq.mqtt.ds.broker.log.LogEndRequest;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem.Cause;
+import org.apache.rocketmq.mqtt.ds.internal.LightQueueBudget;
+import org.apache.rocketmq.mqtt.ds.internal.Network;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
@@ -153,6 +158,44 @@ final class ClusterTest {
             done(restarted.refresh());
             assertThat(done(metadata.load("broker/broker-b/missing"))).isEmpty();
         }
+    }
+
+    @Test
+    void removesNoBrokerForTheTimeWithoutANameServer() throws Exception {
+        AtomicLong skippedNanos = new AtomicLong();
+        try (Cluster waiting = new Cluster(
+                aheadBy(skippedNanos),
+                Network.system(),
+                List.of(names.address()),
+                TestSettings.OPEN,
+                LightQueueBudget.DEFAULT_IN_FILES,
+                metadata,
+                scheduler,
+                new CountingMeters())) {
+            done(waiting.start(60_000));
+            names.answers(
+                    RequestCode.GET_BROKER_CLUSTER_INFO,
+                    request -> ScriptedServer.code(ResponseCode.SYSTEM_ERROR, "starting"));
+            skippedNanos.addAndGet(Duration.ofMinutes(11).toNanos());
+            assertThatThrownBy(() -> done(waiting.refresh())).hasMessageContaining("starting");
+
+            names.lists(Map.of("broker-b", learned.address())); // broker-a has not registered again yet
+            done(waiting.refresh());
+            assertThat(waiting.answering()).extracting(Broker::name).contains("broker-a");
+
+            skippedNanos.addAndGet(Duration.ofMinutes(11).toNanos());
+            done(waiting.refresh());
+            assertThat(waiting.possible()).extracting(Broker::name).containsExactly("broker-b");
+        }
+    }
+
+    private static Host aheadBy(AtomicLong nanos) {
+        return (Host) Proxy.newProxyInstance(
+                Host.class.getClassLoader(),
+                new Class<?>[] {Host.class},
+                (proxy, method, arguments) -> method.getName().equals("nanos")
+                        ? (Object) (Host.system().nanos() + nanos.get())
+                        : method.invoke(Host.system(), arguments));
     }
 
     @Test

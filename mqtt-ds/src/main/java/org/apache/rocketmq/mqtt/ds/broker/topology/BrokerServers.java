@@ -10,11 +10,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * The servers of one broker, as the name server last listed them. Immutable. The address of the master is kept while it
  * is not listed, and empty if never known. {@code hasMaster} is also true if it answers without being listed.
+ *
+ * @param masterListedNanos when the master was last listed, plus the time since then without a name server
+ * @param askedNanos when the latest request for the list has ended
  */
-public record BrokerServers(String master, boolean hasMaster, List<Replica> slaves, long masterListedNanos) {
+public record BrokerServers(
+        String master, boolean hasMaster, List<Replica> slaves, long masterListedNanos, long askedNanos) {
 
     public BrokerServers withMaster(String address) {
-        return new BrokerServers(address, hasMaster, slaves, masterListedNanos);
+        return new BrokerServers(address, hasMaster, slaves, masterListedNanos, askedNanos);
     }
 
     /** Applies the listed addresses by id, 0 for the master, which may answer although it is not listed. */
@@ -26,12 +30,21 @@ public record BrokerServers(String master, boolean hasMaster, List<Replica> slav
                 .sorted(Comparator.comparing(Replica::id))
                 .toList();
         return new BrokerServers(
-                master, isMasterListed || masterAnswers, listed, isMasterListed ? nowNanos : masterListedNanos);
+                master,
+                isMasterListed || masterAnswers,
+                listed,
+                isMasterListed ? nowNanos : masterListedNanos,
+                nowNanos);
+    }
+
+    /** The name server has not answered, so the time since the last request tells nothing about the master. */
+    public BrokerServers withoutList(long nowNanos) {
+        return new BrokerServers(master, hasMaster, slaves, masterListedNanos + (nowNanos - askedNanos), nowNanos);
     }
 
     public BrokerServers withoutSlave(long id) {
         List<Replica> others = slaves.stream().filter(slave -> slave.id() != id).toList();
-        return new BrokerServers(master, hasMaster, others, masterListedNanos);
+        return new BrokerServers(master, hasMaster, others, masterListedNanos, askedNanos);
     }
 
     @Nullable
