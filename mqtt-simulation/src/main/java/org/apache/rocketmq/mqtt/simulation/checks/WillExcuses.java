@@ -46,6 +46,7 @@ record WillExcuses(Disturbances faults, Causes causes, ConnectionExcuses connect
     /** A will follows messages that wait until a gateway knows them, or counts as silent (docs/adr/022). */
     Optional<Excuse> behindNotices(Connection connection, long due, long stored) {
         return Excuse.PEERS_APART.when(stored <= due + PEER_SILENCE
+                && causes.crashOf(connection, due).isEmpty() // then the time limit holds
                 && causes.history().messages.stream()
                         .anyMatch(message -> message.isDirect()
                                 && !message.attempts.isEmpty()
