@@ -58,18 +58,21 @@ record ConnectionExcuses(History history, Limits limits, Disturbances faults, Ca
                 .or(() -> Excuse.NO_METADATA.when(
                         !withMetadata.isEmpty() && faults.hit(connection.gateway, sent, to, META_CUT)))
                 .or(() -> earlierAttemptOpen(connection, sent, to))
-                .or(() -> awaitsNewGroup(connection, sent) ? causes.brokerAway(ANY, sent, to) : Optional.empty());
+                .or(() -> newGroupWaits(connection, sent, to));
     }
 
-    /** Any gateway may read a group (docs/adr/018), and it asks RocketMQ where a new one starts. */
-    private boolean awaitsNewGroup(Connection connection, long sent) {
+    /** The gateway of another member may read a group (docs/adr/018), and it asks RocketMQ where a new one starts. */
+    private Optional<Excuse> newGroupWaits(Connection connection, long sent, long to) {
         List<Subscription> shared = history.sessions.stream()
                 .flatMap(session -> session.subscriptions.stream())
-                .filter(each -> each.type == Subscription.Type.SHARED && each.requested <= sent)
+                .filter(each -> each.type == Subscription.Type.SHARED && each.requested <= to)
                 .toList();
         return shared.stream()
-                .filter(own -> own.connection == connection)
-                .anyMatch(own -> shared.stream().noneMatch(any -> any.filter.equals(own.filter) && any.granted < sent));
+                .filter(own -> own.connection == connection && own.requested <= sent)
+                .filter(own -> shared.stream().noneMatch(any -> any.filter.equals(own.filter) && any.granted < sent))
+                .flatMap(own -> shared.stream().filter(member -> member.filter.equals(own.filter)))
+                .flatMap(member -> causes.brokerAway(member.connection.gateway, sent, to).stream())
+                .findFirst();
     }
 
     /** A repeated message of QoS 2 waits for the broker that may have it from another gateway, and later packets with it. */
