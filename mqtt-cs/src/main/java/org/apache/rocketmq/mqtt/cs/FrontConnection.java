@@ -12,6 +12,9 @@ public interface FrontConnection {
     @Nullable
     Handover takeHandover();
 
+    /** How long the front has held this new connection; zero if it has not had to wait. */
+    Duration heldFor();
+
     /**
      * Gives the connection back to the front and closes this channel. The client still gets all that was written, and
      * the next gateway gets all that was not read.

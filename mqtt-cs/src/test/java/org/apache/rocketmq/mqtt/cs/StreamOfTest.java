@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.cs;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.io.ByteArrayOutputStream;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** An embedded channel that keeps what a front would get. */
@@ -37,6 +38,11 @@ final class StreamOfTest extends SocketOfTest implements FrontConnection {
         bytes.release();
         flush();
         unsafe().close(unsafe().voidPromise());
+    }
+
+    @Override
+    public Duration heldFor() {
+        return Duration.ZERO;
     }
 
     @Override

@@ -67,7 +67,9 @@ public interface Peers {
         /** Asks whether the caller's lease has ended. Older gateways do not know it. */
         LEASE(23),
         /** Asks whether a closed connection still sends messages of QoS 2. Older gateways do not know it. */
-        LAST_SENDS(24);
+        LAST_SENDS(24),
+        /** Asks whether a client has connected while a front held its earlier CONNECT. Older gateways do not know it. */
+        LATER_CONNECTION(25);
 
         private final int number;
 

@@ -7,6 +7,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.util.concurrent.Future;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.internal.RefusalReason;
@@ -27,6 +28,7 @@ import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.FrontConnection;
 import org.apache.rocketmq.mqtt.cs.LogText;
 import org.apache.rocketmq.mqtt.cs.MoveRequest;
+import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.codec.Dialect;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
 import org.apache.rocketmq.mqtt.cs.codec.InboundFlow.HoldReason;
@@ -301,8 +303,28 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         } else if (!node.ports().nodes().isLeaseSure()) { // the request would wait until the client gives up
             end(Result.UNAVAILABLE, "no contact with the metadata");
         } else if (!isLimited(node.connectionLimiter().countConnect(id, address(), now()))) {
-            acquireSession(connect, person, authentication, accepted);
+            unlessOvertaken(id, () -> acquireSession(connect, person, authentication, accepted));
         }
+    }
+
+    /** Had the front not held this CONNECT, a connection that the client has made since would have taken it over. */
+    private void unlessOvertaken(ClientId id, Runnable acquire) {
+        Duration held = channel instanceof FrontConnection front ? front.heldFor() : Duration.ZERO;
+        if (held.isZero()) {
+            acquire.run();
+            return;
+        }
+        PortCall.call(
+                channel,
+                () -> node.takeovers().later.exists(id, held.plusNanos(now() - addedAt)),
+                exists -> {
+                    if (exists) {
+                        end(Result.OVERTAKEN, "the client has connected again");
+                    } else if (state == State.CONNECTING) {
+                        acquire.run();
+                    }
+                },
+                this::notAcquired);
     }
 
     private void acquireSession(

@@ -50,12 +50,15 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
     private @Nullable Future<?> handshakeTimer;
 
     /** For the {@link ConnectOrder}; null after the first answer. */
-    private @Nullable CompletableFuture<Void> attempt;
+    private @Nullable CompletableFuture<Boolean> attempt;
     /** Null while a gateway reads the client. */
     private @Nullable Transit transit;
 
     /** Until when the client waits for a gateway. */
     private long deadline;
+
+    /** Since when no gateway has answered the client: its first bytes, or the answer to an earlier attempt. */
+    private long heldSince;
 
     private int unwrittenBytes;
     private int unwrittenMemory;
@@ -145,6 +148,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
             channel.pipeline().addFirst(new ActivityHandler(this::noticed));
             transit = new Transit(loop.budget(), channel.alloc());
             deadline = loop.now() + loop.connectTimeout().toNanos();
+            heldSince = loop.now();
             attempt = new CompletableFuture<>();
             router.addAfter(loop.order().add(ConnectionOrigin.of(channel).address(), bytes, attempt), this);
         }
@@ -201,11 +205,24 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
         credit = LinkFrame.WINDOW - waited.unread.size();
         written = 0;
         LinkFrame.Source source = LinkFrame.Source.of(port, ConnectionOrigin.of(channel));
+        long held = waited.hasTicket() ? 0 : TimeUnit.NANOSECONDS.toMillis(loop.now() - heldSince);
+        // The gateway may need a round trip for a held connection, so one that has passed at once does not count.
+        int heldMillis = held < Router.TICK_MILLIS ? 0 : (int) Math.min(held, Integer.MAX_VALUE);
         send(new LinkFrame.Open(
-                source, waited.handover(), LinkFrame.WINDOW - unwrittenBytes, inputEnded, waited.unread.peek()));
+                source,
+                waited.handover(),
+                LinkFrame.WINDOW - unwrittenBytes,
+                inputEnded,
+                waited.unread.peek(),
+                heldMillis));
         waited.release();
         loop.limiter().connected(channel);
         updateReading();
+    }
+
+    /** The connection of that attempt must not count as a later one. */
+    void earlierAttemptAnswered() {
+        heldSince = loop.now();
     }
 
     void addCredit(int bytes) {
@@ -215,7 +232,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
 
     /** Copies the bytes, because a slice would keep the link's whole buffer in memory. */
     void write(ByteBuf bytes) {
-        endAttempt();
+        endAttempt(true);
         ByteBuf copy = channel.alloc().ioBuffer(bytes.readableBytes());
         pings.copyToClient(bytes, copy);
         if (copy.isReadable()) {
@@ -254,9 +271,9 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
         }
     }
 
-    private void endAttempt() {
+    private void endAttempt(boolean isAnswered) {
         if (attempt != null) {
-            attempt.complete(null);
+            attempt.complete(isAnswered);
             attempt = null;
         }
     }
@@ -380,7 +397,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
 
     /** Ends a client that has no stream any longer. */
     void close() {
-        endAttempt();
+        endAttempt(false);
         router.moving.remove(this);
         link = null;
         inputEnded = true;

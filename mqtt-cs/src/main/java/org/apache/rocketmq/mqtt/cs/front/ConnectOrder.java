@@ -17,25 +17,25 @@ final class ConnectOrder {
     private record Client(String address, String id) {}
 
     /** Each completes when all attempts of its client so far have ended. */
-    private final Map<Client, CompletableFuture<Void>> attempts = new ConcurrentHashMap<>();
+    private final Map<Client, CompletableFuture<Boolean>> attempts = new ConcurrentHashMap<>();
 
     /**
-     * Returns the end of the client's earlier attempts; null if there are none.
+     * Returns the end of the client's earlier attempts, with true if one was answered; null if there are none.
      *
-     * @param ended completes when a gateway has answered this attempt, or will no longer handle it
+     * @param ended completes when a gateway has answered this attempt (true), or will no longer handle it
      */
     @Nullable
-    CompletableFuture<Void> add(String address, ByteBuf firstBytes, CompletableFuture<Void> ended) {
+    CompletableFuture<Boolean> add(String address, ByteBuf firstBytes, CompletableFuture<Boolean> ended) {
         String id = ClientIdReader.read(firstBytes);
         if (id.isEmpty()) {
             return null;
         }
         Client client = new Client(address, id);
-        CompletableFuture<Void> earlier;
-        CompletableFuture<Void> all;
+        CompletableFuture<Boolean> earlier;
+        CompletableFuture<Boolean> all;
         synchronized (this) {
             earlier = attempts.get(client);
-            all = earlier == null ? ended : CompletableFuture.allOf(earlier, ended);
+            all = earlier == null ? ended : earlier.thenCombine(ended, Boolean::logicalOr);
             attempts.put(client, all);
         }
         CompletableFuture<Void> unused = all.thenRun(() -> attempts.remove(client, all));

@@ -68,15 +68,18 @@ final class Router {
     }
 
     /** @param earlier completes on any thread; null if there is nothing to wait for */
-    void addAfter(@Nullable CompletableFuture<Void> earlier, ClientHandler client) {
+    void addAfter(@Nullable CompletableFuture<Boolean> earlier, ClientHandler client) {
         if (earlier == null) {
             add(client);
             return;
         }
         loop.meters().waiting.up();
         behind.add(client);
-        CompletableFuture<Void> unused = earlier.thenRun(() -> PortCall.execute(loop.executor(), () -> {
+        CompletableFuture<Void> unused = earlier.thenAccept(isAnswered -> PortCall.execute(loop.executor(), () -> {
             if (behind.remove(client)) {
+                if (isAnswered) {
+                    client.earlierAttemptAnswered();
+                }
                 enqueue(client);
                 proceed();
             }

@@ -38,7 +38,13 @@ public sealed interface LinkFrame {
             case Proof.TYPE -> new Proof(readPayload(in));
             case State.TYPE -> new State(Availability.of(in.readUnsignedByte()));
             case Open.TYPE ->
-                new Open(Source.read(in), readHandover(in), in.readInt(), in.readBoolean(), readBytes(in));
+                new Open(
+                        Source.read(in),
+                        readHandover(in),
+                        in.readInt(),
+                        in.readBoolean(),
+                        readBytes(in),
+                        in.isReadable(Integer.BYTES) ? in.readInt() : 0);
             case Data.TYPE -> new Data(in);
             case Credit.TYPE -> new Credit(in.readInt());
             case Left.TYPE -> new Left(readHandover(in), readBytes(in));
@@ -76,8 +82,10 @@ public sealed interface LinkFrame {
     /**
      * @param handover has an empty ticket for a new connection
      * @param credit the window without the bytes that still wait for the client; may be negative
+     * @param heldMillis see {@code FrontConnection.heldFor}; left out if it is 0
      */
-    record Open(Source source, Handover handover, int credit, boolean inputEnded, ByteBuf unread) implements LinkFrame {
+    record Open(Source source, Handover handover, int credit, boolean inputEnded, ByteBuf unread, int heldMillis)
+            implements LinkFrame {
         static final int TYPE = 4;
 
         @Override
@@ -85,6 +93,9 @@ public sealed interface LinkFrame {
             source.write(out.writeByte(TYPE));
             writeHandover(out, handover);
             writeBytes(out.writeInt(credit).writeBoolean(inputEnded), unread);
+            if (heldMillis != 0) {
+                out.writeInt(heldMillis);
+            }
         }
     }
 

@@ -13,6 +13,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.time.Duration;
 import org.apache.rocketmq.mqtt.common.model.Network;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.FrontConnection;
@@ -33,6 +34,7 @@ final class StreamChannel extends AbstractChannel implements FrontConnection, Li
     private final int stream;
     private final int port;
     private final String address;
+    private final int heldMillis;
     private final ChannelConfig config = new DefaultChannelConfig(this);
     private final UnreadBytes unread;
 
@@ -55,6 +57,7 @@ final class StreamChannel extends AbstractChannel implements FrontConnection, Li
         this.stream = stream;
         this.port = frame.source().port();
         this.address = frame.source().address();
+        this.heldMillis = frame.heldMillis();
         this.credit = frame.credit();
         this.arrival = frame.handover().ticket().isEmpty() ? null : frame.handover();
         this.unread = new UnreadBytes(budget, allocator);
@@ -189,6 +192,11 @@ final class StreamChannel extends AbstractChannel implements FrontConnection, Li
         Handover taken = arrival;
         arrival = null;
         return taken;
+    }
+
+    @Override
+    public Duration heldFor() {
+        return Duration.ofMillis(heldMillis);
     }
 
     @Override

@@ -60,6 +60,9 @@ public final class ConnectionRegistry {
         volatile long connectedAtMillis;
         volatile long firstEpoch;
 
+        /** On the monotonic clock. */
+        volatile long registeredAt;
+
         final PublishPermit permit = new PublishPermit();
 
         /** Completes when the store has finished all messages; null unless the connection has ended before that. */
@@ -181,6 +184,7 @@ public final class ConnectionRegistry {
             }
             slot = new ConnectionSlot(claim, owner, previous, closedElsewhere, leaseEnd);
             slot.connectedAtMillis = host.millis();
+            slot.registeredAt = host.nanos();
         } while (previous == null ? slots.putIfAbsent(client, slot) != null : !slots.replace(client, previous, slot));
         if (previous != null) {
             previous.takenOver(new Successor("", slot.address()));

@@ -67,6 +67,7 @@ public final class Takeovers implements RouteListener {
 
     final UnwrittenChanges unwritten;
     final EarlierSends sends;
+    public final LaterConnections later;
     private final Host host;
     private final Duration patience;
     private final SessionStore sessions;
@@ -81,6 +82,7 @@ public final class Takeovers implements RouteListener {
     Takeovers(Host host, Ports ports, ConnectionRegistry registry, WillPublisher wills, Duration patience) {
         this.host = host;
         this.sends = new EarlierSends(ports, registry);
+        this.later = new LaterConnections(host, ports, registry);
         this.patience = patience;
         this.sessions = ports.sessions();
         this.peers = ports.peers();

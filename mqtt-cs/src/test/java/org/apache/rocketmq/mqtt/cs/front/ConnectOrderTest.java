@@ -15,10 +15,10 @@ final class ConnectOrderTest {
     private static final byte[] CONNECT_5 = Bytes5.connect("c", Bytes5.authenticationMethod("m".repeat(200)));
 
     private final ConnectOrder order = new ConnectOrder();
-    private final CompletableFuture<Void> first = new CompletableFuture<>();
-    private final CompletableFuture<Void> later = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> first = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> later = new CompletableFuture<>();
 
-    private @Nullable CompletableFuture<Void> add(String address, byte[] bytes, CompletableFuture<Void> ended) {
+    private @Nullable CompletableFuture<Boolean> add(String address, byte[] bytes, CompletableFuture<Boolean> ended) {
         return order.add(address, Unpooled.wrappedBuffer(bytes), ended);
     }
 
@@ -26,11 +26,11 @@ final class ConnectOrderTest {
     void anAttemptWaitsForAllEarlierOnesOfAnyVersion() {
         assertThat(add("here", Bytes.connect("c"), first)).isNull();
         assertThat(add("here", Bytes.connect31("c"), later)).isNotDone();
-        CompletableFuture<Void> both = add("here", CONNECT_5, later);
+        CompletableFuture<Boolean> both = add("here", CONNECT_5, later);
 
-        later.complete(null);
+        later.complete(false);
         assertThat(both).isNotDone();
-        first.complete(null);
+        first.complete(false);
 
         assertThat(both).isDone();
         assertThat(add("here", CONNECT_5, later)).isNull();

@@ -41,8 +41,12 @@ final class LinkFormatTest {
                 Arguments.of(new LinkFrame.State(Availability.STOPPING), "03 04"),
                 Arguments.of(new LinkFrame.State(Availability.STOPPING_NOW), "03 05"),
                 Arguments.of(
-                        new LinkFrame.Open(source, TICKET, LinkFrame.WINDOW, true, bytes("e000")),
+                        new LinkFrame.Open(source, TICKET, LinkFrame.WINDOW, true, bytes("e000"), 0),
                         "04 0000075b 000000033a3a31 0000000143 0000000154 000000000000ea60 00010000 01 00000002e000"),
+                Arguments.of(
+                        new LinkFrame.Open(
+                                source, new Handover(Payload.EMPTY, Duration.ZERO), 1, true, bytes("10"), 258),
+                        "04 0000075b 000000033a3a31 0000000143 00000000 0000000000000000 00000001 01 0000000110 00000102"),
                 Arguments.of(new LinkFrame.Credit(258), "06 00000102"),
                 Arguments.of(new LinkFrame.Left(TICKET, bytes("c000")), "07 0000000154 000000000000ea60 00000002c000"),
                 Arguments.of(LinkFrame.Signal.HEARTBEAT, "08"),

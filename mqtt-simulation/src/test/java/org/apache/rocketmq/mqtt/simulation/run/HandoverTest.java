@@ -22,6 +22,7 @@ import org.apache.rocketmq.mqtt.simulation.kernel.Plan;
 import org.apache.rocketmq.mqtt.simulation.kernel.Step;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -145,6 +146,30 @@ final class HandoverTest {
                 new MemberFault(FAULT_AT.plusSeconds(6), Target.LEADER, MemberFault.How.SLOW_DISK, THREE_LEASES));
 
         assertThat(outcome.findings()).isEmpty();
+    }
+
+    /** The front holds the sensor's second connection, because it has no link. The third one is direct. */
+    @ParameterizedTest
+    @CsvSource({"CLOSED, 3000, 1, 1", "CLOSED, 3000, 2, 1", "SILENT, 20000, 1, 0"})
+    void aHeldConnectTakesEffectUnlessItsClientUsesALaterConnection(
+            Connection.End first, int sleepMillis, int move, int overtaken) {
+        Profile sensor = Profile.of("sensor", Profile.Protocol.MQTT5, 2, 0);
+        List<Target> gateways = List.of(Target.gateway(0), Target.gateway(1), Target.gateway(2));
+        Duration wakes = FAULT_AT.plusSeconds(5);
+
+        Outcome outcome = run(
+                Profile.of("reader", Profile.Protocol.MQTT5, 0, 0),
+                new NetworkFault(FAULT_AT, Target.FRONT, gateways, NetworkFault.How.PARTITION, Duration.ofSeconds(10)),
+                new ClientStep(
+                        wakes.minusSeconds(1),
+                        new Action.Leave(sensor, first, 900, 1, Action.Leave.SessionEnd.NONE, true)),
+                new ClientStep(wakes, new Action.Publish(sensor, Content.of("a/x", 1))),
+                new ClientStep(wakes, new Action.Leave(sensor, Connection.End.DISCONNECTED, sleepMillis, move)));
+
+        assertThat(outcome.findings()).isEmpty();
+        assertThat(count(outcome, "mqtt_connects result overtaken")).isEqualTo(overtaken);
+        assertThat(outcome.counts().keySet().stream().filter(key -> key.startsWith("publish-ignored excused")))
+                .hasSize(overtaken);
     }
 
     private static Variant compatibleWith(String release) {
