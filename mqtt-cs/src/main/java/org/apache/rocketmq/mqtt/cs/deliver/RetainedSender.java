@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Live messages of a subscription wait while one of its pages is read and sent, so that no older retained message
  * follows a newer live one. They are delivered between two pages. Messages of other, overlapping subscriptions do not
- * wait.
+ * wait. After a read has failed, none wait until the store answers again.
  *
  * <p>Keeps {@value #MAX_PAGE_BYTES} bytes of messages, or one larger message, and {@value #MAX_QUERIES} queries; then a
  * new query of a subscription replaces its oldest. Event loop only; created at the session's first SUBSCRIBE, ends with
@@ -464,15 +464,34 @@ public final class RetainedSender extends MessageSource {
             return false;
         }
         reading = true;
+        boolean hasFailed = isStoreSilent || unansweredSince != null;
         if (unansweredSince == null) {
             unansweredSince = context.loop.executor.ticker().nanoTime();
         }
+        if (hasFailed) {
+            context.call(() -> find(query, 1), found -> storeAnswered(query, found), fault -> retryLater(query, fault));
+        } else {
+            readPaused(query);
+        }
+        return true;
+    }
+
+    /** Live messages have not waited for this page and may be newer, so it is read again. */
+    private void storeAnswered(RetainedQuery query, RetainedPage outdated) {
+        if (query == withoutPage.peek()) {
+            outdated.release();
+            readPaused(query);
+        } else {
+            pageRead(query, outdated);
+        }
+    }
+
+    private void readPaused(RetainedQuery query) {
         query.pauseLive();
         context.call(
                 () -> find(query, pageLimit(query.subscription)),
                 found -> pageRead(query, found),
                 fault -> retryLater(query, fault));
-        return true;
     }
 
     /** How many bytes can probably be sent at once. */

@@ -146,6 +146,23 @@ final class RetainedPrefetchTest {
     }
 
     @Test
+    void deliversLiveMessagesWhileTheStoreIsSilentAndNoOlderOneAfterThem() {
+        client.subscribe("a", 0);
+        retain("a", "older", 0);
+        fakes.findAnswers.shut();
+        client.send(subscribe(2, "a", 0));
+        gateway.pass(ConnectSettings.builder().build().metadataTimeout().plusMillis(10));
+        assertThat(client.received()).containsExactly("PUBLISH q0 a older", "SUBACK 2 [0]");
+
+        retain("a", "newer", 0);
+        assertThat(client.received()).containsExactly("PUBLISH q0 a newer");
+
+        fakes.findAnswers.open();
+        gateway.run();
+        assertThat(client.received()).containsExactly("PUBLISH q0 retain a newer");
+    }
+
+    @Test
     void stopsRetriesAtTheEndOfTheSession() {
         fakes.finds.shut();
         client.send(subscribe(1, "a", 0));
