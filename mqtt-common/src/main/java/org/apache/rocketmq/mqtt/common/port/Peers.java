@@ -69,7 +69,9 @@ public interface Peers {
         /** Asks whether a closed connection still sends messages of QoS 2. Older gateways do not know it. */
         LAST_SENDS(24),
         /** Asks whether a client has connected while a front held its earlier CONNECT. Older gateways do not know it. */
-        LATER_CONNECTION(25);
+        LATER_CONNECTION(25),
+        /** Tells a takeover that the session has ended, before its answer. Older gateways do not know it. */
+        SESSION_END(26);
 
         private final int number;
 

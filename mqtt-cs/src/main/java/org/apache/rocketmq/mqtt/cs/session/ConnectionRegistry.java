@@ -51,6 +51,9 @@ public final class ConnectionRegistry {
         this.host = host;
     }
 
+    /** @param node empty for this one */
+    record Asker(Claim claim, String node) {}
+
     /** The registration of one connection. */
     static final class ConnectionSlot {
         private final Claim claim;
@@ -71,7 +74,7 @@ public final class ConnectionRegistry {
         final CompletionStage<Void> othersClosed;
 
         /** Completes, on any thread, when the client's next connection asks for the last changes of this one. */
-        final CompletableFuture<Void> asked = new CompletableFuture<>();
+        final CompletableFuture<Asker> asked = new CompletableFuture<>();
 
         private final CompletableFuture<Void> closed = new CompletableFuture<>();
         private final CompletableFuture<Void> leaseEnd;
@@ -190,7 +193,7 @@ public final class ConnectionRegistry {
             previous.takenOver(new Successor("", slot.address()));
         }
         tellStoring(client, claim.epoch(), "");
-        tellAsked(previous, claim);
+        tellAsked(previous, claim, "");
         refuseOlder(claim);
         PendingClaims others = pendingClaims.get(client);
         if (others != null && others.highestEpoch > claim.epoch()) {
@@ -247,7 +250,7 @@ public final class ConnectionRegistry {
         refuseOlder(claim);
         ConnectionSlot slot = slots.get(claim.client());
         tellStoring(claim.client(), claim.epoch(), node);
-        tellAsked(slot, claim);
+        tellAsked(slot, claim, node);
         if (slot == null || slot.claim.epoch() >= claim.epoch()) {
             return CompletableFuture.completedStage(null);
         }
@@ -289,10 +292,10 @@ public final class ConnectionRegistry {
         }
     }
 
-    private void tellAsked(@Nullable ConnectionSlot open, Claim later) {
+    private void tellAsked(@Nullable ConnectionSlot open, Claim later, String node) {
         ConnectionSlot last = open != null ? open : storing.get(later.client());
         if (last != null && last.claim.epoch() < later.epoch()) {
-            last.asked.complete(null);
+            last.asked.complete(new Asker(later, node));
         }
     }
 

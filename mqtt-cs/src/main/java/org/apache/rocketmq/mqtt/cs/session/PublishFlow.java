@@ -101,6 +101,9 @@ final class PublishFlow {
     /** When the client's input ended, on the clock of the {@link PauseDetector}; null before. Any thread reads it. */
     private volatile @Nullable Long leftAt;
 
+    /** Null unless the client has left messages that are {@link #notRecorded}. */
+    private @Nullable CompletionStage<Boolean> isEndKnown;
+
     /** Messages that the store has not finished. */
     private int storing;
     /** Answers that wait until a packet id is recorded as free. */
@@ -430,7 +433,7 @@ final class PublishFlow {
 
     /**
      * Not a failure of the store: the client sends the message again, and it gets another key. So it is stored only if
-     * the client has ended its session, and its next connection learns that. It waits for the answer only during the lease.
+     * the client has ended its session, and its next connection has confirmed that.
      */
     private CompletionStage<Void> notRecorded(Throwable sessionEnded) {
         GatewayException unwanted =
@@ -438,15 +441,16 @@ final class PublishFlow {
         if (!hasLeftSession) {
             return CompletableFuture.failedStage(unwanted);
         }
-        return takeovers
-                .whenAsked(slot)
-                .thenAcceptAsync(
-                        isAsked -> {
-                            if (!isAsked || slot.hasLostLease() || !nodes.isLeaseSure()) {
-                                throw unwanted;
-                            }
-                        },
-                        connection.executor());
+        if (isEndKnown == null) {
+            isEndKnown = takeovers.tellEnd(slot);
+        }
+        return isEndKnown.thenAcceptAsync(
+                isKnown -> {
+                    if (!isKnown) {
+                        throw unwanted;
+                    }
+                },
+                connection.executor());
     }
 
     /** Frees the packet id [MQTT-4.3.3-2]. An unknown id is answered too, because the first PUBCOMP may be lost. */

@@ -6,15 +6,19 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.ClaimBarrier;
+import org.apache.rocketmq.mqtt.common.internal.Codec;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.PeerService;
 import org.apache.rocketmq.mqtt.common.internal.Retry;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -63,6 +67,14 @@ public final class Takeovers implements RouteListener {
     /** After this time, the metadata is asked too. */
     private static final Duration SLOW_ANSWER = Duration.ofSeconds(1);
 
+    private static final PeerService<SessionEnd, Boolean> SESSION_END = new PeerService<>(
+            Service.SESSION_END,
+            Codec.record(
+                    SessionEnd.class,
+                    Codec.record(Claim.class, Codec.TEXT.as(ClientId::new, ClientId::value), Codec.I64),
+                    Codec.I64),
+            Codec.FLAG);
+
     private static final Logger LOG = LoggerFactory.getLogger(Takeovers.class);
 
     final UnwrittenChanges unwritten;
@@ -78,6 +90,15 @@ public final class Takeovers implements RouteListener {
     private final Counter requested;
     private final Counter unanswered;
     private final Counter changesLost;
+
+    /** The claims that wait for the answer of another node; one for each connection at most. */
+    private final Map<Claim, Waiting> waiting = new ConcurrentHashMap<>();
+
+    /** @param epoch as in {@link LastChanges} */
+    private record SessionEnd(Claim later, long epoch) {}
+
+    /** @param withoutAnswer counts if the answer is lost */
+    private record Waiting(Claimed claimed, CompletableFuture<LastChanges> withoutAnswer) {}
 
     Takeovers(Host host, Ports ports, ConnectionRegistry registry, WillPublisher wills, Duration patience) {
         this.host = host;
@@ -97,6 +118,7 @@ public final class Takeovers implements RouteListener {
         this.unwritten = new UnwrittenChanges(
                 Math.min(MAX_KEPT_BYTES, Runtime.getRuntime().maxMemory() / 32));
         peers.serve(Service.TAKEOVER, (node, request) -> answer(decode(request), node));
+        SESSION_END.serve(peers, (node, end) -> CompletableFuture.completedStage(accepts(end)));
     }
 
     private CompletionStage<Payload> answer(Claim asked, String node) {
@@ -130,9 +152,35 @@ public final class Takeovers implements RouteListener {
         return host.within(patience, messages).exceptionally(late -> null);
     }
 
-    /** Whether the client's next connection asks for the last changes of this one in time. Never fails. */
-    CompletionStage<Boolean> whenAsked(ConnectionSlot slot) {
-        return host.within(patience, slot.asked).handle((asked, late) -> late == null);
+    /**
+     * Tells the client's next connection that the session has ended. The answer to its takeover does too, but may be lost.
+     *
+     * @return whether that connection has confirmed that it does not resume the session; never fails
+     */
+    CompletionStage<Boolean> tellEnd(ConnectionSlot slot) {
+        return host.within(patience, slot.asked)
+                .thenCompose(next -> {
+                    if (next.node().isEmpty()) {
+                        return CompletableFuture.completedStage(true);
+                    }
+                    LastChanges end = endOf(slot.claim().epoch());
+                    LastChanges last = sessions.storesSentAhead() ? end : ofFenced(next.claim(), end, false);
+                    return SESSION_END.ask(peers, next.node(), new SessionEnd(next.claim(), last.epoch()));
+                })
+                .exceptionally(unconfirmed -> false);
+    }
+
+    private boolean accepts(SessionEnd end) {
+        Waiting next = waiting.get(end.later);
+        return next != null
+                && (!next.claimed.isPresent()
+                        || end.epoch == Claimed.UNKNOWN
+                        || end.epoch == next.claimed.fencedEpoch())
+                && next.withoutAnswer.complete(endOf(end.epoch));
+    }
+
+    private static LastChanges endOf(long epoch) {
+        return new LastChanges(epoch, List.of(LastChanges.SESSION_ENDS));
     }
 
     /** A session must end with its DISCONNECT also if the store does not tell the fenced claim [MQTT5-3.1.2-23]. */
@@ -198,6 +246,8 @@ public final class Takeovers implements RouteListener {
             return CompletableFuture.completedStage(LastChanges.NONE);
         }
         requested.increment();
+        CompletableFuture<LastChanges> withoutAnswer = new CompletableFuture<>();
+        waiting.put(claimed.claim(), new Waiting(claimed, withoutAnswer));
         Optional<Node> run = nodes.find(node);
         CompletableFuture<@Nullable Payload> done = new CompletableFuture<>();
         Retry retry = Retry.on(loop, PAUSES)
@@ -218,7 +268,12 @@ public final class Takeovers implements RouteListener {
                             }
                         }))
                 .whenComplete((answer, fault) -> done.complete(answer));
-        return done.thenApply(this::changesIn);
+        return done.thenCompose(answer -> {
+            waiting.remove(claimed.claim());
+            LastChanges last = changesIn(answer);
+            withoutAnswer.complete(last);
+            return answer == null ? withoutAnswer : CompletableFuture.completedStage(last);
+        });
     }
 
     private void whenClaimIsKnown(Retry retry, Runnable task) {

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
+import org.apache.rocketmq.mqtt.common.port.Peers.Service;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.Bytes5;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
@@ -23,9 +26,9 @@ final class UnrecordedMessageTest {
     private static final ClientId DEVICE = new ClientId("device");
 
     private final FakePorts fakes = new FakePorts();
-    private final InMemoryCluster.Member oldNode = fakes.cluster.join("old");
-    private final TestGateway old = new TestGateway(fakes, fakes.ports(oldNode), ConnectSettings.builder());
-    private final TestGateway next = new TestGateway(fakes, ConnectSettings.builder());
+    private final InMemoryCluster.Member nextNode = fakes.cluster.join("next");
+    private final TestGateway old = new TestGateway(fakes, ConnectSettings.builder());
+    private final TestGateway next = new TestGateway(fakes, fakes.ports(nextNode), ConnectSettings.builder());
 
     @BeforeEach
     void leavesWhileTheRecordWaits() {
@@ -33,7 +36,7 @@ final class UnrecordedMessageTest {
         device.send(Bytes5.resume("device", Bytes5.sessionExpiry(60)));
         fakes.writes.shut();
         device.send(Bytes5.publish("b", "once", 2, 2), Bytes5.disconnect(0, Bytes5.sessionExpiry(0)));
-        fakes.metadata.claimedElsewhere(DEVICE, "old");
+        fakes.metadata.claimedElsewhere(DEVICE, "here");
     }
 
     @AfterEach
@@ -68,8 +71,20 @@ final class UnrecordedMessageTest {
     }
 
     @Test
-    void itIsLeftToTheClientIfTheLeaseIsInDoubt() {
-        oldNode.leaseIsSure(false);
+    void theSessionEndsAlsoIfTheAnswerToTheTakeoverIsLost() {
+        fakes.appends.shut();
+        TestClient back = returns();
+        old.run();
+        fakes.cluster.kill("here");
+        fakes.appends.open();
+
+        assertThat(storedInTheEnd()).containsExactly("once");
+        assertThat(back.received()).containsExactly("CONNACK 0");
+    }
+
+    @Test
+    void itIsLeftToTheClientIfTheNextGatewayAsksButDoesNotConfirm() {
+        nextNode.serve(Service.SESSION_END, (node, request) -> CompletableFuture.failedStage(new TimeoutException()));
         returns();
 
         assertThat(storedInTheEnd()).isEmpty();
@@ -77,7 +92,7 @@ final class UnrecordedMessageTest {
 
     @Test
     void itIsLeftToTheClientIfTheGatewaysAreApart() {
-        fakes.cluster.cut("old", "here");
+        fakes.cluster.cut("here", "next");
         returns();
 
         assertThat(storedInTheEnd()).isEmpty();
