@@ -92,7 +92,8 @@ record WillCheck(History history, Excuses excuses, Verdict verdict) {
                         () -> excuses.wills()
                                 .lateWill(connection, due)
                                 .flatMap(reason -> excuses.wills().willStillHeld(connection, stored))
-                                .or(() -> excuses.wills().behindNotices(connection, due, stored)),
+                                .or(() -> excuses.wills().behindNotices(connection, due, stored))
+                                .or(() -> excuses.wills().behindTakeover(connection, due, stored)),
                         () -> published.get() + ", so it was due at " + Times.text(due));
             }
         }

@@ -22,6 +22,10 @@ record WillExcuses(Disturbances faults, Causes causes, ConnectionExcuses connect
 
     /** How long a gateway waits for the answer of another. */
     private static final long PEER_SILENCE = SECOND * 3 / 2;
+
+    /** A takeover asks the metadata after a second, and then waits three more for a silent gateway. */
+    private static final long TAKEOVER_SILENCE = SECOND * 9 / 2;
+
     /** The crash of the connection's own gateway is no excuse: the time limit allows for it. */
     Optional<Excuse> lateWill(Connection connection, long due) {
         long from = connection.heard;
@@ -53,6 +57,18 @@ record WillExcuses(Disturbances faults, Causes causes, ConnectionExcuses connect
                                 && message.attempts.get(0).connection() == connection
                                 && message.sent + PEER_SILENCE + SECOND / 2 > stored
                                 && faults.hit(ANY, message.sent, stored, GATEWAY_CRASHED, GATEWAY_PAUSED, PEER_CUT)));
+    }
+
+    /** A claim that overtakes the end of a connection must ask the old gateway for a DISCONNECT (docs/adr/014). */
+    Optional<Excuse> behindTakeover(Connection connection, long due, long stored) {
+        Connection next = connection.next;
+        return Excuse.PEERS_APART.when(next != null
+                && next.opened < connection.ended + SECOND / 10
+                && (connection.gateway == ANY || connection.gateway != next.gateway)
+                && stored <= Math.min(next.accepted, next.opened + TAKEOVER_SILENCE)
+                && causes.crashOf(connection, due).isEmpty() // then the time limit holds
+                && faults.hit(connection.gateway, next.opened, due, PEER_CUT)
+                && faults.hit(next.gateway, next.opened, due, PEER_CUT));
     }
 
     /** A fault only postpones the time limit. After it, the cluster must notice the end and wait for the delay. */
