@@ -21,6 +21,7 @@ import org.apache.rocketmq.mqtt.simulation.cluster.Cluster;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.Delivery;
 import org.apache.rocketmq.mqtt.simulation.history.History;
+import org.apache.rocketmq.mqtt.simulation.history.LeaseEnd;
 import org.apache.rocketmq.mqtt.simulation.history.Message;
 import org.apache.rocketmq.mqtt.simulation.history.Subscription;
 
@@ -125,10 +126,17 @@ record Causes(History history, Limits limits, Disturbances faults) {
         long without = faults.during(gateway, from - lease(), to, META_CUT, GATEWAY_PAUSED)
                 .mapToLong(fault -> fault.to() - fault.from())
                 .sum();
+        // An entry that ends a lease can wait for the next leader.
+        long renewed = history.leaseEnds.stream()
+                .filter(end -> (gateway == ANY || end.node().equals("gateway-" + gateway))
+                        && end.ended() >= from
+                        && end.ended() <= to)
+                .mapToLong(LeaseEnd::renewed)
+                .reduce(from - lease(), Math::min);
         // The last renewal was before the fault, and the next one may have to find the leader.
         return without > lease() / 3
                 && faults.hit(gateway, from, to, META_CUT, GATEWAY_PAUSED)
-                && faults.during(gateway, from - lease(), to, META_CUT, GATEWAY_PAUSED)
+                && faults.during(gateway, renewed, to, META_CUT, GATEWAY_PAUSED)
                         .anyMatch(fault -> fault.gateway() != ANY);
     }
 

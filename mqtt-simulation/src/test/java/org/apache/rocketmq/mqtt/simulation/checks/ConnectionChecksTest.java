@@ -89,6 +89,20 @@ class ConnectionChecksTest {
     }
 
     @Test
+    void acceptsTheEndOfALeaseThatOnlyTheNextLeaderCommits() {
+        Connection client = story.subscriber("a/+", 1);
+        long renewed = story.history.now();
+        story.fault(META_CUT, client.gateway, 11);
+        story.pass(10);
+        story.fault(META_CUT, ANY, 31);
+        story.pass(30);
+        client.heard = story.history.now();
+        story.history.leaseEnds.add(new LeaseEnd("gateway-" + client.gateway, renewed, story.history.now()));
+        story.reconnect(client, End.LOST, 0);
+        assertThat(story.findings()).isEmpty();
+    }
+
+    @Test
     void findsALostSession() {
         Connection client = story.subscriber("a/+", 1);
         story.reconnect(client, End.CLOSED, 1).sessionPresent = false;
