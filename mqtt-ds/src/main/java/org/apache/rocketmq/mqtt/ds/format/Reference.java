@@ -173,6 +173,12 @@ public record Reference(String id, List<Target> targets, Map<String, Long> queue
         return id.substring(id.lastIndexOf('.') + 1);
     }
 
+    /** The key that a later entry names for a message of this burst, if the message has none of its own. */
+    public String keyOfMessage(int number, String broker) {
+        return MessageCodec.uniqueKeyOf(
+                keyOf(id) + '/' + broker + '/' + targets.get(number).logOffset());
+    }
+
     /** The id of the reference for a message of a burst; null for other messages. */
     public static @Nullable String idIn(MessageExt stored) {
         return MessageCodec.isFromGateway(stored) ? stored.getUserProperty(MessageProperties.REFERENCE) : null;

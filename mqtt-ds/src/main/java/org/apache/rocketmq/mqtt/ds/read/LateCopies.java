@@ -130,11 +130,11 @@ final class LateCopies {
             return MessageCodec.uniqueKey(entry);
         }
         Reference.Target target = reference.targets().get(number);
+        Broker broker = queue.broker();
         if (target.service() == null) {
-            return null;
+            return reference.keyOfMessage(number, broker.name());
         }
         String handler = MessageCodec.isDirectQueue(queue.name()) ? DispatchKeys.DIRECT : DispatchKeys.ROUTED;
-        Broker broker = queue.broker();
         return MessageCodec.uniqueKeyOf(
                 DispatchKeys.byPosition(handler, broker.positionOf(target.logOffset()), "", broker.name()));
     }

@@ -14,10 +14,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -62,6 +64,11 @@ final class BurstWriter {
             return publication.original().outgoing().permit.getAsBoolean()
                     && !stored.broker().mayHaveOtherLog()
                     && !stored.isLost();
+        }
+
+        @Nullable
+        Identity identity() {
+            return publication.original().outgoing().identity();
         }
 
         long positionToRestore() {
@@ -189,7 +196,9 @@ final class BurstWriter {
         Reference content = new Reference(id, targets, bits).withLifetimesOf(published);
         Outgoing reference = senders.outgoing(content, broker, false, permit);
         reference.ignorePauses();
-        reference.identify(identityOf(messages));
+        long mark = Math.max(0, broker.mark());
+        Supplier<Identity> identity = () -> identityOf(messages, content, broker, mark);
+        identify(reference, messages, identity);
         senders.unconfirmed()
                 .addTo(reference, messages.get(0).publication().message().publisher());
         return senders.submit(content, reference)
@@ -203,22 +212,46 @@ final class BurstWriter {
                         referred(content, reference, stored, messages);
                     } else {
                         LOG.debug("broker={} reference={} not stored: {}", broker, id, fault.toString());
+                        identifyCopies(messages, identity.get());
                         notReferred(broker, reference, queues, messages);
                     }
                     return null;
                 });
     }
 
-    /** Null if all messages may be delivered twice. */
-    private static @Nullable Identity identityOf(List<Unlisted> messages) {
-        Identity oldest = null;
+    /** Keys cost readers a pull, so a reference without a message of QoS 2 gets them only if it is sent again. */
+    private static void identify(Outgoing reference, List<Unlisted> messages, Supplier<Identity> ofMessages) {
+        if (messages.stream().anyMatch(each -> each.identity() != null)) {
+            reference.identify(ofMessages.get());
+        } else {
+            reference.identifyIfSentAgain(ofMessages);
+        }
+    }
+
+    /** @param mark the end of the broker's log before the reference was sent */
+    private static Identity identityOf(List<Unlisted> messages, Reference content, Broker broker, long mark) {
+        StartPoint since = null;
         List<String> keys = new ArrayList<>(messages.size());
         for (Unlisted each : messages) {
-            Identity own = each.publication().original().outgoing().identity();
-            oldest = oldest == null ? own : oldest;
-            keys.add(own == null ? "" : own.keys().get(0));
+            Identity own = each.identity();
+            since = since == null && own != null ? own.since() : since;
+            keys.add(
+                    own == null
+                            ? content.keyOfMessage(keys.size(), broker.name())
+                            : own.keys().get(0));
         }
-        return oldest == null ? null : new Identity(keys, oldest.since());
+        return new Identity(keys, since == null ? StartPoint.EARLIEST.with(broker.name(), mark) : since);
+    }
+
+    /** The reference may be stored, so readers must know the copies of its messages as such. */
+    private static void identifyCopies(List<Unlisted> messages, Identity ofReference) {
+        for (int number = 0; number < messages.size(); number++) {
+            Unlisted each = messages.get(number);
+            if (each.identity() == null) {
+                Identity own = new Identity(List.of(ofReference.keys().get(number)), ofReference.since());
+                each.publication().original().outgoing().identify(own);
+            }
+        }
     }
 
     /** A reference that a search has found counts only if all its queues have it. */

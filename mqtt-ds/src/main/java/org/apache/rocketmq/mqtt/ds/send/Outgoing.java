@@ -140,7 +140,7 @@ final class Outgoing {
         onlyBroker = broker;
     }
 
-    /** Lets readers skip a second copy. To be called before the message is added to its sender. */
+    /** Lets readers skip a second copy. To be called while no sender has the message. */
     void identify(@Nullable Identity as) {
         identity = as;
     }

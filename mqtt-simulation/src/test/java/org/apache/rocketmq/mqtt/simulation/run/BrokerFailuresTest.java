@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.simulation.clients.Action;
@@ -215,6 +216,23 @@ final class BrokerFailuresTest {
         fault(7_500, BrokerFault.RESTART, 15_000);
 
         assertNoFindings(Replication.NONE);
+    }
+
+    @Test
+    void subscribersGetABurstOnceIfItsReferenceWaitsInAStalledIndex() {
+        at(6_500, new Action.Subscribe(READER, "a/y/+", 1, List.of()));
+        fault(7_000, BrokerFault.INDEX_LAG, 7_500);
+        at(
+                7_010,
+                new Action.Publish(
+                        WRITER, new Content(List.of("a/x/0", "a/y/0", "a/y/1", "a/y/0"), 1, Content.Option.NONE, 0)));
+        BrokerSetup broker = new BrokerSetup(Flavour.V5, Replication.NONE, false, true, false);
+        Variant impatient = new Variant(List.of(broker), new TreeMap<>(Map.of("storeTimeoutMs", "4000")));
+
+        Outcome outcome = Run.of(new Plan<>(1, impatient, steps));
+
+        assertThat(outcome.findings()).isEmpty();
+        assertThat(outcome.counts().get("mqtt_store_reference_copies")).isPositive();
     }
 
     /** The writer leaves between the two steps of its burst, and repeats the messages at another gateway. */
