@@ -183,14 +183,20 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
                 unreachable.add(node);
             }
         });
-        if (unreachable.isEmpty()) {
-            return List.of();
-        }
+        return unreachable.isEmpty() ? List.of() : latestFor(unreachable, queues);
+    }
+
+    @Override
+    public List<EarlierMessage> latestForPeers(Collection<QueueName> queues) {
+        return latestFor(outboxes.keySet(), queues);
+    }
+
+    private List<EarlierMessage> latestFor(Set<String> nodes, Collection<QueueName> queues) {
         List<EarlierMessage> messages = new ArrayList<>();
         for (QueueName queue : queues) {
             Set<String> readers = new HashSet<>();
             interested.of(queue, readers::add);
-            if (!Collections.disjoint(readers, unreachable)) {
+            if (!Collections.disjoint(readers, nodes)) {
                 recent.of(queue, cluster.host().nanos()).stream()
                         .filter(notice -> notice.position() != UNKNOWN)
                         .forEach(notice -> messages.add(new EarlierMessage(queue, notice.broker(), notice.position())));

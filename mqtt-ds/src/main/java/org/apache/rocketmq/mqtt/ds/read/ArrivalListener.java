@@ -43,6 +43,11 @@ public interface ArrivalListener {
         return List.of();
     }
 
+    /** The latest message in those of the queues that any other gateway reads. */
+    default List<EarlierMessage> latestForPeers(Collection<QueueName> queues) {
+        return List.of();
+    }
+
     /** Whether another gateway has subscribers of a queue. */
     default boolean isReadByPeer(QueueName queue) {
         return false;

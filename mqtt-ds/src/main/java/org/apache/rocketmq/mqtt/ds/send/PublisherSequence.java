@@ -53,6 +53,9 @@ final class PublisherSequence extends Owners.Owner<Publication> {
     /** The light queues of the messages that they do not know of; null if these differ. */
     private @Nullable List<QueueName> lastQueues;
 
+    /** How many of the waiting messages have waited for a gateway in vain. They do not wait for another one. */
+    private int waitedInVain;
+
     /** Whether a step is being started. Messages that fail at once call back meanwhile. */
     private boolean running;
 
@@ -141,7 +144,7 @@ final class PublisherSequence extends Owners.Owner<Publication> {
     /** Starts to store the first message, alone or in a burst. False if it has to wait. */
     private boolean start(Publication next) {
         if (!next.hasSubscribers()) {
-            waiting.removeFirst();
+            takeFirst();
             senders.store(next).whenComplete((stored, fault) -> next.finish(fault));
             return true;
         }
@@ -150,7 +153,7 @@ final class PublisherSequence extends Owners.Owner<Publication> {
         }
         List<Publication> burst = storing == 0 ? burst() : List.of();
         if (burst.isEmpty()) {
-            store(waiting.removeFirst());
+            store(takeFirst());
             return true;
         }
         if (knownToPeers != null && !haveLastQueues(burst)) {
@@ -161,9 +164,14 @@ final class PublisherSequence extends Owners.Owner<Publication> {
         return true;
     }
 
+    private Publication takeFirst() {
+        waitedInVain = Math.max(0, waitedInVain - 1);
+        return waiting.removeFirst();
+    }
+
     private void beginBurst(List<Publication> burst) {
         storing++;
-        burst.forEach(each -> waiting.removeFirst());
+        burst.forEach(each -> takeFirst());
         openSender = null;
         if (knownToPeers == null) {
             lastQueues = burst.get(0).queues();
@@ -234,17 +242,22 @@ final class PublisherSequence extends Owners.Owner<Publication> {
     private void stored(Collection<QueueName> queues, @Nullable Throwable fault) {
         CompletionStage<Void> known = senders.arrivals().whenKnownToPeers(queues);
         if (known == null) {
-            noteUnconfirmed(queues);
+            noteUnconfirmed(senders.arrivals().unconfirmed(queues));
+        } else if (waitedInVain > 0) {
+            noteUnconfirmed(senders.arrivals().latestForPeers(queues));
+            known = null;
         }
         storing--;
         knownToPeers = known == null ? knownToPeers : known;
         if (fault != null) {
             List<Publication> dropped = List.copyOf(waiting);
             waiting.clear();
+            waitedInVain = 0;
             dropped.forEach(each -> each.finish(fault));
         }
         if (known != null) {
-            known.thenRunAsync(() -> peersAnswered(known, queues), loop);
+            CompletionStage<Void> awaited = known;
+            known.thenRunAsync(() -> peersAnswered(awaited, queues), loop);
         }
         if (waiting() == 0) {
             run();
@@ -253,15 +266,18 @@ final class PublisherSequence extends Owners.Owner<Publication> {
         }
     }
 
-    private void noteUnconfirmed(Collection<QueueName> queues) {
-        List<EarlierMessage> unconfirmed = senders.arrivals().unconfirmed(queues);
+    private void noteUnconfirmed(List<EarlierMessage> unconfirmed) {
         if (!unconfirmed.isEmpty()) {
             senders.unconfirmed().add(publisher, unconfirmed);
         }
     }
 
     private void peersAnswered(CompletionStage<Void> known, Collection<QueueName> queues) {
-        noteUnconfirmed(queues);
+        List<EarlierMessage> unconfirmed = senders.arrivals().unconfirmed(queues);
+        noteUnconfirmed(unconfirmed);
+        if (!unconfirmed.isEmpty()) {
+            waitedInVain = waiting.size();
+        }
         knownToPeers = knownToPeers == known ? null : knownToPeers;
         run();
     }

@@ -172,6 +172,25 @@ final class HandoverTest {
                 .hasSize(overtaken);
     }
 
+    @Test
+    void aMessageWaitsForOnlyOneOfTwoSilentGateways() {
+        Profile other = Profile.of("other", Profile.Protocol.MQTT5, 1, 0);
+        Duration lasts = Duration.ofSeconds(6);
+        NetworkFault.How cut = NetworkFault.How.PARTITION;
+
+        Outcome outcome = run(
+                Profile.of("reader", Profile.Protocol.MQTT5, 0, 0),
+                new ClientStep(Plans.BEGIN, new Action.Subscribe(other, "a/y", 1, List.of())),
+                new ClientStep(Plans.BEGIN, new Action.Subscribe(other, "a/z", 1, List.of())),
+                new NetworkFault(FAULT_AT, Target.gateway(2), List.of(Target.gateway(0)), cut, lasts),
+                new NetworkFault(FAULT_AT.plusSeconds(1), Target.gateway(2), List.of(Target.gateway(1)), cut, lasts),
+                new ClientStep(FAULT_AT.plusMillis(1), new Action.Publish(WRITER, Content.of("a/x", 1))),
+                new ClientStep(FAULT_AT.plusMillis(2), new Action.Publish(WRITER, Content.of("a/y", 1))),
+                new ClientStep(FAULT_AT.plusMillis(2), new Action.Publish(WRITER, Content.of("a/z", 1))));
+
+        assertThat(outcome.findings()).isEmpty();
+    }
+
     private static Variant compatibleWith(String release) {
         return new Variant(Variant.plain().brokers(), new TreeMap<>(Map.of("compatibleWith", release)));
     }
