@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
@@ -69,6 +70,10 @@ public final class Cluster implements AutoCloseable {
     private final LightQueueBudgets budgets;
     private final BrokerListeners listener = new BrokerListeners();
     private volatile boolean nameServerAnswers;
+
+    /** When {@link #start} last found no broker; null if it never did. */
+    private volatile @Nullable Long noBrokerAtNanos;
+
     private volatile @Nullable RepeatingTask refreshing;
     private volatile @Nullable RepeatingTask saving;
     private volatile @Nullable RepeatingTask watching;
@@ -182,14 +187,29 @@ public final class Cluster implements AutoCloseable {
     private CompletionStage<Void> connect() {
         return refresh().handle((done, fault) -> {
             if (isReachable()) { // even if a broker did not answer
+                if (awaitsRegistrations()) {
+                    throw new GatewayException(Category.RETRY, "brokers of the last run are not listed yet");
+                }
                 return null;
             }
+            noBrokerAtNanos = host().nanos();
             if (fault != null && GatewayException.of(fault).category() == Category.FATAL) {
                 throw GatewayException.of(fault);
             }
             LOG.debug("{}, trying again", describeProblem(), fault);
             throw new GatewayException(Category.RETRY, describeProblem());
         });
+    }
+
+    /**
+     * Brokers register with a new name server one after another. The topics of a late one would move and lose their order,
+     * so it has as long as a silent broker before it counts as failed.
+     */
+    private boolean awaitsRegistrations() {
+        Long since = noBrokerAtNanos;
+        return since != null
+                && host().nanos() - since < TimeUnit.MILLISECONDS.toNanos(AsyncRemotingClient.TIMEOUT_MILLIS)
+                && brokers.all().stream().anyMatch(Broker::isMissing);
     }
 
     /**

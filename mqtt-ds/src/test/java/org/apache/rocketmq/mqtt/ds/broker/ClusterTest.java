@@ -189,6 +189,25 @@ final class ClusterTest {
         }
     }
 
+    @Test
+    void startsWithAllBrokersThatRegisterWithANewNameServer() throws Exception {
+        Map<String, String> both = Map.of("broker-a", known.address(), "broker-b", learned.address());
+        names.lists(both);
+        done(cluster.start(60_000));
+        names.lists(Map.of());
+        try (Cluster restarted =
+                new Cluster(List.of(names.address()), TestSettings.OPEN, metadata, scheduler, new CountingMeters())) {
+            CompletionStage<Void> started = restarted.start(60_000);
+            await().until(() -> restarted.describeProblem().contains("knows no broker"));
+            names.lists(Map.of("broker-b", learned.address()));
+            await().until(restarted::isReachable);
+            names.lists(both);
+
+            done(started);
+            assertThat(restarted.masters()).extracting(Broker::name).containsExactlyInAnyOrder("broker-a", "broker-b");
+        }
+    }
+
     private static Host aheadBy(AtomicLong nanos) {
         return (Host) Proxy.newProxyInstance(
                 Host.class.getClassLoader(),
