@@ -115,14 +115,20 @@ public final class BrokerGroup {
     }
 
     void stored(StoredMessage message) {
+        // The message may repair a loss, which the checks must know before its second delivery.
+        cluster.brokers().forEach(BrokerGroup::reportAtMaster);
         stored.add(message);
         cluster.stored(message);
     }
 
     private void everySecond() {
         roles.everySecond();
-        roles.master().ifRunning(this::reportDestroyed);
+        reportAtMaster();
         cluster.after(Duration.ofSeconds(1), this::everySecond);
+    }
+
+    private void reportAtMaster() {
+        roles.master().ifRunning(this::reportDestroyed);
     }
 
     /** A message that no client has learned of excuses no loss: its sender has to repeat it. */

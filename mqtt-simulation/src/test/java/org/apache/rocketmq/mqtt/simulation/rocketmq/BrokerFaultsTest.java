@@ -85,6 +85,19 @@ class BrokerFaultsTest {
     }
 
     @Test
+    void reportsALossBeforeTheNextMessageThatMayRepairIt() {
+        try (ModelServers servers = start(Replication.CONTROLLER_ASYNC)) {
+            InetSocketAddress old = servers.master();
+            servers.broker.inject(BrokerFault.FAILOVER, TIME);
+            servers.world.runFor(Duration.ofMillis(2_100));
+            send(servers, old, "late");
+            send(servers, servers.master(), "next");
+
+            assertThat(destroyed).containsExactly("late");
+        }
+    }
+
+    @Test
     void replacedMasterThatWaitsForItsSlaveConfirmsNothing() {
         try (ModelServers servers = start(Replication.CONTROLLER)) {
             InetSocketAddress old = servers.master();
