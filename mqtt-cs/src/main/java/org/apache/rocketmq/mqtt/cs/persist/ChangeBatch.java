@@ -149,6 +149,10 @@ final class ChangeBatch {
         waiters.addAll(later.waiters);
     }
 
+    List<QueueProgress> progress() {
+        return progress.all();
+    }
+
     int movedQueues() {
         return progress.queues();
     }

@@ -19,6 +19,10 @@ final class ProgressSet {
         }
     }
 
+    boolean contains(QueueProgress progress) {
+        return byQueue.getOrDefault(progress.queue(), List.of()).contains(progress);
+    }
+
     void remove(QueueName queue) {
         byQueue.remove(queue);
     }

@@ -113,12 +113,23 @@ final class SessionWriterTest {
     }
 
     @Test
-    void onlyTheEndWritesWhatWasSentAhead() {
+    void theEndWritesWhatWasSentAhead() {
         SessionWriter writer = committed(metadata);
         assertThat(metadata.state(CLIENT).sentAhead()).isEmpty();
 
         assertThat(metadata.state(CLIENT).after(writer.close()).sentAhead(QUEUE))
                 .isEqualTo(Map.of("b", List.of(20L, 30L)));
+    }
+
+    @Test
+    void writesOnceWhatWasSentAheadIfThePositionDoesNotFollow() {
+        committed(metadata);
+
+        passCommitInterval();
+        passCommitInterval();
+
+        assertThat(metadata.state(CLIENT).sentAhead(QUEUE)).isEqualTo(Map.of("b", List.of(20L, 30L)));
+        assertThat(metadata.writes()).isEqualTo(2);
     }
 
     @Test
