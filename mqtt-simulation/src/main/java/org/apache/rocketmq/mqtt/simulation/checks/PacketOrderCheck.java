@@ -150,10 +150,18 @@ record PacketOrderCheck(History history, Excuses excuses, Verdict verdict) {
                         LossCheck.arrival(message, subscription) != NEVER,
                         () -> excuses.losses()
                                 .loss(message, subscription)
-                                .or(() -> excuses.causes().noService(connection, true, subscription.requested, begun)),
+                                .or(() -> excuses.causes().noService(connection, true, subscription.requested, begun))
+                                .or(() -> stillWaits(connection, message.sent)),
                         () -> message + " never reached " + subscription + ", whose SUBSCRIBE preceded a DISCONNECT");
             }
         }
+    }
+
+    /** A SUBSCRIBE waits behind earlier packets, but not beyond the client's next CONNACK. */
+    private Optional<Excuse> stillWaits(Connection connection, long time) {
+        return connection.next != null && connection.next.accepted < time
+                ? Optional.empty()
+                : excuses.connections().openRequest(connection, time);
     }
 
     /** The same for an UNSUBSCRIBE. */
