@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.Peers;
 import org.apache.rocketmq.mqtt.cs.PortCall;
@@ -26,9 +27,16 @@ final class GroupPeers {
     /** Bytes of messages that were sent to each gateway, and that it has not answered. */
     private final ConcurrentHashMap<String, AtomicInteger> onTheWay = new ConcurrentHashMap<>();
 
+    private final AtomicLong lastMember = new AtomicLong();
+
     GroupPeers(Peers peers, Nodes nodes) {
         this.peers = peers;
         this.nodes = nodes;
+    }
+
+    /** No number is used twice: the holder's messages for a member that has left may still be on their way. */
+    long newMemberNumber() {
+        return lastMember.incrementAndGet();
     }
 
     /** Identifies this run of the gateway. */

@@ -55,7 +55,6 @@ final class RemoteGroup implements GroupConnection {
     private List<Notice> answering = new ArrayList<>();
 
     private final Set<Notice> unconfirmed = new LinkedHashSet<>();
-    private long lastNumber;
     private @Nullable Future<?> timer;
     private boolean closed;
     /** Whether the other gateway has not answered the last list of members. */
@@ -109,7 +108,11 @@ final class RemoteGroup implements GroupConnection {
     @Override
     public void join(GroupMember member, OrderBy order, boolean isStopped, Runnable onJoined) {
         RemoteMember remote = new RemoteMember(
-                ++lastNumber, member, order, onJoined, loop.delivery().cache());
+                peers.newMemberNumber(),
+                member,
+                order,
+                onJoined,
+                loop.delivery().cache());
         remote.isStopped = isStopped;
         members.put(member, remote);
         membersChanged();

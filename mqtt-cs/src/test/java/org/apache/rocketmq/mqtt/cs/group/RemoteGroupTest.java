@@ -182,6 +182,32 @@ final class RemoteGroupTest {
     }
 
     @Test
+    void aNewMemberGetsNoLateMessageForOneThatHasLeft() {
+        connect(here, "one").subscribe(SHARED, 1);
+        TestClient first = connect(there, "first");
+        first.send(subscribe(1, SHARED, 1));
+        gateways.run();
+        GroupCall.Members before = lastMembers();
+        first.drop();
+        gateways.run();
+
+        connect(there, "second").send(subscribe(1, SHARED, 1));
+        gateways.run();
+
+        assertThat(lastMembers().members().get(0).number())
+                .as("messages name their member only by this number")
+                .isNotEqualTo(before.members().get(0).number());
+    }
+
+    private GroupCall.Members lastMembers() {
+        return calls.stream()
+                .filter(GroupCall.Members.class::isInstance)
+                .map(GroupCall.Members.class::cast)
+                .reduce((earlier, later) -> later)
+                .orElseThrow();
+    }
+
+    @Test
     void tellsManyNewMembersTogether() {
         connect(here, "one").subscribe(SHARED, 1);
         List<TestClient> many = IntStream.range(0, 50)
