@@ -36,7 +36,7 @@ public final class StoreWriter implements MessageStore, RetryStore, Redelivery {
     /** Its entries have the ID of a message as their payload. No gateway has such a name. */
     static final QueueName ROUTE_REQUESTS = LmqNames.ofNodeQueue("$route-requests");
 
-    /** Marks the messages whose gateway may have lacked routes. Nothing reads this queue. */
+    /** A gateway adds a message to this queue if it may lack routes. The queue is only a mark, and has no reader. */
     private static final QueueName LACKS_ROUTES = LmqNames.ofNodeQueue("$lacks-routes");
 
     private static final TopicName REQUEST_TOPIC = new TopicName("$route-requests");

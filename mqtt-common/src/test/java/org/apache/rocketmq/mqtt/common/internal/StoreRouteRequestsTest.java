@@ -161,7 +161,7 @@ final class StoreRouteRequestsTest {
                 });
     }
 
-    /** The log of the store, and its queue of requests, whose window has only the last one. */
+    /** A fake of the store's log and its queue of requests. The queue keeps only the last request in memory. */
     private final class Log implements SharedQueue {
         private final List<Store.Write> writes = new ArrayList<>();
         private final List<StoredMessage> requests = new ArrayList<>();

@@ -55,7 +55,7 @@ public final class QueueMember implements GroupMember {
     /** The latest answers, true for a rejection; at most one window. A change of the queue's holder can lose them. */
     private final Map<Delivery.Queued, Boolean> settled = new LinkedHashMap<>();
 
-    /** The messages whose dead letters this member is storing. */
+    /** This member is storing these messages as dead letters. */
     private final Set<Delivery.Queued> burying = new HashSet<>(0);
 
     private volatile boolean isLeaving;

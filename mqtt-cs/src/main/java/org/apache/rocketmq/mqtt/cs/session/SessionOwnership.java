@@ -79,7 +79,7 @@ public final class SessionOwnership {
     /** A claim that waits reads it on any thread. */
     private volatile boolean ended;
 
-    /** Null unless the will is discarded. Set before the write that ends the claim, whose thread completes it. */
+    /** Completes with the write that ends the claim, on the thread of that write. Null unless the will is discarded. */
     private @Nullable CompletableFuture<Void> claimEnd;
 
     /** @param expirySeconds as in {@link SessionStore.ClaimRequest} */

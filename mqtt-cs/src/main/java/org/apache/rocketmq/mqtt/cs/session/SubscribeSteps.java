@@ -82,7 +82,7 @@ record SubscribeSteps(SubscriptionContext context, Subscriptions subscriptions) 
         }
     }
 
-    /** Does not wait for the {@link SubscriptionResume}, whose turn can come late in a large session. */
+    /** Does not wait for {@link SubscriptionResume}, which can reach this filter late in a large session. */
     private void grantWithRoute(SubscriptionState resumed) {
         resumed.step = NO_ROUTE;
         context.connection()
