@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.persist;
 
-import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -21,7 +18,6 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.SessionOwner;
 import org.apache.rocketmq.mqtt.cs.Slices;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,9 +41,6 @@ final class BatchWriter implements SessionWriter {
 
     /** Queues that may have sent messages ahead since {@link #addSentAhead}. */
     private final ProgressSet used = new ProgressSet();
-
-    /** Queues with messages beyond their written position, and the last of these. Null while no check is scheduled. */
-    private @Nullable Map<QueueProgress, Long> ahead;
 
     /** Whether a commit or a flush has found another write in progress. */
     private boolean isDue;
@@ -83,9 +76,6 @@ final class BatchWriter implements SessionWriter {
     public void add(SessionChange change) {
         if (change instanceof SessionChange.Unsubscribed unsubscribed) {
             used.remove(unsubscribed.queue());
-            if (ahead != null) {
-                ahead.keySet().removeIf(one -> one.queue().equals(unsubscribed.queue()));
-            }
         }
         next.add(change);
         timer.schedule(this);
@@ -120,63 +110,20 @@ final class BatchWriter implements SessionWriter {
     }
 
     /**
-     * Adds the messages that were sent beyond the positions. Commits leave them out: the positions pass them a moment
-     * later, unless the session ends or {@link #writeOverdue} applies.
+     * Adds the messages that were sent beyond the positions. A flush leaves them to the next commit, because it can be
+     * as frequent as messages of QoS 2.
      */
     private void addSentAhead() {
-        if (timer.store.storesSentAhead()) {
-            for (QueueProgress one : used.all()) {
-                List<Long> logPositions = one.sentAhead();
-                if (!logPositions.isEmpty()) {
-                    next.add(new SessionChange.SentAhead(one.queue(), one.broker(), logPositions));
-                    next.addProgress(one);
-                }
-            }
+        if (used.queues() > 0 && timer.store.storesSentAhead()) {
+            used.all().forEach(next::addSentAhead);
         }
         used.clear();
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // the task is never cancelled
-    private void watchAhead(List<QueueProgress> queues) {
-        if (queues.isEmpty() || !timer.store.storesSentAhead() || timer.loop.isShuttingDown()) {
-            return;
-        }
-        boolean isScheduled = ahead != null;
-        for (QueueProgress one : queues) {
-            List<Long> logPositions = one.sentAhead();
-            if (!logPositions.isEmpty() && used.contains(one)) {
-                ahead = ahead == null ? new LinkedHashMap<>(2) : ahead;
-                // A check that is scheduled already comes too early, so it only begins to watch the queue.
-                ahead.put(one, isScheduled ? ahead.getOrDefault(one, -1L) : logPositions.get(logPositions.size() - 1));
-            }
-        }
-        if (!isScheduled && ahead != null) {
-            timer.loop.schedule(
-                    this::writeOverdue, timer.settings.commitInterval().toNanos() / 2, TimeUnit.NANOSECONDS);
-        }
-    }
-
-    /** Writes what was sent ahead if the position does not follow, for example because the broker's index lags. */
-    private void writeOverdue() {
-        Map<QueueProgress, Long> watched = ahead;
-        ahead = null;
-        if (closed || watched == null) {
-            return;
-        }
-        List<QueueProgress> later = new ArrayList<>(0);
-        for (Map.Entry<QueueProgress, Long> each : watched.entrySet()) {
-            QueueProgress one = each.getKey();
-            List<Long> logPositions = one.sentAhead();
-            if (!logPositions.isEmpty() && logPositions.get(0) <= each.getValue()) {
-                next.add(new SessionChange.SentAhead(one.queue(), one.broker(), logPositions));
-            } else {
-                later.add(one);
-            }
-        }
-        watchAhead(later);
-        if (later.size() < watched.size()) {
-            writeNow();
-        }
+    /** Writes all that a crash must not undo. */
+    void commit() {
+        addSentAhead();
+        writeNow();
     }
 
     @Override
@@ -212,7 +159,7 @@ final class BatchWriter implements SessionWriter {
         return new GatewayException(Category.REFUSED, "client=" + claim.client() + " session has ended");
     }
 
-    void writeNow() {
+    private void writeNow() {
         isDue = writing;
         if (closed || writing || waitingForRetry) {
             return;
@@ -249,7 +196,6 @@ final class BatchWriter implements SessionWriter {
         writing = false;
         retryMillis = timer.settings.retryMin().toMillis();
         if (!closed) {
-            watchAhead(done.progress());
             done.written();
             if (isDue) { // other changes wait for the timer, or a busy session would write without a pause
                 writeNow();

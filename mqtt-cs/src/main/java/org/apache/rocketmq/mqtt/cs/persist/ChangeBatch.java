@@ -37,6 +37,9 @@ final class ChangeBatch {
     private Map<QueueName, RetainedChange> retained = Map.of();
     private final Queue<CompletableFuture<Void>> waiters = new ArrayDeque<>(1);
 
+    /** Whether the messages that were sent beyond the positions are written too. */
+    private boolean hasSentAhead;
+
     private record RetainedChange(List<SessionChange> changes, boolean isUnknownToStore) {}
 
     void add(SessionChange change) {
@@ -104,6 +107,13 @@ final class ChangeBatch {
         progress.add(changed);
     }
 
+    void addSentAhead(QueueProgress used) {
+        if (!used.sentAhead().isEmpty()) {
+            progress.add(used);
+            hasSentAhead = true;
+        }
+    }
+
     void addRetained(QueueName name, RetainedPosition position, boolean isFirst) {
         RetainedChange before = retained.get(name);
         putRetained(name, position.changes(name), before == null ? isFirst : before.isUnknownToStore);
@@ -137,6 +147,7 @@ final class ChangeBatch {
     void append(ChangeBatch later) {
         later.subscriptions.forEach(this::addQueue);
         later.progress.all().forEach(progress::add);
+        hasSentAhead |= later.hasSentAhead;
         unknownToStore.clear();
         later.unknownToStore.stream()
                 .filter(packetId -> !sent.containsKey(packetId))
@@ -147,10 +158,6 @@ final class ChangeBatch {
             new LinkedHashMap<>(batch.retained).forEach((name, change) -> putRetained(name, change.changes, false));
         }
         waiters.addAll(later.waiters);
-    }
-
-    List<QueueProgress> progress() {
-        return progress.all();
     }
 
     int movedQueues() {
@@ -175,6 +182,10 @@ final class ChangeBatch {
         for (QueueProgress one : progress.all()) {
             if (one.sentUpTo() >= 0) {
                 changes.add(new SessionChange.Moved(one.queue(), one.broker(), one.sentUpTo()));
+            }
+            List<Long> ahead = hasSentAhead ? one.sentAhead() : List.of();
+            if (!ahead.isEmpty()) {
+                changes.add(new SessionChange.SentAhead(one.queue(), one.broker(), ahead));
             }
         }
         retained.values().forEach(each -> changes.addAll(each.changes));

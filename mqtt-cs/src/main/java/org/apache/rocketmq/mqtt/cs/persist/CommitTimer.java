@@ -69,7 +69,7 @@ public final class CommitTimer implements Runnable {
     private void writeInSteps(int step) {
         List<BatchWriter> next = due.stream().limit(step).toList();
         next.forEach(due::remove);
-        next.forEach(BatchWriter::writeNow);
+        next.forEach(BatchWriter::commit);
         if (!due.isEmpty()) {
             CompletionStage<?> unused =
                     lastWrite.whenComplete((done, fault) -> PortCall.execute(loop, () -> writeInSteps(step)));

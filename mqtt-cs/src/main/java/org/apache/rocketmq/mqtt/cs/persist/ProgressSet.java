@@ -19,10 +19,6 @@ final class ProgressSet {
         }
     }
 
-    boolean contains(QueueProgress progress) {
-        return byQueue.getOrDefault(progress.queue(), List.of()).contains(progress);
-    }
-
     void remove(QueueName queue) {
         byQueue.remove(queue);
     }

@@ -83,8 +83,8 @@ final class SessionWriterTest {
                         });
     }
 
-    /** A session that has sent two messages ahead and has committed since. */
-    private SessionWriter committed(SessionStore store) {
+    /** A session that has sent two messages ahead and has flushed since. */
+    private SessionWriter flushed(SessionStore store) {
         SessionWriter writer = open(store);
         writer.progressed(new Progress(QUEUE, "b", 10, List.of(20L, 30L)));
         assertWritten(writer.flush());
@@ -114,7 +114,7 @@ final class SessionWriterTest {
 
     @Test
     void theEndWritesWhatWasSentAhead() {
-        SessionWriter writer = committed(metadata);
+        SessionWriter writer = flushed(metadata);
         assertThat(metadata.state(CLIENT).sentAhead()).isEmpty();
 
         assertThat(metadata.state(CLIENT).after(writer.close()).sentAhead(QUEUE))
@@ -122,19 +122,30 @@ final class SessionWriterTest {
     }
 
     @Test
-    void writesOnceWhatWasSentAheadIfThePositionDoesNotFollow() {
-        committed(metadata);
+    void eachCommitWritesWhatWasSentAhead() {
+        SessionWriter writer = open(metadata);
+        writer.progressed(new Progress(QUEUE, "b", 10, List.of(20L, 30L)));
 
-        passCommitInterval();
         passCommitInterval();
 
         assertThat(metadata.state(CLIENT).sentAhead(QUEUE)).isEqualTo(Map.of("b", List.of(20L, 30L)));
-        assertThat(metadata.writes()).isEqualTo(2);
+        passCommitInterval();
+        assertThat(metadata.writes()).isEqualTo(1);
+        assertThat(writer.close()).isEmpty();
+    }
+
+    @Test
+    void theCommitAfterAFlushWritesWhatWasSentAhead() {
+        flushed(metadata);
+
+        passCommitInterval();
+
+        assertThat(metadata.state(CLIENT).sentAhead(QUEUE)).isEqualTo(Map.of("b", List.of(20L, 30L)));
     }
 
     @Test
     void flushAllLeavesNothingForTheEnd() {
-        SessionWriter writer = committed(metadata);
+        SessionWriter writer = flushed(metadata);
 
         assertWritten(writer.flushAll());
 
@@ -144,7 +155,7 @@ final class SessionWriterTest {
 
     @Test
     void writesNothingOfAQueueThatTheSessionHasLeft() {
-        SessionWriter writer = committed(metadata);
+        SessionWriter writer = flushed(metadata);
         SessionChange left = new SessionChange.Unsubscribed(new TopicFilter("a"), QUEUE);
 
         writer.add(left);
@@ -154,7 +165,7 @@ final class SessionWriterTest {
 
     @Test
     void storeOfAnEarlierReleaseGetsNoUnknownChange() {
-        assertThat(committed(new PlugIn(metadata, CompletableFuture.completedFuture(null)))
+        assertThat(flushed(new PlugIn(metadata, CompletableFuture.completedFuture(null)))
                         .close())
                 .isEmpty();
     }

@@ -20,6 +20,9 @@ import org.apache.rocketmq.mqtt.simulation.history.Message;
 
 /** When a message may be stored or delivered twice. */
 record RepeatExcuses(Limits limits, Disturbances faults, Causes causes) {
+    /** The time for an acknowledgement and a commit to arrive, and for the drift of the commit timer. */
+    private static final long WRITE = SECOND / 10;
+
     /** RocketMQ cannot refuse a send that a gateway's link has held until after the search for it (docs/adr/010). */
     Optional<Excuse> storedTwice(Message message) {
         long held = message.lateSends.stream()
@@ -76,7 +79,7 @@ record RepeatExcuses(Limits limits, Disturbances faults, Causes causes) {
         int gateway = shared || connection.next != second.connection ? ANY : connection.gateway;
         long committed = first.isConfirmed()
                 ? Math.min(
-                        second.at, first.acknowledged + limits.commitInterval().toNanos() + SECOND)
+                        second.at, first.acknowledged + limits.commitInterval().toNanos() + WRITE)
                 : second.at;
         boolean handedOver = !faults.hit(gateway, sent, second.at, GATEWAY_CRASHED, GATEWAY_PAUSED, META_CUT, PEER_CUT);
         // A gateway that only lacks the metadata still tells the next one what its client has acknowledged.

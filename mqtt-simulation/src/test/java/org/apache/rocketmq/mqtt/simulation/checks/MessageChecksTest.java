@@ -104,11 +104,11 @@ class MessageChecksTest {
     }
 
     @Test
-    void findsARepeatFromLongBeforeACrash() {
+    void findsARepeatFromBeforeTheLastCommitInterval() {
         Connection client = story.subscriber("a/+", 1);
         Message message = story.publish("a/1", 1);
         story.deliver(message, client);
-        story.pass(4);
+        story.passMillis(1_200);
         story.fault(GATEWAY_CRASHED, 1, 5);
         story.deliver(message, story.reconnect(client, End.LOST, 0));
         assertThat(story.findings()).containsExactly("repeated");

@@ -40,6 +40,10 @@ final class Story {
         now += seconds * SECOND;
     }
 
+    void passMillis(int millis) {
+        now += millis * SECOND / 1000;
+    }
+
     void fault(Disturbance.Kind kind, int gateway, int seconds) {
         faults.add(new Disturbance(kind, gateway, ANY, history.now(), now + seconds * SECOND));
     }
