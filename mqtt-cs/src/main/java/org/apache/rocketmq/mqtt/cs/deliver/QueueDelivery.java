@@ -292,6 +292,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     /** Passes the result of the last {@link #peek}, also for the next connection. */
     void skip(StoredMessage next) {
         Objects.requireNonNull(cursor).advance(next);
+        subscription.passed(next.message());
         context.writer.progressed(this);
     }
 

@@ -72,6 +72,9 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
     /** Revision up to which the retained messages were read: live messages up to it are duplicates. */
     long prefetchedUpTo;
 
+    /** Counts the live messages with RETAIN that were sent or skipped. It may overflow. */
+    int passedWithRetain;
+
     /** Its unfinished queries, the oldest first. They belong to the {@link RetainedSender}. */
     List<RetainedQuery> retainedQueries = List.of();
 
@@ -153,7 +156,12 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
                 absence.latestEnd(broker), absence.latestMillis(broker), granted, now, Expiry.MOST_OVERDUE_MILLIS);
     }
 
+    void passed(Message message) {
+        passedWithRetain += message.retain() ? 1 : 0;
+    }
+
     void deliveredLive(Message message) {
+        passed(message);
         if (deduplicator != null && message.revision() > 0) {
             deduplicator.deliveredLive(message);
         }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the retained messages for one filter of a SUBSCRIBE page by page and records how far they were sent. Live
- * messages of the subscription wait while a page is read and sent. Event loop only.
+ * messages of the subscription wait while a page is sent. Event loop only.
  */
 final class RetainedQuery {
 
@@ -41,6 +41,12 @@ final class RetainedQuery {
 
     /** Whether an earlier connection may have got some of the live messages. */
     boolean isResumed;
+
+    /** {@link QueueSubscription#passedWithRetain} when the last read began. */
+    private int passedBeforeRead;
+
+    /** Whether a live message has overtaken a read. Then they wait for the further reads, until one fails. */
+    private boolean wasOvertaken;
 
     private boolean pausing;
     private @Nullable RetainedDeduplicator deduplicator;
@@ -100,6 +106,34 @@ final class RetainedQuery {
         return query;
     }
 
+    void beginRead() {
+        passedBeforeRead = subscription.passedWithRetain;
+        if (wasOvertaken) {
+            pauseLive();
+        }
+    }
+
+    /**
+     * Pauses the live messages until the page is sent. They do not wait for a read, because the store may not answer. So
+     * if one with RETAIN has passed meanwhile, the page may be outdated.
+     *
+     * @return false if the page is released and must be read again
+     */
+    boolean accepts(RetainedPage found) {
+        if (!pausing && passedBeforeRead != subscription.passedWithRetain) {
+            wasOvertaken = true;
+            found.release();
+            return false;
+        }
+        pauseLive();
+        return true;
+    }
+
+    void readFailed() {
+        wasOvertaken = false;
+        resumeLive();
+    }
+
     /** @param keep false if there is no memory for the page: it is read again later */
     void firstPageRead(RetainedPage first, boolean keep) {
         firstPageDone = true;
@@ -119,7 +153,7 @@ final class RetainedQuery {
     void firstPageFailed() {
         firstPageDone = true;
         subscription.prefetched(0);
-        resumeLive();
+        readFailed();
     }
 
     void pauseLive() {
@@ -129,7 +163,7 @@ final class RetainedQuery {
         }
     }
 
-    void resumeLive() {
+    private void resumeLive() {
         if (pausing) {
             pausing = false;
             subscription.resume();

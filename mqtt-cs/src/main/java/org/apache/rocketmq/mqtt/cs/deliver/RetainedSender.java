@@ -36,9 +36,8 @@ import org.slf4j.LoggerFactory;
  * [MQTT-3.8.4-3]. {@link Prefetch} reads the first page of each query before the SUBACK; later pages are read one after
  * another, when no page is left to send.
  *
- * <p>Live messages of a subscription wait while one of its pages is read and sent, so that no older retained message
- * follows a newer live one. They are delivered between two pages. Messages of other, overlapping subscriptions do not
- * wait. After a read has failed, none wait until the store answers again.
+ * <p>No older retained message follows a newer live one of the subscription: see {@link RetainedQuery#accepts}. Live
+ * messages are delivered between two pages. Messages of other, overlapping subscriptions do not wait.
  *
  * <p>Keeps {@value #MAX_PAGE_BYTES} bytes of messages, or one larger message, and {@value #MAX_QUERIES} queries; then a
  * new query of a subscription replaces its oldest. Event loop only; created at the session's first SUBSCRIBE, ends with
@@ -158,7 +157,6 @@ public final class RetainedSender extends MessageSource {
         }
 
         private void read(RetainedQuery query) {
-            query.pauseLive();
             // needs memory beside the pages that are there
             int limit = Math.min(pageLimit(query.subscription), maxPageBytes() - MIN_PAGE_BYTES - pageBytes);
             context.call(() -> find(query, Math.max(1, limit)), found -> answered(query, found), fault -> {
@@ -175,6 +173,10 @@ public final class RetainedSender extends MessageSource {
                 if (found != null) {
                     found.release();
                 }
+                return;
+            }
+            if (found != null && !query.accepts(found)) {
+                read(query);
                 return;
             }
             boolean isNew = query.subscription.awaitsPrefetch();
@@ -464,30 +466,14 @@ public final class RetainedSender extends MessageSource {
             return false;
         }
         reading = true;
-        boolean hasFailed = isStoreSilent || unansweredSince != null;
         if (unansweredSince == null) {
             unansweredSince = context.loop.executor.ticker().nanoTime();
         }
-        if (hasFailed) {
-            context.call(() -> find(query, 1), found -> storeAnswered(query, found), fault -> retryLater(query, fault));
-        } else {
-            readPaused(query);
-        }
+        read(query);
         return true;
     }
 
-    /** Live messages have not waited for this page and may be newer, so it is read again. */
-    private void storeAnswered(RetainedQuery query, RetainedPage outdated) {
-        if (query == withoutPage.peek()) {
-            outdated.release();
-            readPaused(query);
-        } else {
-            pageRead(query, outdated);
-        }
-    }
-
-    private void readPaused(RetainedQuery query) {
-        query.pauseLive();
+    private void read(RetainedQuery query) {
         context.call(
                 () -> find(query, pageLimit(query.subscription)),
                 found -> pageRead(query, found),
@@ -509,6 +495,7 @@ public final class RetainedSender extends MessageSource {
 
     /** The page counts from when it is read, also while it waits for the event loop. */
     private CompletionStage<RetainedPage> find(RetainedQuery query, int maxBytes) {
+        query.beginRead();
         return query.store
                 .find(query.filter, query.after, maxBytes)
                 .thenApply(page -> RetainedPage.of(page, context.loop.cache));
@@ -516,13 +503,16 @@ public final class RetainedSender extends MessageSource {
 
     private void pageRead(RetainedQuery query, RetainedPage found) {
         isStoreSilent = false;
-        if (query == withoutPage.peek()) {
+        if (query != withoutPage.peek()) { // the query has ended
+            found.release();
+        } else if (query.accepts(found)) {
             withoutPage.remove();
             query.pageRead(found);
             pageBytes += query.pageBytes();
             withPage.add(query);
-        } else { // the query has ended
-            found.release();
+        } else {
+            read(query);
+            return;
         }
         unansweredSince = null;
         retryDelay = context.loop.settings.retryMin();
@@ -530,7 +520,7 @@ public final class RetainedSender extends MessageSource {
     }
 
     private void retryLater(RetainedQuery query, Throwable fault) {
-        query.resumeLive();
+        query.readFailed();
         if (withoutPage.isEmpty()) {
             unansweredSince = null;
             reading = false;

@@ -163,6 +163,55 @@ final class RetainedPrefetchTest {
     }
 
     @Test
+    void deliversLiveMessagesDuringTheFirstReadAndNoOlderOneAfterThem() {
+        client.subscribe("a", 0);
+        retain("a", "older", 0);
+        fakes.findAnswers.shut();
+        client.send(subscribe(2, "a", 0));
+
+        gateway.store("a", "live", 0);
+        retain("a", "newer", 0);
+        assertThat(client.received()).containsExactly("PUBLISH q0 a older", "PUBLISH q0 a live", "PUBLISH q0 a newer");
+
+        fakes.findAnswers.open();
+        gateway.run();
+        assertThat(client.received()).containsExactly("SUBACK 2 [0]", "PUBLISH q0 retain a newer");
+    }
+
+    @Test
+    void liveMessagesOvertakeOnlyOneRead() {
+        client.subscribe("a", 0);
+        fakes.findAnswers.shut();
+        client.send(subscribe(2, "a", 0));
+        retain("a", "first", 0);
+        fakes.findAnswers.carryOut(0);
+        gateway.run();
+
+        retain("a", "second", 0);
+        fakes.findAnswers.carryOut(0);
+        gateway.run();
+
+        assertThat(client.received())
+                .containsExactly(
+                        "PUBLISH q0 a first", "SUBACK 2 [0]", "PUBLISH q0 retain a first", "PUBLISH q0 a second");
+    }
+
+    @Test
+    void aRetainedMessageOfANewFilterDoesNotDelayOtherFiltersAndIsNotLost() {
+        client.subscribe("b", 0);
+        fakes.findAnswers.shut();
+        client.send(subscribe(2, "a", 0));
+
+        retain("a", "meanwhile", 0);
+        gateway.store("b", "live", 0);
+        assertThat(client.received()).containsExactly("PUBLISH q0 b live");
+
+        fakes.findAnswers.open();
+        gateway.run();
+        assertThat(client.received()).containsExactly("SUBACK 2 [0]", "PUBLISH q0 retain a meanwhile");
+    }
+
+    @Test
     void stopsRetriesAtTheEndOfTheSession() {
         fakes.finds.shut();
         client.send(subscribe(1, "a", 0));
