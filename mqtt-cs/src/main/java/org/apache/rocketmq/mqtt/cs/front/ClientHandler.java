@@ -144,6 +144,9 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
     private void read(ByteBuf bytes) {
         hasUnreportedInput = false;
         pings.readFromClient(bytes, loop.now());
+        if (pings.areUnanswered()) {
+            router.pings.asks(this);
+        }
         if (endHandshake()) { // the address and the certificate are known now
             channel.pipeline().addFirst(new ActivityHandler(this::noticed));
             transit = new Transit(loop.budget(), channel.alloc());
@@ -240,6 +243,14 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
         } else {
             copy.release();
         }
+    }
+
+    boolean awaitsPingAnswer() {
+        return pings.areUnanswered();
+    }
+
+    boolean hasLivingGateway() {
+        return link != null && link.isAlive();
     }
 
     /** These bytes count towards the gateway's credit, in place of its dropped PINGRESP. */
@@ -398,7 +409,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
     /** Ends a client that has no stream any longer. */
     void close() {
         endAttempt(false);
-        router.moving.remove(this);
+        router.pings.remove(this);
         link = null;
         inputEnded = true;
         if (transit != null) {

@@ -26,6 +26,9 @@ final class GatewayLink extends LinkHandler {
     private static final long AVOID_NANOS = Duration.ofSeconds(2).toNanos();
     private static final int SUSPICIOUS_SILENT_SECONDS = 3;
 
+    /** With the default lease, the sessions of a gateway that is silent for longer can have other connections. */
+    private static final int HANGING_SILENT_SECONDS = 6;
+
     /** A session that takes longer to leave probably waits for its client, and must not hold up the others. */
     private static final long SLOW_MOVE_NANOS = Duration.ofMillis(500).toNanos();
 
@@ -84,16 +87,16 @@ final class GatewayLink extends LinkHandler {
             }
             boolean hasSession = !left.handover().ticket().isEmpty();
             if (hasSession) {
-                router.moving.begin(client, router.loop.now()); // a gateway may move it without a request
+                router.pings.moveBegins(client, router.loop.now()); // a gateway may move it without a request
             } else {
-                router.moving.remove(client);
+                router.pings.moveEnds(client, router.loop.now());
             }
             client.left(left, isTicketDeclined || !hasSession);
             remove(stream);
         } else if (frame == LinkFrame.Signal.RESUMED && arriving.remove(stream)) {
             router.moved(client);
         } else if (frame == LinkFrame.Signal.STAYS) {
-            router.moving.end(client, router.loop.now());
+            router.pings.moveEnds(client, router.loop.now());
             leaving.remove(stream);
         } else if (frame == LinkFrame.Signal.CLOSED) {
             client.close();
@@ -166,7 +169,7 @@ final class GatewayLink extends LinkHandler {
         }
         LinkFrame request = availability.isDraining() ? LinkFrame.Signal.MOVE : LinkFrame.Signal.MOVE_IF_EASY;
         askCandidates(most, (stream, client) -> {
-            router.moving.begin(client, router.loop.now());
+            router.pings.moveBegins(client, router.loop.now());
             leaving.put(stream, router.loop.now());
             output().send(stream, request);
         });
@@ -197,6 +200,11 @@ final class GatewayLink extends LinkHandler {
         return !frontStops && channel.isActive() && silentSeconds() < SUSPICIOUS_SILENT_SECONDS
                 ? availability
                 : Availability.NOT_READY;
+    }
+
+    /** Whether the event loop of the gateway that serves these streams is late at most. */
+    boolean isAlive() {
+        return silentSeconds() < HANGING_SILENT_SECONDS;
     }
 
     /** Whether the gateway is ready and has not just declined a ticket. */

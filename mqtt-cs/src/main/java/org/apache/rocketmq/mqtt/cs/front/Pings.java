@@ -61,9 +61,13 @@ final class Pings {
         }
     }
 
+    boolean areUnanswered() {
+        return unanswered > 0;
+    }
+
     /** Whether the client has waited since a time, and can take an answer now [MQTT-3.2.0-1]. */
     boolean areDueSince(long nanos) {
-        return unanswered > 0 && nanos - waitsSince >= 0 && hasConnAck && toClient.isBetweenPackets();
+        return areUnanswered() && nanos - waitsSince >= 0 && hasConnAck && toClient.isBetweenPackets();
     }
 
     /** Returns a PINGRESP for each unanswered PINGREQ [MQTT-3.12.4-1]. */

@@ -18,7 +18,7 @@ final class Router {
     private static final int TICKS_BETWEEN_RETRIES = 3;
 
     final FrontLoop loop;
-    final MovingClients moving = new MovingClients();
+    final LatePings pings = new LatePings();
     private final Balancer balancer;
     private final Set<ClientHandler> withTicket = new LinkedHashSet<>();
     private final Set<ClientHandler> withoutTicket = new LinkedHashSet<>();
@@ -55,7 +55,7 @@ final class Router {
     }
 
     void moved(ClientHandler client) {
-        long nanos = moving.end(client, loop.now());
+        long nanos = pings.moveEnds(client, loop.now());
         loop.meters().moved(nanos);
         balancer.pace.moved(nanos);
         proceed();
@@ -136,7 +136,7 @@ final class Router {
     void tick() {
         long now = loop.now();
         waiting().forEach(client -> client.keepWaiting(now));
-        moving.tick(now);
+        pings.tick(now);
         if (++ticks % TICKS_BETWEEN_RETRIES == 0) {
             declined.forEach(this::enqueue);
             declined.clear();

@@ -88,6 +88,16 @@ final class MovesTest extends FrontTestBase {
     }
 
     @Test
+    void answersPingsForALateGatewayWithoutAMove() throws Exception {
+        RawClient client = afterConnAck(clientsOfFirst(1).get(0));
+        first.run(() -> first.streams.get(0).config().setAutoRead(false));
+
+        client.send(Bytes.pingReq());
+
+        assertThat(client.receive(2)).isEqualTo("d000");
+    }
+
+    @Test
     void answersPingsForAGatewayThatHangsJustAfterAMove() throws Exception {
         RawClient client = afterConnAck(clientsOfFirst(1).get(0));
         second.availability = Availability.READY;
