@@ -45,7 +45,12 @@ HERE=$(CDPATH='' cd -P "$(dirname "$0")" && pwd -P) || exit 1
 # shellcheck source-path=SCRIPTDIR source=common.sh
 . "$HERE/common.sh"
 build_gateway
+say "checking the archives of classes, with which processes start as fast as for users"
+MQTT_HOME='' MQTT_JAVA_OPTS=-XX:+UseSerialGC MQTT_EMBEDDED_JAVA_OPTS=-XX:+UseSerialGC sh "$DIST/bin/mqtt.sh" archive >/dev/null ||
+    say "processes start without them"
 
 make_work mqtt-faults "history.jsonl; of each process logs/ and data"
 
+# The optimizing compiler of the load program would take a tenth of a core from the cluster.
+if [ "$SCENARIO" = faults ]; then export JAVA_OPTS="-XX:TieredStopAtLevel=1 ${JAVA_OPTS:-}"; fi
 "$HERE/bench.sh" "$SCENARIO" --distribution "$DIST" --work "$WORK" "$@"

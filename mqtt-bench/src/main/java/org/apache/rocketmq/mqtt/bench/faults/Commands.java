@@ -27,16 +27,6 @@ record Commands(Layout layout, Programs programs, Path work, boolean deliverFrom
     /** The value of {@code compatibleWith} during an upgrade. */
     private static final String FORMER_RELEASE = "d44a9946";
 
-    /**
-     * The optimizing compilers of ten processes would saturate a small machine. But a broker compares its timer wheel of
-     * 38 MB each second, which takes a quarter of a core without that compiler.
-     */
-    private static final List<String> OPTIMIZE_HOTTEST = List.of(
-            "-XX:Tier4InvocationThreshold=200000",
-            "-XX:Tier4MinInvocationThreshold=200000",
-            "-XX:Tier4CompileThreshold=2000000",
-            "-XX:Tier4BackEdgeThreshold=500000");
-
     /** Replays, receipts and offline events need rules that allow them. */
     private static final String RULES = "allow replay\nallow subscribe topic=" + ReceiptLoad.RECEIPTS
             + "\nallow subscribe topic=" + StayingDevices.OFFLINE_EVENTS + "\nallow both\n";
@@ -91,9 +81,10 @@ record Commands(Layout layout, Programs programs, Path work, boolean deliverFrom
         return Files.exists(name) ? "127.0.0.1 " + Files.readAllLines(name).get(0) + "\n" : "";
     }
 
-    private List<String> gateway(Node node, Stage stage, String heap, String main) {
+    private List<String> gateway(Node node, Stage stage, String heap, String main) throws IOException {
         Path distribution = programs.distribution(stage);
         List<String> command = java(node, heap);
+        command.addAll(Programs.archiveOf(distribution.resolve("lib")));
         command.add("-Dio.netty.maxDirectMemory=0"); // the JVM counts the buffers of Netty, and limits them
         command.add("-Dmqtt.log.console=OFF");
         command.add("-Dlogback.configurationFile=" + distribution.resolve("conf/logback.xml"));
@@ -112,13 +103,14 @@ record Commands(Layout layout, Programs programs, Path work, boolean deliverFrom
         Path libraries = programs.rocketmq().orElse(programs.distribution().resolve("lib-embedded"));
         Path logging = programs.distribution().resolve("conf/logback-embedded.xml");
         List<String> command = java(node, heap);
+        command.addAll(Programs.archiveOf(libraries));
         command.addAll(List.of("-XX:MaxDirectMemorySize=256m", "-Dtls.server.mode=disabled"));
         command.addAll(List.of("-Dtls.test.mode.enable=false", "-Duser.home=" + home(node)));
         command.addAll(List.of("-Dlogback.configurationFile=" + logging, "-Drmq.logback.configurationFile=" + logging));
         for (String internal : List.of("java.lang", "java.nio", "sun.nio.ch", "jdk.internal.ref")) {
             command.add("--add-opens=java.base/" + internal + "=ALL-UNNAMED");
         }
-        command.addAll(List.of("-cp", libraries + ":" + libraries + "/*", main, "-c", settings.toString()));
+        command.addAll(List.of("-cp", libraries + "/*:" + libraries, main, "-c", settings.toString()));
         return command;
     }
 
@@ -172,8 +164,11 @@ record Commands(Layout layout, Programs programs, Path work, boolean deliverFrom
         command.addAll(List.of("-Xms64m", heap, "-XX:+UseSerialGC"));
         // Many processes on few cores switch often. With small pages, each switch costs many page-table lookups.
         command.add("-XX:+UseTransparentHugePages");
-        boolean isBroker = node.role() == Role.BROKER || node.role() == Role.SLAVE;
-        command.addAll(isBroker ? OPTIMIZE_HOTTEST : List.of("-XX:TieredStopAtLevel=1"));
+        // The optimizing compilers of ten processes would saturate a small machine.
+        command.add("-XX:TieredStopAtLevel=1");
+        // As bin/mqtt.sh does, for a faster start.
+        command.addAll(List.of("-XX:Tier3LoadFeedback=100", "-Dio.netty.jfr.enabled=false"));
+        command.add("-Djava.locale.providers=CLDR");
         command.addAll(List.of("-XX:+ExitOnOutOfMemoryError", "-Dfile.encoding=UTF-8"));
         command.add("-Dio.netty.allocator.type=pooled");
         command.add("-Djdk.net.hosts.file=" + home.resolve("hosts"));

@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.bench.faults;
 
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -27,5 +31,19 @@ record Programs(Path distribution, Optional<Path> former, Optional<Path> rocketm
 
     Path distribution(Stage stage) {
         return stage == Stage.FORMER ? former.orElseThrow() : distribution;
+    }
+
+    /** The JVM option for the archive of classes that {@code bin/mqtt.sh} has written for a folder of jars, if any. */
+    static List<String> archiveOf(Path libraries) throws IOException {
+        Path folder = libraries.resolveSibling("run");
+        if (!Files.isDirectory(folder)) {
+            return List.of();
+        }
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, libraries.getFileName() + ".*.{jsa,aot}")) {
+            for (Path file : files) {
+                return List.of((file.toString().endsWith(".aot") ? "-XX:AOTCache=" : "-XX:SharedArchiveFile=") + file);
+            }
+        }
+        return List.of();
     }
 }

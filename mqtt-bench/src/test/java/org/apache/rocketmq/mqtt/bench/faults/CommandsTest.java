@@ -32,6 +32,17 @@ class CommandsTest {
         assertThat(commands.home(broker).resolve("rocketmq.conf")).content().contains("haListenPort=6");
     }
 
+    @Test
+    void eachProgramStartsWithTheArchiveOfItsOwnJars(@TempDir Path work) throws IOException {
+        Path run = Files.createDirectory(work.resolve("run"));
+        Path ofGateway = Files.createFile(run.resolve("lib.17.jsa"));
+        Path ofBroker = Files.createFile(run.resolve("lib-embedded.25.aot"));
+
+        assertThat(Programs.archiveOf(work.resolve("lib"))).containsExactly("-XX:SharedArchiveFile=" + ofGateway);
+        assertThat(Programs.archiveOf(work.resolve("lib-embedded"))).containsExactly("-XX:AOTCache=" + ofBroker);
+        assertThat(Programs.archiveOf(work.resolve("other/lib"))).isEmpty();
+    }
+
     private static Commands withController(Path work) {
         Layout layout = new Layout(77, 1, 2, Replication.CONTROLLER, Wiring.DIRECT, List.of(1, 2, 3, 4, 5, 6, 7, 8, 9));
         Programs programs = new Programs(Path.of("/new"), Optional.of(Path.of("/old")), Optional.of(Path.of("/rmq")));
@@ -40,7 +51,7 @@ class CommandsTest {
 
     private static Properties settings(Commands commands, String name) throws IOException {
         Node node = Node.named(name);
-        assertThat(commands.prepare(node, Stage.FORMER).command()).contains("/rmq:/rmq/*");
+        assertThat(commands.prepare(node, Stage.FORMER).command()).contains("/rmq/*:/rmq");
         Properties settings = new Properties();
         try (Reader in = Files.newBufferedReader(commands.home(node).resolve("rocketmq.conf"))) {
             settings.load(in);
