@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
+import java.util.stream.IntStream;
+import java.util.Objects;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -14,7 +16,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -66,7 +67,6 @@ final class BurstWriter {
                     && !stored.isLost();
         }
 
-        @Nullable
         Identity identity() {
             return publication.original().outgoing().identity();
         }
@@ -197,8 +197,7 @@ final class BurstWriter {
         Outgoing reference = senders.outgoing(content, broker, false, permit);
         reference.ignorePauses();
         long mark = Math.max(0, broker.mark());
-        Supplier<Identity> identity = () -> identityOf(messages, content, broker, mark);
-        identify(reference, messages, identity);
+        reference.identify(identityOf(messages, content, broker));
         senders.unconfirmed()
                 .addTo(reference, messages.get(0).publication().message().publisher());
         return senders.submit(content, reference)
@@ -212,44 +211,37 @@ final class BurstWriter {
                         referred(content, reference, stored, messages);
                     } else {
                         LOG.debug("broker={} reference={} not stored: {}", broker, id, fault.toString());
-                        identifyCopies(messages, identity.get());
+                        identifyCopies(messages, reference.identity(), StartPoint.EARLIEST.with(broker.name(), mark));
                         notReferred(broker, reference, queues, messages);
                     }
                     return null;
                 });
     }
 
-    /** Keys cost readers a pull, so a reference without a message of QoS 2 gets them only if it is sent again. */
-    private static void identify(Outgoing reference, List<Unlisted> messages, Supplier<Identity> ofMessages) {
-        if (messages.stream().anyMatch(each -> each.identity() != null)) {
-            reference.identify(ofMessages.get());
-        } else {
-            reference.identifyIfSentAgain(ofMessages);
-        }
+    /** The first send of a reference has keys if that of one of its messages would. */
+    private static Identity identityOf(List<Unlisted> messages, Reference content, Broker broker) {
+        List<Identity> own = messages.stream().map(Unlisted::identity).toList(); // keeps no payload in memory
+        return new Identity(
+                () -> IntStream.range(0, own.size())
+                        .mapToObj(number -> own.get(number).since() == null
+                                ? content.keyOfMessage(number, broker.name())
+                                : own.get(number).keys().get().get(0))
+                        .toList(),
+                own.stream().map(Identity::since).filter(Objects::nonNull).findFirst().orElse(null));
     }
 
-    /** @param mark the end of the broker's log before the reference was sent */
-    private static Identity identityOf(List<Unlisted> messages, Reference content, Broker broker, long mark) {
-        StartPoint since = null;
-        List<String> keys = new ArrayList<>(messages.size());
-        for (Unlisted each : messages) {
-            Identity own = each.identity();
-            since = since == null && own != null ? own.since() : since;
-            keys.add(
-                    own == null
-                            ? content.keyOfMessage(keys.size(), broker.name())
-                            : own.keys().get(0));
-        }
-        return new Identity(keys, since == null ? StartPoint.EARLIEST.with(broker.name(), mark) : since);
-    }
-
-    /** The reference may be stored, so readers must know the copies of its messages as such. */
-    private static void identifyCopies(List<Unlisted> messages, Identity ofReference) {
+    /**
+     * The reference may be stored, so readers must know the copies of its messages as such.
+     *
+     * @param beforeSend the end of the broker's log before the reference was sent
+     */
+    private static void identifyCopies(List<Unlisted> messages, Identity ofReference, StartPoint beforeSend) {
+        List<String> keys = ofReference.keys().get();
+        StartPoint since = Objects.requireNonNullElse(ofReference.since(), beforeSend);
         for (int number = 0; number < messages.size(); number++) {
             Unlisted each = messages.get(number);
-            if (each.identity() == null) {
-                Identity own = new Identity(List.of(ofReference.keys().get(number)), ofReference.since());
-                each.publication().original().outgoing().identify(own);
+            if (each.identity().since() == null) {
+                each.publication().original().outgoing().identify(Identity.of(keys.get(number), since));
             }
         }
     }

@@ -294,7 +294,7 @@ public final class LmqMessageStore implements MessageStore {
         Publication copy =
                 prepare(settings.dispatchTopic(), message, missing, new Once(key, mayBeStored, permit), null);
         if (since != null) {
-            copy.original().outgoing().identify(new Outgoing.Identity(List.of(MessageCodec.uniqueKeyOf(key)), since));
+            copy.original().outgoing().identify(Outgoing.Identity.of(MessageCodec.uniqueKeyOf(key), since));
         }
         return store(copy);
     }
@@ -359,8 +359,8 @@ public final class LmqMessageStore implements MessageStore {
         boolean needsKey =
                 message.qos() == Qos.EXACTLY_ONCE || !parent.equals(settings.dispatchTopic()) || original.mayBeStored();
         if (original.key != null && needsKey && !targets.isEmpty()) {
-            original.identify(new Outgoing.Identity(
-                    List.of(original.key), senders.cluster().commitLogs().knownMarks()));
+            original.identify(Outgoing.Identity.of(
+                    original.key, senders.cluster().commitLogs().knownMarks()));
         }
         for (List<QueueName> portion : portions.subList(1, portions.size())) {
             overflowCopies.increment();

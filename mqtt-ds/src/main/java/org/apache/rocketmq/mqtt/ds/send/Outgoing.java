@@ -55,9 +55,16 @@ final class Outgoing {
     /**
      * See {@link OnceKeys}.
      *
-     * @param since the known ends of the logs, from before any search for the message
+     * @param keys called only for a send that carries them
+     * @param since the known ends of the logs, from before any search for the message. Null if only a repeated send needs
+     *     the keys, which cost readers a pull
      */
-    record Identity(List<String> keys, StartPoint since) {}
+    record Identity(Supplier<List<String>> keys, @Nullable StartPoint since) {
+
+        static Identity of(String key, @Nullable StartPoint since) {
+            return new Identity(() -> List.of(key), since);
+        }
+    }
 
     /** @param startedAt on the clock of {@link PauseDetector} */
     record Search(long startedAt, CompletionStage<Optional<Stored>> result) {}
@@ -73,8 +80,7 @@ final class Outgoing {
     private final long weight;
 
     private @Nullable Broker onlyBroker; // set before the sender owns the message
-    private @Nullable Identity identity; // set before the sender owns the message
-    private @Nullable Supplier<Identity> identityOfRepeat; // set before the sender owns the message
+    private Identity identity; // set before the sender owns the message
     private boolean hasOwnKey; // set before the sender owns the message
     private boolean needsSlave = true; // set before the sender owns the message
     private @Nullable Search earlySearch; // set before the sender owns the message
@@ -107,6 +113,7 @@ final class Outgoing {
         this.host = host;
         this.properties = properties;
         this.body = body;
+        this.identity = Identity.of(properties.getOrDefault(MessageProperties.UNIQUE_KEY, ""), null);
         this.key = deduplication == null ? null : deduplication.key();
         this.mayBeStored = deduplication != null && deduplication.mayBeStored();
         this.permit = deduplication == null ? () -> true : deduplication.permit();
@@ -140,38 +147,28 @@ final class Outgoing {
         onlyBroker = broker;
     }
 
-    /** Lets readers skip a second copy. To be called while no sender has the message. */
-    void identify(@Nullable Identity as) {
+    /** Names the message for readers, in place of its unique key. To be called while no sender has the message. */
+    void identify(Identity as) {
         identity = as;
     }
 
-    /** Like {@link #identify}, for a reference whose first send needs no keys. */
-    void identifyIfSentAgain(Supplier<Identity> as) {
-        identityOfRepeat = as;
-    }
-
-    @Nullable
     Identity identity() {
         return identity;
     }
 
-    /** Adds the keys for readers before a send. QoS 1 needs one only if it is sent again. */
+    /** Adds the keys for readers before a send. */
     void addKeysFor(Broker broker) {
         if (!needsLightQueues()) {
             return;
         }
         connectionsEnded = broker.interruptedSends().connectionsEnded();
+        StartPoint since = identity.since();
         if (!broker.equals(lastBroker)) {
             lastBroker = broker;
-            copiesFrom = Math.max(0, identity == null ? broker.mark() : identity.since.at(broker.name()));
+            copiesFrom = Math.max(0, since == null ? broker.mark() : since.at(broker.name()));
         }
-        if (identity != null) {
-            new OnceKeys(copiesFrom, identity.keys).writeTo(properties);
-        } else if (mayHaveCopy && identityOfRepeat != null) {
-            new OnceKeys(copiesFrom, identityOfRepeat.get().keys).writeTo(properties);
-        } else if (mayHaveCopy && onlyBroker == null) { // no reference
-            new OnceKeys(copiesFrom, List.of(properties.getOrDefault(MessageProperties.UNIQUE_KEY, "")))
-                    .writeTo(properties);
+        if (since != null || mayHaveCopy) {
+            new OnceKeys(copiesFrom, identity.keys().get()).writeTo(properties);
         }
     }
 

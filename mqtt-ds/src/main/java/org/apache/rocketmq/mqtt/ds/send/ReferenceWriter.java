@@ -88,12 +88,7 @@ final class ReferenceWriter implements ReferenceStore {
         recent.add(reference.contentId(), broker, messages);
         Outgoing outgoing =
                 senders.outgoing(reference, broker, false, () -> permit.getAsBoolean() && canReferAt(broker, first));
-        if (entries.stream()
-                .anyMatch(each -> each.isRepeated() || each.message().qos() == Qos.EXACTLY_ONCE)) {
-            outgoing.identify(identityOf(entries, broker));
-        } else {
-            outgoing.identifyIfSentAgain(() -> identityOf(entries, broker));
-        }
+        outgoing.identify(identityOf(entries, broker));
         outgoing.allowWithoutSlave(); // the service has its acknowledgement already
         CompletionStage<Void> done = senders.submit(
                         new OrderedSender.Key(topic(), first.topic(), first.publisher()), outgoing)
@@ -111,12 +106,14 @@ final class ReferenceWriter implements ReferenceStore {
 
     /** No copy is before the messages themselves. */
     private static Outgoing.Identity identityOf(List<Entry> entries, Broker broker) {
+        boolean needsKeys = entries.stream()
+                .anyMatch(each -> each.isRepeated() || each.message().qos() == Qos.EXACTLY_ONCE);
+        long first = broker.positionOf(entries.get(0).target().logOffset());
         return new Outgoing.Identity(
-                entries.stream()
+                () -> entries.stream()
                         .map(each -> MessageCodec.uniqueKeyOf(each.key()))
                         .toList(),
-                StartPoint.EARLIEST.with(
-                        broker.name(), broker.positionOf(entries.get(0).target().logOffset())));
+                needsKeys ? StartPoint.EARLIEST.with(broker.name(), first) : null);
     }
 
     private Reference referenceTo(List<Entry> entries, String key) {

@@ -248,12 +248,13 @@ record Senders(
     }
 
     /** The search for a copy misses an earlier one if the subscriptions have changed since, so readers look for that. */
-    private static Outgoing.@Nullable Identity identityOf(Publication publication, Send send) {
+    private static Outgoing.Identity identityOf(Publication publication, Send send) {
         Outgoing original = publication.original().outgoing();
         Outgoing.Identity identity = original.identity();
-        return identity != null
-                        && send.outgoing() != original
-                        && send.outgoing().mayBeStored()
+        if (identity.since() == null) {
+            return send.outgoing().identity(); // readers know a first send by its own unique key
+        }
+        return send.outgoing() != original && send.outgoing().mayBeStored()
                 ? new Outgoing.Identity(identity.keys(), StartPoint.EARLIEST)
                 : identity;
     }

@@ -23,7 +23,6 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerListener;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,7 +49,7 @@ final class StoredReferences implements BrokerListener {
     private record Entry(
             String name, long position, long bytes, Function<AtomicBoolean, CompletionStage<Void>> restore) {}
 
-    private record Burst(Reference reference, List<Long> positions, Outgoing.@Nullable Identity identity) {}
+    private record Burst(Reference reference, List<Long> positions, Outgoing.Identity identity) {}
 
     private static final class Latest {
         private final Deque<Entry> entries = new ArrayDeque<>();

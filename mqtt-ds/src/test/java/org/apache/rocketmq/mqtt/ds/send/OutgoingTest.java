@@ -4,16 +4,24 @@ package org.apache.rocketmq.mqtt.ds.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.Brokers;
+import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Once;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class OutgoingTest {
 
+    private final Broker broker = Brokers.knownTo(500);
     private final AtomicLong clock = new AtomicLong();
     private final PauseDetector pauses = new PauseDetector(clock::get);
 
@@ -76,6 +84,32 @@ final class OutgoingTest {
         message.notFound(pauses.now());
         clock.addAndGet(Duration.ofSeconds(1).toNanos());
         assertThat(message.keyToFind(pauses)).isNull();
+    }
+
+    @Test
+    void namesItsUniqueKeyOnlyInARepeatedSend() {
+        Outgoing message = forSubscribers();
+        message.addKeysFor(broker);
+        assertThat(message.properties).doesNotContainKey("mqttOnce");
+
+        message.unanswered(new QueueAddress(broker, "t", 0));
+        Brokers.endsAt(broker, 900);
+        message.addKeysFor(broker);
+        assertThat(message.properties).containsEntry("mqttOnce", "500,own");
+    }
+
+    @Test
+    void namesTheKeysOfAnIdentityWithAStartInTheFirstSend() {
+        Outgoing message = forSubscribers();
+        message.identify(new Outgoing.Identity(() -> List.of("a", "b"), StartPoint.EARLIEST.with(broker.name(), 7)));
+        message.addKeysFor(broker);
+        assertThat(message.properties).containsEntry("mqttOnce", "7,a,b");
+    }
+
+    private Outgoing forSubscribers() {
+        Map<String, String> properties =
+                new HashMap<>(Map.of(MessageProperties.UNIQUE_KEY, "own", MessageProperties.DISPATCH_LIST, "%LMQ%a"));
+        return new Outgoing(properties, new byte[0], null, false, 0, 0, Host.system());
     }
 
     @Test
