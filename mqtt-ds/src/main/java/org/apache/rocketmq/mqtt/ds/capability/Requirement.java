@@ -172,7 +172,12 @@ public enum Requirement {
         String meaning = "QoS 2 messages and wills that are sent again after a failure may be stored twice";
         String key = "messageIndexEnable";
         if (isSwitchedOff(facts, key)) {
-            return advice(facts, key, valueOf(facts, key), "true", meaning);
+            return advice(
+                    facts,
+                    key,
+                    valueOf(facts, key),
+                    "true",
+                    "repeated QoS 2 messages and wills wait while the gateway reads their whole queue");
         }
         // Messages that replicas have not confirmed are not in the index, and the broker does not report how many.
         if (facts.isOn("duplicationEnable")) {

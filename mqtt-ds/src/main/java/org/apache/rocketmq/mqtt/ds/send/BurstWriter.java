@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
-import java.util.stream.IntStream;
-import java.util.Objects;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -10,12 +8,14 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -227,7 +227,11 @@ final class BurstWriter {
                                 ? content.keyOfMessage(number, broker.name())
                                 : own.get(number).keys().get().get(0))
                         .toList(),
-                own.stream().map(Identity::since).filter(Objects::nonNull).findFirst().orElse(null));
+                own.stream()
+                        .map(Identity::since)
+                        .filter(Objects::nonNull)
+                        .findFirst()
+                        .orElse(null));
     }
 
     /**
@@ -340,21 +344,23 @@ final class BurstWriter {
                     String id = found.map(Reference::idIn).orElse(null);
                     return id == null
                             ? CompletableFuture.completedStage(null)
-                            : findReference(id, stored.broker())
+                            : findReference(id, stored)
                                     .thenCompose(reference -> reference.isEmpty()
                                             ? copy(publication, stored, true)
                                             : addWhereReferenceLacks(publication, stored, reference.get()));
                 });
     }
 
-    private CompletionStage<Optional<Stored>> findReference(String id, Broker broker) {
+    private CompletionStage<Optional<Stored>> findReference(String id, Stored message) {
+        Broker broker = message.broker();
+        StartPoint since = StartPoint.EARLIEST.with(broker.name(), message.position());
         SendContext context = senders.context();
         String topic = Reference.topicOf(id);
         String key = Reference.keyOf(id);
         return context.topics()
                 .resolve(topic)
                 .thenCompose(queues -> context.duplicates()
-                        .find(queues, Map.of(broker, Optional.empty()), topic, key.hashCode(), key));
+                        .find(queues, Map.of(broker, Optional.empty()), topic, key.hashCode(), key, since));
     }
 
     private CompletionStage<Void> addWhereReferenceLacks(Publication publication, Stored message, Stored reference) {

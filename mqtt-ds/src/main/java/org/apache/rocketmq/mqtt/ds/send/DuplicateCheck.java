@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -31,15 +32,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds out whether a message is already stored, before it is sent again. Asks every broker that may have it in four
  * steps: a request on the connection of the sends, so that the broker has read all earlier ones; its progress, until
- * they are stored and indexed; the index of keys; and the end of the queue, if the index is missing, or has gaps
+ * they are stored and indexed; the index of keys; and the queue itself, if the index is missing, or has gaps
  * after a crash or a failover. Any thread. One entry per broker.
  */
 final class DuplicateCheck {
 
     private static final Logger LOG = LoggerFactory.getLogger(DuplicateCheck.class);
-
-    /** Messages of a consume queue that are scanned, before its end or the broker's start. */
-    static final int MOST_SCANNED = 20_000;
 
     /** Messages that are searched for at a time before they are the next to send. */
     private static final int MOST_EARLY = 128;
@@ -53,7 +51,7 @@ final class DuplicateCheck {
     private final ConfirmedEnds confirmedEnds;
     private final Scheduler scheduler;
     private final KeyScanner scanner;
-    private final KeysBeforeStart beforeStart;
+    private final UnindexedKeys unindexed;
     private final AtomicInteger early = new AtomicInteger();
     private final Meters.Counter checks;
     private final Meters.Counter found;
@@ -61,6 +59,9 @@ final class DuplicateCheck {
 
     /** Whether a broker has kept an index of message keys since its start. See {@link IndexCoverage}. */
     private record KeyIndexState(long bootMillis, long epoch, boolean kept, long logFileBytes, List<Long> cuts) {}
+
+    /** @param since a log position; the message is not before it */
+    private record Sought(String key, long since) {}
 
     /**
      * @param refresh asks a broker for its progress, naming a topic; concurrent callers share one request
@@ -79,7 +80,7 @@ final class DuplicateCheck {
         this.confirmedEnds = new ConfirmedEnds(calls.admin(), owner);
         this.scheduler = scheduler;
         this.scanner = new KeyScanner(calls::pullFromMaster, owner);
-        this.beforeStart = new KeysBeforeStart(calls::pullFromMaster, scanner, owner);
+        this.unindexed = new UnindexedKeys(calls::pullFromMaster, scanner, owner);
         this.checks = meters.counter("mqtt_store_searches");
         this.found = meters.counter("mqtt_store_searches_found");
     }
@@ -94,16 +95,29 @@ final class DuplicateCheck {
         return Stages.start(search, Runnable::run).whenComplete((stored, fault) -> early.decrementAndGet());
     }
 
-    /** Empty if no broker has the message with this UNIQ_KEY; fails with RETRY if one that may have it is silent. */
+    /**
+     * Empty if no broker has the message with this UNIQ_KEY; fails with RETRY if one that may have it is silent.
+     *
+     * @param since the message is not before these log positions
+     */
     CompletionStage<Optional<Stored>> find(
-            TopicQueues queues, Map<Broker, Optional<QueueAddress>> brokers, String topic, int hash, String key) {
+            TopicQueues queues,
+            Map<Broker, Optional<QueueAddress>> brokers,
+            String topic,
+            int hash,
+            String key,
+            StartPoint since) {
         checks.increment();
 
         long start = calls.host().nanos();
         List<CompletionStage<Optional<Stored>>> results = new ArrayList<>();
         brokers.forEach((broker, known) -> {
             QueueAddress queue = known.orElseGet(() -> queues.usedAt(broker, hash));
-            results.add(findAt(broker, known.map(QueueAddress::topic).orElse(topic), queue, key));
+            results.add(findAt(
+                    broker,
+                    known.map(QueueAddress::topic).orElse(topic),
+                    queue,
+                    new Sought(key, since.at(broker.name()))));
         });
         return anyOf(results).whenComplete((stored, fault) -> {
             LOG.debug(
@@ -132,14 +146,15 @@ final class DuplicateCheck {
     }
 
     private CompletionStage<Optional<Stored>> findAt(
-            Broker broker, String topic, @Nullable QueueAddress queue, String key) {
+            Broker broker, String topic, @Nullable QueueAddress queue, Sought sought) {
+        String key = sought.key();
         if (!broker.hasMaster() && !broker.isMissing()) { // removed, but a route or a slave is left
             return calls.keys()
                     .findAtSlave(broker, topic, key)
                     .thenApply(position -> position.map(at -> new Stored(broker, at)));
         }
         CompletionStage<Optional<Long>> atMaster = broker.hasMaster()
-                ? findAtMaster(broker, topic, queue, key)
+                ? findAtMaster(broker, topic, queue, sought)
                 : CompletableFuture.failedStage(new GatewayException(
                         Category.RETRY, broker + " is away and may have message " + key + " of topic " + topic));
         // A master that a controller has replaced is listed as a slave, and shows messages until it deletes them.
@@ -157,34 +172,34 @@ final class DuplicateCheck {
 
     /** Uses the connection of the sends first: the answer shows that the broker has read all earlier sends. */
     private CompletionStage<Optional<Long>> findAtMaster(
-            Broker broker, String topic, @Nullable QueueAddress queue, String key) {
+            Broker broker, String topic, @Nullable QueueAddress queue, Sought sought) {
         int connectionsEnded = broker.interruptedSends().connectionsEnded();
         return calls.keys()
-                .find(broker, topic, key)
+                .find(broker, topic, sought.key())
                 .thenCompose(position -> position.isPresent()
                         ? CompletableFuture.completedStage(position)
                         : interruptedSendsRead(broker, connectionsEnded)
-                                .thenCompose(read -> findWhenIndexed(broker, topic, queue, key)));
+                                .thenCompose(read -> findWhenIndexed(broker, topic, queue, sought)));
     }
 
     private CompletionStage<Optional<Long>> findWhenIndexed(
-            Broker broker, String topic, @Nullable QueueAddress queue, String key) {
+            Broker broker, String topic, @Nullable QueueAddress queue, Sought sought) {
         long since = calls.host().nanos();
         // Without the pause, the broker's answer could not tell earlier sends from new ones.
         return afterPause(since, new IndexWait(broker, topic, since)::poll)
                 .thenCompose(progress -> calls.keys()
-                        .find(broker, topic, key)
+                        .find(broker, topic, sought.key())
                         .thenCompose(position -> position.isPresent()
                                 ? CompletableFuture.completedStage(position)
-                                : findBeyondIndex(broker, topic, queue, key, progress)));
+                                : findBeyondIndex(broker, topic, queue, sought, progress)));
     }
 
     /** Skips a broker that forbids reading: waiting for it would stop the messages to all others. */
     private CompletionStage<Optional<Long>> findBeyondIndex(
-            Broker broker, String topic, @Nullable QueueAddress queue, String key, BrokerProgress progress) {
+            Broker broker, String topic, @Nullable QueueAddress queue, Sought sought, BrokerProgress progress) {
         CompletionStage<Optional<Long>> position = queue == null
-                ? requireNoTopic(broker, topic, key)
-                : indexOf(broker, progress).thenCompose(index -> scan(queue, key, index));
+                ? requireNoTopic(broker, topic, sought.key())
+                : indexOf(broker, progress).thenCompose(index -> scan(queue, sought, index));
         return position.exceptionallyCompose(fault -> GatewayException.of(fault).isRemoteRefusal()
                 ? calls.admin()
                         .forbidsPulls(broker, topic)
@@ -314,10 +329,9 @@ final class DuplicateCheck {
                 .thenApply(index -> {
                     if (!index.kept()) {
                         LOG.warn(
-                                "broker={} keeps no index of keys (expected: messageIndexEnable=true): duplicates are"
-                                        + " found only in the last {} messages of a queue",
-                                broker,
-                                MOST_SCANNED);
+                                "broker={} keeps no index of keys (expected: messageIndexEnable=true): a search for"
+                                        + " a duplicate may read a whole queue",
+                                broker);
                     }
                     indexes.put(broker, index);
                     return index;
@@ -325,21 +339,22 @@ final class DuplicateCheck {
     }
 
     /** Scans what the index lacks: everything, or the messages around the master's start and election. */
-    private CompletionStage<Optional<Long>> scan(QueueAddress queue, String key, KeyIndexState index) {
-        if (!index.kept()) {
-            return calls.maxOffset(queue)
-                    .thenCompose(end -> scanner.find(queue, key, Math.max(0, end - MOST_SCANNED), end));
-        }
+    private CompletionStage<Optional<Long>> scan(QueueAddress queue, Sought sought, KeyIndexState index) {
+        String key = sought.key();
         IndexCoverage coverage = new IndexCoverage(
                 calls::pullFromMaster,
-                (in, sought) -> calls.keys().find(in.broker(), in.topic(), sought),
-                index.logFileBytes(),
+                (in, other) -> calls.keys().find(in.broker(), in.topic(), other),
+                index.kept() ? index.logFileBytes() : 0,
                 index.cuts());
-        return beforeStart
+        if (!index.kept()) {
+            return calls.maxOffset(queue)
+                    .thenCompose(end -> unindexed.findWithoutIndex(queue, key, sought.since(), coverage, end));
+        }
+        return unindexed
                 .find(queue, key, index.bootMillis(), coverage, () -> offsetAtStart(queue, index.bootMillis()))
                 .thenCompose(found -> found.isPresent() || index.cuts().isEmpty()
                         ? CompletableFuture.completedStage(found)
-                        : beforeStart.findAfterCut(
+                        : unindexed.findAfterCut(
                                 queue, key, index.epoch(), coverage.ofCutsOnly(), () -> calls.maxOffset(queue)));
     }
 

@@ -158,18 +158,20 @@ final class Outgoing {
 
     /** Adds the keys for readers before a send. */
     void addKeysFor(Broker broker) {
-        if (!needsLightQueues()) {
-            return;
-        }
         connectionsEnded = broker.interruptedSends().connectionsEnded();
         StartPoint since = identity.since();
         if (!broker.equals(lastBroker)) {
             lastBroker = broker;
             copiesFrom = Math.max(0, since == null ? broker.mark() : since.at(broker.name()));
         }
-        if (since != null || mayHaveCopy) {
+        if ((since != null || mayHaveCopy) && needsLightQueues()) {
             new OnceKeys(copiesFrom, identity.keys().get()).writeTo(properties);
         }
+    }
+
+    /** The log positions before which no send of a message with a key has arrived. */
+    StartPoint sentSince() {
+        return lastBroker == null ? StartPoint.EARLIEST : StartPoint.EARLIEST.with(lastBroker.name(), copiesFrom);
     }
 
     /** No other gateway uses its key. To be called before the message is added to its sender. */
@@ -215,7 +217,9 @@ final class Outgoing {
     /** The queue of a send for subscribers that may still be on its way, in a connection that has ended; else null. */
     @Nullable
     QueueAddress interruptedAt() {
-        return lastBroker != null && lastBroker.interruptedSends().connectionsEnded() != connectionsEnded
+        return needsLightQueues()
+                        && lastBroker != null
+                        && lastBroker.interruptedSends().connectionsEnded() != connectionsEnded
                 ? unanswered.get(lastBroker)
                 : null;
     }

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
@@ -190,7 +191,8 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
                 now,
                 message.mayBeStored()
                         ? findInBothTopics(queues, home, brokers, sought)
-                        : context.duplicates().find(queues, brokers, home.topic(), hash(), sought));
+                        : context.duplicates()
+                                .find(queues, brokers, home.topic(), hash(), sought, message.sentSince()));
     }
 
     private CompletionStage<Optional<Stored>> findInBothTopics(
@@ -209,11 +211,13 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
         Map<Broker, Optional<QueueAddress>> ofTopic = new LinkedHashMap<>(brokers);
         ofTopic.replaceAll(
                 (broker, sentTo) -> sentTo.filter(queue -> queue.topic().equals(topic)));
-        return context.duplicates().find(queues, ofTopic, topic, hash(), sought).whenComplete((stored, fault) -> {
-            if (fault != null) {
-                context.topics().recheck(topic); // its route may lack a broker that has returned
-            }
-        });
+        return context.duplicates()
+                .find(queues, ofTopic, topic, hash(), sought, StartPoint.EARLIEST)
+                .whenComplete((stored, fault) -> {
+                    if (fault != null) {
+                        context.topics().recheck(topic); // its route may lack a broker that has returned
+                    }
+                });
     }
 
     /** Searches all brokers for a message with a unique key that this sender may have stored. */

@@ -282,6 +282,29 @@ public final class ScriptedServer implements AutoCloseable {
                                 "0")));
     }
 
+    /** As a broker: pulls return only this message of a queue. Its offsets in queue and log are equal. */
+    public ScriptedServer hasOneMessage(String key, long offset, long end) {
+        return queuesEndAt(end).answers(RequestCode.PULL_MESSAGE, request -> {
+            long from = Long.parseLong(request.getExtFields().get("queueOffset"));
+            boolean isFound = from <= offset;
+            RemotingCommand response = withFields(
+                    isFound ? ResponseCode.SUCCESS : ResponseCode.PULL_NOT_FOUND,
+                    Map.of(
+                            "suggestWhichBrokerId",
+                            "0",
+                            "nextBeginOffset",
+                            Long.toString(isFound ? offset + 1 : end),
+                            "minOffset",
+                            "0",
+                            "maxOffset",
+                            Long.toString(end)));
+            if (isFound) {
+                response.setBody(encoded(offset, 200, key));
+            }
+            return response;
+        });
+    }
+
     public ScriptedServer queuesEndAt(long offset) {
         return answers(
                 RequestCode.GET_MAX_OFFSET,
@@ -333,6 +356,7 @@ public final class ScriptedServer implements AutoCloseable {
         message.setBornHost(new InetSocketAddress("127.0.0.1", 1));
         message.setStoreHost(message.getBornHost());
         message.setCommitLogOffset(commitLogOffset);
+        message.setQueueOffset(commitLogOffset);
         message.setStoreSize(bytes);
         if (!key.isEmpty()) {
             MessageAccessor.putProperty(message, MessageConst.PROPERTY_UNIQ_CLIENT_MESSAGE_ID_KEYIDX, key);

@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.rocketmq.common.message.MessageAccessor;
 import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
@@ -196,7 +197,12 @@ final class DuplicateCheckTest {
                 Duration.ofMinutes(1));
 
         assertThat(done(patient.find(
-                        new TopicQueues(List.of(), List.of()), Map.of(broker, Optional.empty()), "parent", 0, "key")))
+                        new TopicQueues(List.of(), List.of()),
+                        Map.of(broker, Optional.empty()),
+                        "parent",
+                        0,
+                        "key",
+                        StartPoint.EARLIEST)))
                 .isEmpty();
     }
 
@@ -232,6 +238,17 @@ final class DuplicateCheckTest {
         assertThat(check(broker, List.of(new QueueAddress(broker, "parent", 0))))
                 .isEmpty();
         assertThat(server.asked()).contains(RequestCode.GET_MAX_OFFSET);
+    }
+
+    @Test
+    void findsAMessageFarBeforeTheEndOfAQueueWithoutAnIndex() throws Exception {
+        server.reports(Map.of("commitLogMaxOffset", "100000", "bootTimestamp", "1"), "messageIndexEnable=false");
+        Broker broker = start();
+        server.hasOneMessage("key", 7, 2 * UnindexedKeys.RANGE + 1);
+
+        assertThat(check(broker, List.of(new QueueAddress(broker, "parent", 0))))
+                .map(Outgoing.Stored::position)
+                .contains(7L);
     }
 
     @Test
@@ -325,7 +342,12 @@ final class DuplicateCheckTest {
         DuplicateCheck duplicates = new DuplicateCheck(
                 cluster.calls(), cluster.commitLogs()::refreshProgress, recording, meters, Duration.ofSeconds(3));
         return done(duplicates.find(
-                new TopicQueues(readable, List.of()), Map.of(broker, Optional.empty()), "parent", 0, "key"));
+                new TopicQueues(readable, List.of()),
+                Map.of(broker, Optional.empty()),
+                "parent",
+                0,
+                "key",
+                StartPoint.EARLIEST));
     }
 
     private static <T> T done(CompletionStage<T> stage) throws Exception {

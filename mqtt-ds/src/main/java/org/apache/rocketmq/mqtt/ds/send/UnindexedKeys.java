@@ -19,14 +19,17 @@ import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 
 /**
- * Finds keys among the last messages that a queue got before its master started, which the master's index lacks after a
- * crash, or before it was elected, which the index lacks if the log was cut. These messages never change, so those that the
- * index may lack are read once, and a hash of each key is kept. Any thread.
+ * Finds keys that the index of a broker may lack: among the last messages that a queue got before its master started or was
+ * elected, and among all messages if there is no index. These messages never change, so they are read once, and a hash of
+ * each key is kept. Any thread.
  */
-final class KeysBeforeStart {
+final class UnindexedKeys {
+
+    /** The messages of one reading. */
+    static final int RANGE = 20_000;
 
     /** With 80 KB for each reading, at most 20 MB. Beyond it, the one that was not used for longest is dropped. */
-    static final int MOST_QUEUES = 256;
+    static final int MOST_READINGS = 256;
 
     private static final int MAX_MESSAGES_PER_PULL = 32;
 
@@ -40,9 +43,13 @@ final class KeysBeforeStart {
     /** In the order of their last use. Only the owner uses them. */
     private final Map<Subject, Reading> readings = new LinkedHashMap<>(16, 0.75f, true);
 
-    private record Subject(QueueAddress queue, boolean isElection) {}
+    /** @param range the offset behind its messages, or one of the constants */
+    private record Subject(QueueAddress queue, long range) {
+        static final long BEFORE_START = -1;
+        static final long BEFORE_ELECTION = -2;
+    }
 
-    /** @param start the boot time, or the epoch of an election */
+    /** @param start the boot time, the epoch of an election, or the commit-log offset of the last message */
     private record Reading(long start, long logGeneration, CompletableFuture<Hashes> hashes) {
 
         boolean serves(Reading wanted) {
@@ -59,7 +66,7 @@ final class KeysBeforeStart {
         private volatile boolean isRestIndexed;
 
         Hashes(long to) {
-            this.from = Math.max(0, to - DuplicateCheck.MOST_SCANNED);
+            this.from = Math.max(0, to - RANGE);
             this.values = new int[(int) (to - from)];
         }
 
@@ -85,7 +92,7 @@ final class KeysBeforeStart {
         }
     }
 
-    KeysBeforeStart(KeyScanner.Source source, KeyScanner scanner, Executor owner) {
+    UnindexedKeys(KeyScanner.Source source, KeyScanner scanner, Executor owner) {
         this.owner = owner;
         this.source = source;
         this.scanner = scanner;
@@ -98,7 +105,7 @@ final class KeysBeforeStart {
      */
     CompletionStage<Optional<Long>> find(
             QueueAddress queue, String key, long bootMillis, IndexCoverage index, Supplier<CompletionStage<Long>> end) {
-        return Stages.start(() -> hashesOf(new Subject(queue, false), bootMillis, index, end), owner)
+        return Stages.start(() -> hashesOf(new Subject(queue, Subject.BEFORE_START), bootMillis, index, end), owner)
                 .thenCompose(hashes -> find(queue, key, hashes, hashes.from));
     }
 
@@ -109,7 +116,7 @@ final class KeysBeforeStart {
      */
     CompletionStage<Optional<Long>> findAfterCut(
             QueueAddress queue, String key, long epoch, IndexCoverage index, Supplier<CompletionStage<Long>> end) {
-        return Stages.start(() -> hashesOf(new Subject(queue, true), epoch, index, end), owner)
+        return Stages.start(() -> hashesOf(new Subject(queue, Subject.BEFORE_ELECTION), epoch, index, end), owner)
                 .thenCompose(hashes -> find(queue, key, hashes, hashes.from)
                         .thenCompose(found -> found.isPresent() || hashes.isRestIndexed
                                 ? CompletableFuture.completedStage(found)
@@ -130,12 +137,52 @@ final class KeysBeforeStart {
                             }
                             // The next search reads up to the new end.
                             readings.computeIfPresent(
-                                    new Subject(queue, true),
+                                    new Subject(queue, Subject.BEFORE_ELECTION),
                                     (same, reading) -> reading.hashes().isDone() ? null : reading);
-                            return scanner.find(
-                                    queue, key, Math.max(hashes.to(), to - DuplicateCheck.MOST_SCANNED), to);
+                            return scanner.find(queue, key, Math.max(hashes.to(), to - RANGE), to);
                         },
                         owner);
+    }
+
+    /**
+     * For a master that keeps no index, or does not tell it. Goes back from the end of the queue until the messages are too
+     * old, have expired, or are in the index.
+     *
+     * @param since a log position; the message is not before it
+     */
+    CompletionStage<Optional<Long>> findWithoutIndex(
+            QueueAddress queue, String key, long since, IndexCoverage index, long end) {
+        long to = end - end % RANGE;
+        return scanner.find(queue, key, to, end)
+                .thenCompose(found -> found.isPresent()
+                        ? CompletableFuture.completedStage(found)
+                        : findBefore(queue, key, since, index, to));
+    }
+
+    /** The last message identifies a range: a topic that was created again has other messages at the same offsets. */
+    private CompletionStage<Optional<Long>> findBefore(
+            QueueAddress queue, String key, long since, IndexCoverage index, long to) {
+        if (to == 0) {
+            return CompletableFuture.completedStage(Optional.empty());
+        }
+        return source.pull(queue, PullFilter.ALL, to - 1, 1).thenCompose(pulled -> {
+            long last =
+                    pulled.messages().isEmpty() ? -1 : pulled.messages().get(0).getCommitLogOffset();
+            if (to <= pulled.min() || (last >= 0 && queue.broker().positionOf(last) < since)) {
+                return CompletableFuture.completedStage(Optional.empty());
+            }
+            return Stages.start(
+                            () -> hashesOf(
+                                    new Subject(queue, to), last, index, () -> CompletableFuture.completedStage(to)),
+                            owner)
+                    .thenCompose(hashes -> find(queue, key, hashes, hashes.from))
+                    .thenCompose(found -> found.isPresent()
+                            ? CompletableFuture.completedStage(found)
+                            : index.logOffsetIfIndexed(queue, to - RANGE)
+                                    .thenCompose(first -> first.isPresent()
+                                            ? CompletableFuture.completedStage(found)
+                                            : findBefore(queue, key, since, index, to - RANGE)));
+        });
     }
 
     /** Reads each message with the same hash, since other keys can have it, too. */
@@ -159,7 +206,7 @@ final class KeysBeforeStart {
             return known.hashes();
         }
         readings.put(subject, fresh);
-        if (readings.size() > MOST_QUEUES) {
+        if (readings.size() > MOST_READINGS) {
             readings.remove(readings.keySet().iterator().next());
         }
         CompletionStage<Hashes> unused = CompletableFuture.completedFuture(end)

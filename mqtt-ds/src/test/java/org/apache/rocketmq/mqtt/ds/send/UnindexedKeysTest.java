@@ -19,15 +19,15 @@ import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.junit.jupiter.api.Test;
 
-final class KeysBeforeStartTest {
+final class UnindexedKeysTest {
 
     private final Broker broker = Brokers.knownTo(1_000_000);
     private final QueueAddress queue = new QueueAddress(broker, "t", 0);
     private final List<String> stored =
             new ArrayList<>(IntStream.range(0, 100).mapToObj(i -> "k" + i).toList());
     private final List<Long> pulls = new ArrayList<>();
-    private final KeysBeforeStart keys =
-            new KeysBeforeStart(this::pull, new KeyScanner(this::pull, Runnable::run), Runnable::run);
+    private final UnindexedKeys keys =
+            new UnindexedKeys(this::pull, new KeyScanner(this::pull, Runnable::run), Runnable::run);
     private boolean fails;
     private long logFileBytes;
     private LongPredicate isIndexed = offset -> false;
@@ -100,9 +100,44 @@ final class KeysBeforeStartTest {
 
     @Test
     void readsOnlyTheLastMessages() {
-        IntStream.range(0, DuplicateCheck.MOST_SCANNED - 1).forEach(i -> stored.add("later" + i));
+        IntStream.range(0, UnindexedKeys.RANGE - 1).forEach(i -> stored.add("later" + i));
         assertThat(find(queue, "k99", 1)).isCompletedWithValue(Optional.of(99L));
         assertThat(pulls).first().isEqualTo(99L);
+    }
+
+    @Test
+    void readsAWholeQueueWithoutAnIndexOnce() {
+        fillThreeRanges();
+        assertThat(findWithoutIndex("k7", 0)).isCompletedWithValue(Optional.of(7L));
+
+        pulls.clear();
+        assertThat(findWithoutIndex("new", 0)).isCompletedWithValue(Optional.empty());
+        assertThat(pulls).as("the end, and two messages of each range").hasSize(7);
+    }
+
+    @Test
+    void readsNoRangeBeforeTheFirstSend() {
+        fillThreeRanges();
+        assertThat(findWithoutIndex("k39999", 39_999)).isCompletedWithValue(Optional.of(39_999L));
+        assertThat(findWithoutIndex("new", 39_999)).isCompletedWithValue(Optional.empty());
+        assertThat(pulls).allMatch(offset -> offset >= 19_999);
+    }
+
+    @Test
+    void leavesEarlierRangesToAnIndexThatTheBrokerDoesNotTellOf() {
+        fillThreeRanges();
+        isIndexed = offset -> true;
+        assertThat(findWithoutIndex("new", 0)).isCompletedWithValue(Optional.empty());
+        assertThat(pulls).allMatch(offset -> offset >= 40_000);
+    }
+
+    private void fillThreeRanges() {
+        IntStream.rangeClosed(100, 3 * UnindexedKeys.RANGE).forEach(i -> stored.add("k" + i));
+    }
+
+    private CompletableFuture<Optional<Long>> findWithoutIndex(String key, long since) {
+        IndexCoverage index = new IndexCoverage(this::pull, this::findInIndex, 0, List.of());
+        return keys.findWithoutIndex(queue, key, since, index, stored.size()).toCompletableFuture();
     }
 
     @Test
@@ -119,7 +154,7 @@ final class KeysBeforeStartTest {
 
     @Test
     void dropsTheQueueThatWasNotSearchedForLongest() {
-        for (int id = 0; id <= KeysBeforeStart.MOST_QUEUES; id++) {
+        for (int id = 0; id <= UnindexedKeys.MOST_READINGS; id++) {
             assertThat(find(new QueueAddress(broker, "t", id), "new", 1)).isCompleted();
         }
         pulls.clear();
