@@ -132,26 +132,13 @@ final class ConsumeQueueReader {
         long at = Broker.uncounted(saved);
         if (changed != Broker.NOWHERE) {
             long copied = Math.min(at, recent.firstWithLostCopy(queue.broker()::isOfEarlierGeneration));
-            return source.end()
-                    .thenCompose(end -> firstAtOrAfter(changed, end))
+            return source.firstAtOrAfter(changed)
                     .thenApply(first -> new Found(Math.min(copied, first.offset()), first.end()));
         }
         return source.end()
                 .thenCompose(end -> at <= end
                         ? CompletableFuture.completedStage(new Found(at, end))
-                        : firstAtOrAfter(start, end)); // the topic was deleted and created again
-    }
-
-    /** A slave that is behind would lead the reader back to messages that it has handled. */
-    private CompletionStage<Found> firstAtOrAfter(long position, long endAtMaster) {
-        return source.firstAtOrAfter(position).thenApply(first -> {
-            if (first.end() < endAtMaster) {
-                throw new GatewayException(
-                        Category.RETRY,
-                        queue + " ends at " + first.end() + " (expected: " + endAtMaster + " or later)");
-            }
-            return first;
-        });
+                        : source.firstAtOrAfter(start)); // the topic was deleted and created again
     }
 
     /** Whether the broker lost part of its commit log since the offset was found: offsets may have changed. */

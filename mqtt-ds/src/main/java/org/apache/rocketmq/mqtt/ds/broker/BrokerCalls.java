@@ -250,6 +250,11 @@ public final class BrokerCalls {
         return endAt(queue, queue.broker().forPulls());
     }
 
+    /** Like {@link #readableEnd}, but only the master is asked. */
+    public CompletionStage<Long> endAtMaster(QueueAddress queue) {
+        return endAt(queue, queue.broker().master());
+    }
+
     /** The version of a slave is not known. */
     private CompletionStage<Long> endAt(QueueAddress queue, Replica server) {
         return !server.isMaster() || queue.broker().capabilities().createsQueuesWhenAsked()
@@ -322,7 +327,7 @@ public final class BrokerCalls {
         LightQueueBudget budget = queue.broker().lightQueues.budget();
         return budget != null && budget.stopsReads()
                 ? queueExists(queue)
-                : endAt(queue, queue.broker().master()).thenApply(end -> end > 0);
+                : endAtMaster(queue).thenApply(end -> end > 0);
     }
 
     /** The offset of the first message stored at or after a time of the broker's clock; near the end if none. */

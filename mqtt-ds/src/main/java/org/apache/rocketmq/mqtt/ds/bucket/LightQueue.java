@@ -116,10 +116,15 @@ public final class LightQueue {
                 merged -> CompletableFuture.completedStage(LogPositions.UNKNOWN));
     }
 
-    /** The offset of the first entry at or after a log position; the end of the queue if there is none. */
+    /**
+     * The offset of the first entry at or after a log position; the end of the queue if there is none. That can be the end
+     * of a slave, so readers skip entries before the position.
+     */
     public CompletionStage<Found> locate(long position) {
         return ask(
-                () -> new QueueOffsetSearch(calls, own, position).run(), Found::end, merged -> merged.locate(position));
+                () -> calls.readableEnd(own).thenCompose(new QueueOffsetSearch(calls, own, position)::runBefore),
+                Found::end,
+                merged -> merged.locate(position));
     }
 
     /** The offset behind the last entry. Only the master is asked: a slave could name one that is too low. */

@@ -146,23 +146,6 @@ final class ConsumeQueueReaderTest {
     }
 
     @Test
-    void doesNotGoBackToTheEndOfASlaveThatIsBehind() {
-        store("a", "b", "c", "d");
-        checkpoints.open("h", address).set(broker.counted(2));
-        Brokers.endsAt(broker, queue.commitLogEnd());
-        queue.lose(1);
-        Brokers.endsAt(broker, queue.commitLogEnd());
-        queue.endAtSlave = 1;
-        ConsumeQueueReader reader = started();
-        assertThat(handled).isEmpty();
-
-        queue.endAtSlave = Integer.MAX_VALUE;
-        delayed.run();
-        assertThat(handled).containsExactly("c");
-        assertThat(reader.close().toCompletableFuture()).isCompleted();
-    }
-
-    @Test
     void doesNotMoveTheCheckpointForMessagesOfAnEarlierLogGeneration() {
         CompletableFuture<Void> slow = new CompletableFuture<>();
         waits.put("a", slow);

@@ -27,7 +27,6 @@ final class FakeConsumeQueue implements ConsumeQueue {
     final Queue<PullResponse> answers = new ArrayDeque<>(); // returned first
     int pulls;
     int mostPerPull = Integer.MAX_VALUE;
-    int endAtSlave = Integer.MAX_VALUE; // searches see only the messages before it
     private final Broker broker;
     private long commitLogEnd;
 
@@ -108,11 +107,9 @@ final class FakeConsumeQueue implements ConsumeQueue {
 
     @Override
     public CompletionStage<Found> firstAtOrAfter(long position) {
-        int end = Math.min(endAtSlave, messages.size());
         long offset = messages.stream()
-                .limit(end)
                 .filter(message -> broker.positionOf(message.getCommitLogOffset()) < position)
                 .count();
-        return CompletableFuture.completedStage(new Found(offset, end));
+        return CompletableFuture.completedStage(new Found(offset, messages.size()));
     }
 }

@@ -123,6 +123,30 @@ final class LightQueueCallsTest {
     }
 
     @Test
+    void takesTheEndForASearchOnlyFromTheMaster() {
+        Brokers.leaveOut(broker);
+        lacksQueues(slave);
+        master.answers(RequestCode.GET_MAX_OFFSET, request -> ScriptedServer.code(ResponseCode.SYSTEM_BUSY, "busy"))
+                .answers(
+                        RequestCode.QUERY_CONSUME_QUEUE,
+                        request -> ScriptedServer.code(ResponseCode.SYSTEM_BUSY, "busy"));
+
+        assertThatThrownBy(
+                        () -> done(new QueueOffsetSearch(calls, QueueAddress.ofLightQueue(broker, QUEUE), 100).run()))
+                .hasMessageContaining("busy");
+    }
+
+    @Test
+    void takesNoMessageThatASlaveLacksForALaterOne() {
+        Brokers.leaveOut(broker);
+        slave.hasEmptyQueues();
+
+        assertThatThrownBy(() ->
+                        done(new QueueOffsetSearch(calls, QueueAddress.ofLightQueue(broker, QUEUE), 100).runBefore(1)))
+                .hasMessageContaining("ends at 0 at a slave");
+    }
+
+    @Test
     void doesNotCreateAMissingQueueAtASlave() throws Exception {
         Brokers.leaveOut(broker);
         lacksQueues(slave);

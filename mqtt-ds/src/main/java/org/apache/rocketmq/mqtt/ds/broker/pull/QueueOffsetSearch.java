@@ -4,6 +4,8 @@ package org.apache.rocketmq.mqtt.ds.broker.pull;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.common.MixAll;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
 import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
@@ -32,12 +34,15 @@ public record QueueOffsetSearch(BrokerCalls calls, QueueAddress queue, long mark
         }
     }
 
-    /** Finds the first message at or after the mark; the end of the queue if there is none, 0 if there is no queue. */
+    /**
+     * Finds the first message at or after the mark; the end of the queue if there is none, 0 if there is no queue. Fails
+     * with RETRY without the master: the end of a slave that is behind would lead back to earlier messages.
+     */
     public CompletionStage<Found> run() {
-        return calls.readableEnd(queue).thenCompose(this::runBefore);
+        return calls.endAtMaster(queue).thenCompose(this::runBefore);
     }
 
-    /** The same for a queue whose end is known. */
+    /** The same up to a known end. If it is that of a slave, the caller must skip later messages before the mark. */
     public CompletionStage<Found> runBefore(long end) {
         return stepBack(end, end, 1);
     }
@@ -83,6 +88,11 @@ public record QueueOffsetSearch(BrokerCalls calls, QueueAddress queue, long mark
     private CompletionStage<Long> positionAfterPulled(long offset) {
         return calls.pull(queue, PullFilter.ALL, offset, 1, 0).thenApply(pulled -> {
             if (pulled.messages().isEmpty()) {
+                if (pulled.max() <= offset && !queue.broker().answers()) {
+                    throw new GatewayException(
+                            Category.RETRY,
+                            queue + " ends at " + pulled.max() + " at a slave (expected: > " + offset + ")");
+                }
                 // Expired messages are before all others.
                 return offset < pulled.min() || pulled.next() > offset ? mark : Broker.NOWHERE;
             }
