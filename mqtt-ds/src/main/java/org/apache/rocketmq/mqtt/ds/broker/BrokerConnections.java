@@ -264,7 +264,11 @@ final class BrokerConnections {
 
     /** Completes if a server answers a request that costs it next to nothing, with any code. */
     CompletionStage<?> ping(String address) {
+        return ping(address, PING_MILLIS);
+    }
+
+    CompletionStage<?> ping(String address, long timeoutMillis) {
         CommandCustomHeader header = RequestHeaders.maxOffset(TopicValidator.AUTO_CREATE_TOPIC_KEY_TOPIC, 0);
-        return pulls.call(address, RequestCode.GET_MAX_OFFSET, header, null, PING_MILLIS);
+        return pulls.call(address, RequestCode.GET_MAX_OFFSET, header, null, timeoutMillis);
     }
 }

@@ -90,6 +90,13 @@ final class BrokerTable {
                 .toList();
     }
 
+    /** The masters that are not listed, but would still register in time if they run. */
+    List<Broker> recentlyMissing() {
+        return brokers.values().stream()
+                .filter(broker -> broker.isMissing() && broker.nanosSinceListed() < REGISTRATION_NANOS)
+                .toList();
+    }
+
     Collection<Broker> all() {
         return brokers.values();
     }

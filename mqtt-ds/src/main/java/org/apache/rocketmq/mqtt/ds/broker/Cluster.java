@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.Stream;
 import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
@@ -71,8 +71,8 @@ public final class Cluster implements AutoCloseable {
     private final BrokerListeners listener = new BrokerListeners();
     private volatile boolean nameServerAnswers;
 
-    /** When {@link #start} last found no broker; null if it never did. */
-    private volatile @Nullable Long noBrokerAtNanos;
+    /** The brokers that {@link #start} waits for, with their addresses. */
+    private volatile List<String> unregistered = List.of();
 
     private volatile @Nullable RepeatingTask refreshing;
     private volatile @Nullable RepeatingTask saving;
@@ -176,7 +176,8 @@ public final class Cluster implements AutoCloseable {
         return store.load().thenCompose(loaded -> {
             brokers.restore();
             return missing.load()
-                    .thenCompose(known -> new Retry(CONNECT_PAUSES, scheduler::after).run(failures -> connect()))
+                    .thenCompose(known -> new Retry(CONNECT_PAUSES, scheduler::after)
+                            .run(failures -> connect().thenCompose(done -> requireRegistrations())))
                     .thenRun(() -> {
                         refreshing = scheduler.every(refreshMillis, this::refreshInBackground);
                         saving = scheduler.every(SAVE_MILLIS, commitLogs::save);
@@ -187,12 +188,9 @@ public final class Cluster implements AutoCloseable {
     private CompletionStage<Void> connect() {
         return refresh().handle((done, fault) -> {
             if (isReachable()) { // even if a broker did not answer
-                if (awaitsRegistrations()) {
-                    throw new GatewayException(Category.RETRY, "brokers of the last run are not listed yet");
-                }
                 return null;
             }
-            noBrokerAtNanos = host().nanos();
+            unregistered = List.of();
             if (fault != null && GatewayException.of(fault).category() == Category.FATAL) {
                 throw GatewayException.of(fault);
             }
@@ -202,14 +200,27 @@ public final class Cluster implements AutoCloseable {
     }
 
     /**
-     * Brokers register with a new name server one after another. The topics of a late one would move and lose their order,
-     * so it has as long as a silent broker before it counts as failed.
+     * Brokers register with a new name server one after another, and the topics of a late one would move and lose their
+     * order. So this fails with RETRY while an unlisted master answers at its last address.
      */
-    private boolean awaitsRegistrations() {
-        Long since = noBrokerAtNanos;
-        return since != null
-                && host().nanos() - since < TimeUnit.MILLISECONDS.toNanos(AsyncRemotingClient.TIMEOUT_MILLIS)
-                && brokers.all().stream().anyMatch(Broker::isMissing);
+    private CompletionStage<Void> requireRegistrations() {
+        Set<String> running = new ConcurrentSkipListSet<>();
+        List<CompletionStage<Boolean>> pings = new ArrayList<>();
+        for (Broker broker : brokers.recentlyMissing()) {
+            for (String address : missing.lastAddresses(broker)) {
+                if (broker.slaves().stream().noneMatch(slave -> slave.address().equals(address))) {
+                    pings.add(calls.connections
+                            .ping(address, AsyncRemotingClient.TIMEOUT_MILLIS)
+                            .handle((answer, fault) -> fault == null && running.add(broker.name() + '@' + address)));
+                }
+            }
+        }
+        return Stages.all(pings).thenRun(() -> {
+            unregistered = List.copyOf(running);
+            if (!running.isEmpty()) {
+                throw new GatewayException(Category.RETRY, describeProblem());
+            }
+        });
     }
 
     /**
@@ -253,8 +264,13 @@ public final class Cluster implements AutoCloseable {
 
     /** Why {@link #start} has not completed, for the operator. */
     public String describeProblem() {
+        List<String> late = unregistered;
+        String problem = late.isEmpty()
+                ? choice.describeProblem()
+                : "does not list " + String.join(", ", late)
+                        + " (expected: a running broker registers within a minute)";
         return "name server " + String.join(";", nameServers)
-                + (nameServerAnswers ? ": " + choice.describeProblem() : ": does not answer");
+                + (nameServerAnswers ? ": " + problem : ": does not answer");
     }
 
     private void refreshInBackground() {

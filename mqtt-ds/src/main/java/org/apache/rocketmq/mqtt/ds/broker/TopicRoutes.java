@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.common.constant.PermName;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerAdmin.TopicType;
@@ -152,9 +153,12 @@ public final class TopicRoutes {
         return last == null || last.contains(topic);
     }
 
-    /** The queues of a topic; empty if the gateway's cluster does not have the topic. */
+    /**
+     * The queues of a topic; empty if the gateway's cluster does not have the topic. Fails with RETRY if a broker that has
+     * it must still register with a restarted name server: its topics would move, and lose their order.
+     */
     public CompletionStage<Optional<TopicQueues>> queues(String topic) {
-        return nameServer.route(topic).thenCompose(route -> {
+        return completeRoute(topic).thenCompose(route -> {
             if (route.isEmpty() || isForeign(route.get())) {
                 types.remove(topic); // a new topic with this name can have another type
                 return CompletableFuture.completedStage(Optional.empty());
@@ -162,6 +166,39 @@ public final class TopicRoutes {
             return learnBrokers(route.get())
                     .thenCompose(
                             found -> lookUpType(topic, found).thenApply(known -> Optional.of(queuesOf(topic, found))));
+        });
+    }
+
+    /** Only a route that follows the list of brokers has all listed ones. */
+    private CompletionStage<Optional<TopicRouteData>> completeRoute(String topic) {
+        return nameServer.route(topic).thenCompose(route -> {
+            if (route.isEmpty()
+                    || brokers.all().stream().noneMatch(broker -> broker.answers() && lacks(route.get(), broker))) {
+                return CompletableFuture.completedStage(route);
+            }
+            return nameServer
+                    .members()
+                    .thenCompose(members -> Stages.all(brokers.recentlyListed(members.servers()).stream()
+                            .filter(broker -> lacks(route.get(), broker))
+                            .map(broker -> requireNoTopic(broker, topic))
+                            .toList()))
+                    .thenCompose(done -> nameServer.route(topic));
+        });
+    }
+
+    private static boolean lacks(TopicRouteData route, Broker broker) {
+        return route.getQueueDatas().stream()
+                .noneMatch(data -> data.getBrokerName().equals(broker.name()));
+    }
+
+    private CompletionStage<Void> requireNoTopic(Broker unlisted, String topic) {
+        return admin.hasTopic(unlisted, topic).handle((has, fault) -> {
+            if (fault == null ? has : unlisted.answers()) {
+                throw new GatewayException(
+                        Category.RETRY,
+                        "topic " + topic + ": " + unlisted + " is not yet registered with the name server");
+            }
+            return null;
         });
     }
 

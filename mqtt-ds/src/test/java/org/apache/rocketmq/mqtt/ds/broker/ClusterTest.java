@@ -194,18 +194,55 @@ final class ClusterTest {
         Map<String, String> both = Map.of("broker-a", known.address(), "broker-b", learned.address());
         names.lists(both);
         done(cluster.start(60_000));
-        names.lists(Map.of());
+        await().until(() -> !done(metadata.load("broker/broker-a/address/")).isEmpty());
+        known.queuesEndAt(0);
+        names.lists(Map.of("broker-b", learned.address()));
         try (Cluster restarted =
                 new Cluster(List.of(names.address()), TestSettings.OPEN, metadata, scheduler, new CountingMeters())) {
             CompletionStage<Void> started = restarted.start(60_000);
-            await().until(() -> restarted.describeProblem().contains("knows no broker"));
-            names.lists(Map.of("broker-b", learned.address()));
-            await().until(restarted::isReachable);
+            await().until(() -> restarted.describeProblem().contains("does not list broker-a@" + known.address()));
+            assertThat(started).isNotDone();
             names.lists(both);
 
             done(started);
             assertThat(restarted.masters()).extracting(Broker::name).containsExactlyInAnyOrder("broker-a", "broker-b");
         }
+    }
+
+    @Test
+    void startsWithoutAnUnlistedBrokerThatDoesNotAnswer() throws Exception {
+        names.lists(Map.of("broker-a", known.address(), "broker-b", learned.address()));
+        done(cluster.start(60_000));
+        names.lists(Map.of("broker-b", learned.address()));
+        try (Cluster restarted =
+                new Cluster(List.of(names.address()), TestSettings.OPEN, metadata, scheduler, new CountingMeters())) {
+            done(restarted.start(60_000));
+            assertThat(restarted.masters()).extracting(Broker::name).containsExactly("broker-b");
+        }
+    }
+
+    @Test
+    void storesOnlyTheLastAddressOfAMaster() throws Exception {
+        done(cluster.start(60_000));
+        names.lists(Map.of("broker-a", learned.address()));
+        done(cluster.refresh());
+
+        assertThat(done(metadata.load("broker/broker-a/address/")))
+                .containsOnlyKeys("broker/broker-a/address/" + learned.address());
+    }
+
+    @Test
+    void usesNoRouteThatLacksABrokerWhichMustStillRegister() throws Exception {
+        names.lists(Map.of("broker-a", known.address(), "broker-b", learned.address()));
+        done(cluster.start(60_000));
+        names.lists(Map.of("broker-b", learned.address()));
+
+        known.answers(RequestCode.GET_TOPIC_STATS_INFO, request -> ScriptedServer.code(ResponseCode.SUCCESS, ""));
+        assertThatThrownBy(() -> done(cluster.routes().queues(TOPIC))).hasMessageContaining("not yet registered");
+
+        known.answers(
+                RequestCode.GET_TOPIC_STATS_INFO, request -> ScriptedServer.code(ResponseCode.TOPIC_NOT_EXIST, ""));
+        assertThat(done(cluster.routes().queues(TOPIC))).isPresent();
     }
 
     private static Host aheadBy(AtomicLong nanos) {
