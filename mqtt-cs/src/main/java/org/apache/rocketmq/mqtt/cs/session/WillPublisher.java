@@ -268,7 +268,10 @@ public final class WillPublisher {
         return Retry.on(loop, PAUSES)
                 .run(failures -> failures == 0
                         ? storeIfDue(will, message, attempts.apply(0))
-                        : repeats.run(loop, () -> storeIfDue(will, message, attempts.apply(failures))))
+                        : repeats.run(
+                                message.topic().firstLevel(),
+                                loop,
+                                () -> storeIfDue(will, message, attempts.apply(failures))))
                 .exceptionallyCompose(fault -> {
                     if (GatewayException.of(fault).category() == Category.RETRY) {
                         return CompletableFuture.failedStage(fault); // this node stops, and another one publishes it

@@ -4,6 +4,8 @@ package org.apache.rocketmq.mqtt.cs.session;
 import io.netty.util.concurrent.EventExecutor;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
@@ -13,7 +15,9 @@ import org.apache.rocketmq.mqtt.cs.PortCall;
 
 /**
  * Limits how many wills of this node are tried again. Each attempt asks the metadata and searches a broker, and a whole
- * fleet can be due while that broker is away. A will has at most one waiting attempt. Safe for any thread.
+ * fleet can be due while that broker is away. The first levels of topics, which choose the broker, are served in
+ * rotation, so that one that cannot be stored does not hold the others back. A will has at most one waiting attempt. Safe
+ * for any thread.
  */
 final class WillRepeats {
 
@@ -23,7 +27,7 @@ final class WillRepeats {
     private final Duration pause;
 
     // guarded by this
-    private final ArrayDeque<CompletableFuture<Void>> waiting = new ArrayDeque<>();
+    private final Map<String, ArrayDeque<CompletableFuture<Void>>> waiting = new LinkedHashMap<>();
     private int running;
 
     /** @param pause how long a failed attempt still counts */
@@ -31,23 +35,25 @@ final class WillRepeats {
         this.pause = pause;
     }
 
-    <T> CompletionStage<T> run(EventExecutor loop, Supplier<CompletionStage<T>> attempt) {
-        return admit().thenComposeAsync(admitted -> attempt.get(), loop).whenComplete((result, fault) -> {
-            if (fault == null) {
-                PortCall.execute(loop, this::release);
-            } else if (!loop.isShuttingDown()) {
-                Future<?> unused = loop.schedule(this::release, pause.toNanos(), TimeUnit.NANOSECONDS);
-            }
-        });
+    <T> CompletionStage<T> run(String firstLevel, EventExecutor loop, Supplier<CompletionStage<T>> attempt) {
+        return admit(firstLevel)
+                .thenComposeAsync(admitted -> attempt.get(), loop)
+                .whenComplete((result, fault) -> {
+                    if (fault == null) {
+                        PortCall.execute(loop, this::release);
+                    } else if (!loop.isShuttingDown()) {
+                        Future<?> unused = loop.schedule(this::release, pause.toNanos(), TimeUnit.NANOSECONDS);
+                    }
+                });
     }
 
-    private synchronized CompletionStage<Void> admit() {
+    private synchronized CompletionStage<Void> admit(String firstLevel) {
         CompletableFuture<Void> admitted = new CompletableFuture<>();
         if (running < MOST) {
             running++;
             admitted.complete(null);
         } else {
-            waiting.add(admitted);
+            waiting.computeIfAbsent(firstLevel, first -> new ArrayDeque<>(1)).add(admitted);
         }
         return admitted;
     }
@@ -55,10 +61,18 @@ final class WillRepeats {
     private void release() {
         CompletableFuture<Void> next;
         synchronized (this) {
-            next = waiting.poll();
-            if (next == null) {
+            if (waiting.isEmpty()) {
                 running--;
                 return;
+            }
+            Map.Entry<String, ArrayDeque<CompletableFuture<Void>>> first =
+                    waiting.entrySet().iterator().next();
+            String firstLevel = first.getKey();
+            ArrayDeque<CompletableFuture<Void>> ofLevel = first.getValue();
+            next = ofLevel.remove();
+            waiting.remove(firstLevel);
+            if (!ofLevel.isEmpty()) {
+                waiting.put(firstLevel, ofLevel);
             }
         }
         next.complete(null);
