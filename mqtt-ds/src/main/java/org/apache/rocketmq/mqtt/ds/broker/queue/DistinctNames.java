@@ -2,11 +2,12 @@
 package org.apache.rocketmq.mqtt.ds.broker.queue;
 
 import java.util.concurrent.atomic.AtomicLongArray;
+import org.apache.rocketmq.mqtt.common.runtime.AtomicValue;
 
 /**
  * Estimates how many different names were added, in fixed memory: a HyperLogLog (Flajolet et al., 2007). Its registers
  * are packed into words that fit bookmarks, and merging the words of another gateway counts no name twice. The hash and
- * the layout are a stored format. Thread-safe; only a name that raises a register takes the lock.
+ * the layout are a stored format. Thread-safe.
  */
 public final class DistinctNames {
 
@@ -17,17 +18,17 @@ public final class DistinctNames {
     private final int indexBits;
     private final int registers;
     private final AtomicLongArray words;
-    private double sum; // of 2^-rank of all registers
-    private int empty;
-    private volatile long estimate;
+    private final AtomicValue<Totals> totals;
+
+    /** @param sum of 2^-rank of all registers */
+    private record Totals(double sum, int empty, long estimate) {}
 
     /** @param indexBits 12 gives a standard error of 1.6 %, and 8 one of 6.5 % */
     DistinctNames(int indexBits) {
         this.indexBits = indexBits;
         this.registers = 1 << indexBits;
         this.words = new AtomicLongArray((registers + REGISTERS_IN_WORD - 1) / REGISTERS_IN_WORD);
-        this.sum = registers;
-        this.empty = registers;
+        this.totals = new AtomicValue<>(new Totals(registers, registers, 0));
     }
 
     /** FNV-1a of a part of an ASCII text, mixed as in SplitMix64. */
@@ -57,20 +58,25 @@ public final class DistinctNames {
         }
     }
 
-    private synchronized boolean raise(int register, int rank) {
-        long word = words.get(register / REGISTERS_IN_WORD);
-        int before = rankOf(register, word);
+    private boolean raise(int register, int rank) {
+        int before = rankOf(
+                register,
+                words.getAndUpdate(
+                        register / REGISTERS_IN_WORD,
+                        word -> word + ((long) Math.max(0, rank - rankOf(register, word)) << shiftOf(register))));
         if (rank <= before) {
             return false;
         }
-        words.set(register / REGISTERS_IN_WORD, word + ((long) (rank - before) << shiftOf(register)));
-        sum += Math.scalb(1.0, -rank) - Math.scalb(1.0, -before);
-        empty -= before == 0 ? 1 : 0;
-        // The method overestimates small numbers, which the share of empty registers tells better.
+        totals.update(now -> totalsOf(
+                now.sum() + Math.scalb(1.0, -rank) - Math.scalb(1.0, -before), now.empty() - (before == 0 ? 1 : 0)));
+        return true;
+    }
+
+    /** The method overestimates small numbers, which the share of empty registers tells better. */
+    private Totals totalsOf(double sum, int empty) {
         double few = empty == 0 ? Double.MAX_VALUE : registers * Math.log((double) registers / empty);
         double many = 0.7213 / (1 + 1.079 / registers) * registers * registers / sum;
-        estimate = Math.round(few <= 3.0 * registers ? few : Math.max(many, 3.0 * registers));
-        return true;
+        return new Totals(sum, empty, Math.round(few <= 3.0 * registers ? few : Math.max(many, 3.0 * registers)));
     }
 
     private static int rankOf(int register, long word) {
@@ -83,7 +89,7 @@ public final class DistinctNames {
 
     /** Never falls. */
     long estimate() {
-        return estimate;
+        return totals.get().estimate();
     }
 
     int wordCount() {
