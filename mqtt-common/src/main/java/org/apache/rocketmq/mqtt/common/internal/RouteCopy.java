@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.common.internal;
 
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.jspecify.annotations.Nullable;
 
@@ -39,4 +40,11 @@ public interface RouteCopy {
 
     /** Asks the metadata whether a run of a node has lost its lease. Fails with RETRY. */
     CompletionStage<Boolean> hasEnded(String node, long run);
+
+    /**
+     * Keeps the filters that the metadata deletes with the lease of a node, for as long as that node passes a test.
+     *
+     * @param mayServeClients is asked about names of nodes, on any thread, and must not block
+     */
+    default void keepFiltersWhile(Predicate<String> mayServeClients) {}
 }

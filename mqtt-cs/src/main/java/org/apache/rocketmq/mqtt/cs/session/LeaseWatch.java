@@ -17,8 +17,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Closes the clients of a gateway that is cut off from the metadata, when another gateway confirms that its lease has
- * ended. Their routes are gone and their wills are due, and they can connect elsewhere. Silence confirms nothing: in a
- * failure of the metadata, clients continue. Safe for any thread.
+ * ended. Their wills are due, and they can connect elsewhere. Silence confirms nothing: in a
+ * failure of the metadata, clients continue. The other gateways keep its filters while they reach it, because its
+ * subscribers would otherwise find gaps in their queues before they are closed. Safe for any thread.
  */
 public final class LeaseWatch {
 
@@ -48,6 +49,7 @@ public final class LeaseWatch {
         if (routes != null) {
             LeaseWatch watch = new LeaseWatch(ports, routes, registry);
             HAS_ENDED.serve(ports.peers(), watch::hasEnded);
+            routes.keepFiltersWhile(watch::isConnectedWithoutLease);
             Future<?> unused =
                     loop.scheduleWithFixedDelay(watch::check, CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
         }
@@ -58,6 +60,12 @@ public final class LeaseWatch {
         return nodes.isLeaseSure() && nodes.find(node).isEmpty()
                 ? routes.hasEnded(node, run)
                 : CompletableFuture.completedStage(false);
+    }
+
+    /** The peers follow the list of nodes a moment later. */
+    private boolean isConnectedWithoutLease(String node) {
+        return nodes.find(node).isEmpty()
+                && (peers.isLinked(node) || peers.withoutLease().contains(node));
     }
 
     private void check() {

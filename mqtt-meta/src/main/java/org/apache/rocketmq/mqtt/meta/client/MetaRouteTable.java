@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.internal.RouteCopy;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -324,6 +325,11 @@ final class MetaRouteTable implements RouteTable, RouteCopy {
     @Override
     public CompletionStage<Boolean> hasEnded(String node, long run) {
         return meta.askAboutRun(node, run).thenApply(delta -> !delta.isJoined());
+    }
+
+    @Override
+    public void keepFiltersWhile(Predicate<String> mayServeClients) {
+        replica.keepFiltersWhile(mayServeClients);
     }
 
     @Override

@@ -17,6 +17,9 @@ import org.apache.rocketmq.mqtt.meta.command.RouteRow;
  */
 final class RouteOwners {
 
+    /** Owns the keys that are kept for nodes without a lease. It is no name of a node. */
+    static final String KEPT = "\0";
+
     private final RouteRow.Kind kind;
     private final String self;
     private final PackedTexts stored;
@@ -108,7 +111,7 @@ final class RouteOwners {
 
     /** Whether the owner is another node. */
     boolean isOther(String owner) {
-        return !owner.equals(self) && !owner.equals(RouteRow.STORED);
+        return !owner.equals(self) && !owner.equals(RouteRow.STORED) && !owner.equals(KEPT);
     }
 
     /** Calls {@code node} for each other node that owns a key. */

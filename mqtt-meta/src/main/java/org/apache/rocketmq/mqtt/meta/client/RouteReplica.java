@@ -2,8 +2,12 @@
 package org.apache.rocketmq.mqtt.meta.client;
 
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -35,6 +39,12 @@ final class RouteReplica {
     // guarded by this
     private final List<RouteListener> listeners = new ArrayList<>();
     private @Nullable Unconfirmed unconfirmed;
+    private Predicate<String> mayServeClients = node -> false;
+
+    /** Filters that the metadata has deleted. They stay until none of their nodes may serve clients. */
+    private final Set<String> kept = new LinkedHashSet<>();
+
+    private final Set<String> keptFor = new HashSet<>();
 
     /** Whether a snapshot is complete. Before that, other nodes cannot have missed notifications of this node. */
     private boolean isKnown;
@@ -80,6 +90,10 @@ final class RouteReplica {
         filters.forEachKey(filter -> call(listener, told -> told.added(new TopicFilter(filter))));
     }
 
+    synchronized void keepFiltersWhile(Predicate<String> test) {
+        mayServeClients = test;
+    }
+
     /**
      * Applies changes or a page of a snapshot. Changes may come between two pages.
      *
@@ -91,6 +105,7 @@ final class RouteReplica {
         }
         Unconfirmed former = unconfirmed;
         for (RouteRow row : delta.rows()) {
+            keepIfNeeded(row);
             set(row);
             if (former != null) {
                 former.remove(row);
@@ -101,6 +116,21 @@ final class RouteReplica {
             isKnown = true;
             former.filters().forEachRemoval(this::set);
             former.clients().forEachRemoval(this::set);
+        }
+        if (keptFor.removeIf(mayServeClients.negate()) && keptFor.isEmpty()) {
+            kept.forEach(filter -> set(new RouteRow(RouteRow.Kind.FILTER, filter, RouteOwners.KEPT, false)));
+            kept.clear();
+        }
+    }
+
+    private void keepIfNeeded(RouteRow row) {
+        if (!row.isPresent()
+                && row.kind() == RouteRow.Kind.FILTER
+                && filters.isOther(row.owner())
+                && mayServeClients.test(row.owner())) {
+            keptFor.add(row.owner());
+            kept.add(row.key());
+            set(new RouteRow(RouteRow.Kind.FILTER, row.key(), RouteOwners.KEPT, true));
         }
     }
 

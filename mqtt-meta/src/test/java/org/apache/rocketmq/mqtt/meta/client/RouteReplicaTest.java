@@ -40,6 +40,23 @@ final class RouteReplicaTest {
     }
 
     @Test
+    void keepsTheFiltersOfANodeThatMayServeClientsWithoutALease() {
+        List<String> withoutLease = new ArrayList<>(List.of("n2"));
+        replica.keepFiltersWhile(withoutLease::contains);
+        snapshot(filter("a", "n2"), filter("b", "n2"), filter("c", "n3"));
+
+        changes(gone(filter("a", "n2")), gone(filter("b", "n2")), gone(filter("c", "n3")));
+        assertThat(matches("a")).hasSize(1);
+        assertThat(others("a")).isEmpty();
+        assertThat(matches("c")).isEmpty();
+
+        withoutLease.clear();
+        changes(filter("b", "n2"));
+        assertThat(matches("a")).isEmpty();
+        assertThat(matches("b")).hasSize(1);
+    }
+
+    @Test
     void findsOtherNodesWithTheClient() {
         snapshot(peer("c1", "n2"), peer("c1", RouteRow.STORED), peer("c2", "self"));
 

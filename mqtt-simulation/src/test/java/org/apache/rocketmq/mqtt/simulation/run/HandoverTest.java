@@ -59,6 +59,25 @@ final class HandoverTest {
         assertThat(outcome.counts().keySet()).noneMatch(key -> key.startsWith("delivery-late excused"));
     }
 
+    @Test
+    void aCleanSessionGetsNoGapBeforeItsGatewayLearnsOfTheEndOfItsLease() {
+        Action publish = new Action.Publish(WRITER, Content.of("a/x", 1));
+        Duration waits = FAULT_AT.plusSeconds(5);
+
+        Outcome outcome = run(
+                Profile.of("reader", Profile.Protocol.MQTT5, 0, 0),
+                new NetworkFault(
+                        FAULT_AT, Target.gateway(0), List.of(Target.MEMBERS), NetworkFault.How.PARTITION, THREE_LEASES),
+                new ClientStep(waits, publish),
+                // These packets follow each other from the end of the lease on.
+                new ClientStep(waits.plusMillis(1), new Action.Subscribe(WRITER, "a/new", 1, List.of())),
+                new ClientStep(waits.plusMillis(2), publish),
+                new ClientStep(waits.plusMillis(3), new Action.Subscribe(WRITER, "a/x", 1, List.of())),
+                new ClientStep(waits.plusMillis(4), publish));
+
+        assertThat(outcome.findings()).isEmpty();
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"none", "9dc8cae3", "d44a9946"})
     void messagesOfAGatewayWithoutALeaseReachNewSubscriptions(String compatibleWith) {
