@@ -20,6 +20,7 @@ final class PullMonitor {
     private boolean arrivedMeanwhile; // since the last message was read: an empty pull is followed by another
     private @Nullable Pull current;
     private boolean checkPlanned;
+    private long checkNanos;
     private boolean paused;
     private boolean arrivedSincePull;
     private long latest = -1;
@@ -174,13 +175,19 @@ final class PullMonitor {
         replacedPulls = 0;
     }
 
-    /** @return milliseconds until {@link #replaceOverdue} must be called; -1 if it need not, or is planned already */
+    /** @return milliseconds until {@link #replaceOverdue} must be called; -1 if it need not, or is planned in time */
     synchronized long planCheck(long nowNanos) {
-        if (current == null || checkPlanned || !isAnyUnread()) {
+        if (current == null || !isAnyUnread()) {
+            return -1;
+        }
+        long inMillis = Math.max(1, overdueIn(nowNanos));
+        // The planned check may be that of an earlier pull, whose limit was doubled.
+        if (checkPlanned && (checkNanos - nowNanos) / 1_000_000 < inMillis + FIRST_LIMIT_MILLIS) {
             return -1;
         }
         checkPlanned = true;
-        return Math.max(1, overdueIn(nowNanos));
+        checkNanos = nowNanos + inMillis * 1_000_000;
+        return inMillis;
     }
 
     /** Runs the planned check. If it returns true, the pull is overdue, and the caller must begin another one. */

@@ -80,6 +80,23 @@ final class PullMonitorTest {
     }
 
     @Test
+    void aNewMessageDoesNotWaitForTheLateCheckOfAnEarlierOne() {
+        monitor.begin();
+        monitor.arrived(100, true, 0);
+        monitor.replaceOverdue(300 * MILLI);
+        monitor.begin();
+        monitor.replaceOverdue(900 * MILLI);
+        monitor.begin();
+        assertThat(monitor.planCheck(900 * MILLI)).isEqualTo(1_200);
+
+        monitor.readTo(100, 1_000 * MILLI);
+        monitor.arrived(200, true, 1_000 * MILLI);
+
+        assertThat(monitor.planCheck(1_000 * MILLI)).isEqualTo(300);
+        assertThat(monitor.planCheck(1_100 * MILLI)).as("planned already").isEqualTo(-1);
+    }
+
+    @Test
     void finallyWaitsLongerThanAHeldPullTakes() {
         monitor.begin();
         monitor.arrived(100, true, 0);
