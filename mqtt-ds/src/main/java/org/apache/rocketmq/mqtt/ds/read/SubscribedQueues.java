@@ -293,7 +293,11 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
         };
     }
 
-    /** Completes when all queues have the messages before those that the broker has shown so far. */
+    /**
+     * Completes when all queues have the messages before those that the broker has shown so far. With RocksDB this is
+     * an assumption about time, because no request shows that a group is complete: {@code dispatchBehindBytes} counts an
+     * entry when it enters a buffer, and brokers ignore the field {@code committed} of a request for the end of a queue.
+     */
     private CompletionStage<Void> settled(Broker broker) {
         CompletableFuture<Void> settled = new CompletableFuture<>();
         if (broker.fillsQueuesInOrder()) {
