@@ -6,7 +6,11 @@ import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentNavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Successor;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
@@ -26,11 +30,9 @@ public final class ConnectionRegistry {
     private final Host host;
     private final ConcurrentHashMap<ClientId, ConnectionSlot> slots = new ConcurrentHashMap<>();
 
-    /** Closed connections with an ended permit, until their last message is stored. */
-    private final ConcurrentHashMap<ClientId, ConnectionSlot> unsettled = new ConcurrentHashMap<>();
-
-    /** Closed connections until the store has finished their messages of any QoS. */
-    private final ConcurrentHashMap<ClientId, ConnectionSlot> storing = new ConcurrentHashMap<>();
+    /** Closed connections until the store has finished their last messages, which {@link PendingRequests} limits. */
+    private final ConcurrentNavigableMap<Claim, ConnectionSlot> storing =
+            new ConcurrentSkipListMap<>(UnwrittenChanges.BY_CLIENT_AND_EPOCH);
 
     /** Connections that are moving here, until they have read the packets that came with their tickets. */
     private final ConcurrentHashMap<ClientId, CompletionStage<Void>> arrivals = new ConcurrentHashMap<>();
@@ -68,8 +70,6 @@ public final class ConnectionRegistry {
 
         final PublishPermit permit = new PublishPermit();
 
-        /** Completes when the store has finished all messages; null unless the connection has ended before that. */
-        volatile @Nullable CompletableFuture<Void> lastMessages;
         /** Completes, on any thread, when all older connections of the client are closed. */
         final CompletionStage<Void> othersClosed;
 
@@ -124,15 +124,14 @@ public final class ConnectionRegistry {
             return leaseEnd.isDone();
         }
 
-        private void followedBy(Successor by) {
+        /** @param claim null unless the client's next connection asks for the last changes */
+        private void followedBy(Successor by, @Nullable Claim claim) {
             if (successor == null) {
                 successor = by;
             }
-        }
-
-        private void takenOver(Successor by) {
-            followedBy(by);
-            disconnect(EndRequest.TAKEN_OVER);
+            if (claim != null) {
+                asked.complete(new Asker(claim, by.gateway()));
+            }
         }
 
         private void disconnect(EndRequest why) {
@@ -189,11 +188,8 @@ public final class ConnectionRegistry {
             slot.connectedAtMillis = host.millis();
             slot.registeredAt = host.nanos();
         } while (previous == null ? slots.putIfAbsent(client, slot) != null : !slots.replace(client, previous, slot));
-        if (previous != null) {
-            previous.takenOver(new Successor("", slot.address()));
-        }
-        tellStoring(client, claim.epoch(), "");
-        tellAsked(previous, claim, "");
+        CompletionStage<Void> unused =
+                takeOver(previous, claim, new Successor("", previous == null ? "" : slot.address()), true);
         refuseOlder(claim);
         PendingClaims others = pendingClaims.get(client);
         if (others != null && others.highestEpoch > claim.epoch()) {
@@ -203,19 +199,13 @@ public final class ConnectionRegistry {
         return slot;
     }
 
-    /** Removes a closed connection. If it has stored messages, the permit must have ended before. */
+    /** Removes a connection whose permit is closed. */
     void remove(ConnectionSlot slot) {
         ClientId client = slot.claim.client();
-        if (slot.permit.hasEnded()
-                && !slot.permit.settled().toCompletableFuture().isDone()) {
-            unsettled.put(client, slot);
-            CompletionStage<Void> unused =
-                    slot.permit.settled().whenComplete((done, fault) -> unsettled.remove(client, slot));
-        }
-        CompletableFuture<Void> last = slot.lastMessages;
-        if (last != null) {
-            storing.put(client, slot);
-            CompletionStage<Void> unused = last.thenRun(() -> storing.remove(client, slot));
+        CompletionStage<Void> last = slot.permit.lastMessages();
+        if (!last.toCompletableFuture().isDone()) {
+            storing.put(slot.claim, slot);
+            CompletionStage<Void> unused = last.thenRun(() -> storing.remove(slot.claim));
         }
         Runnable forget = () -> {
             slots.remove(client, slot);
@@ -249,54 +239,42 @@ public final class ConnectionRegistry {
     CompletionStage<Void> disconnectOlder(Claim claim, String node) {
         refuseOlder(claim);
         ConnectionSlot slot = slots.get(claim.client());
-        tellStoring(claim.client(), claim.epoch(), node);
-        tellAsked(slot, claim, node);
-        if (slot == null || slot.claim.epoch() >= claim.epoch()) {
-            return CompletableFuture.completedStage(null);
-        }
-        slot.takenOver(new Successor(node, ""));
-        return slot.closed;
-    }
-
-    /** The client's last connection before a claim, if it is open or still stores messages of QoS 2. */
-    @Nullable
-    ConnectionSlot before(Claim later) {
-        ConnectionSlot slot = slots.get(later.client());
-        if (slot == null || slot.claim.epoch() >= later.epoch()) {
-            slot = unsettled.get(later.client());
-        }
-        return slot == null || slot.claim.epoch() >= later.epoch() ? null : slot;
-    }
-
-    /** Completes when the store has finished the messages of the client's closed connections. */
-    CompletionStage<Void> lastMessagesOf(ClientId client) {
-        ConnectionSlot slot = storing.get(client);
-        CompletionStage<Void> last = slot == null ? null : slot.lastMessages;
-        return last == null ? CompletableFuture.completedStage(null) : last;
+        return takeOver(slot, claim, new Successor(node, ""), true);
     }
 
     /** Disconnects a client that is connected to another node now. */
     void disconnect(ClientId client, String node) {
-        ConnectionSlot slot = slots.get(client);
-        if (slot != null) {
-            slot.takenOver(new Successor(node, ""));
-        }
-        tellStoring(client, Long.MAX_VALUE, node);
+        CompletionStage<Void> unused =
+                takeOver(slots.get(client), new Claim(client, Long.MAX_VALUE), new Successor(node, ""), false);
     }
 
-    /** To be called after the open connection was looked up, because it may be closing. */
-    private void tellStoring(ClientId client, long laterEpoch, String node) {
-        ConnectionSlot slot = storing.get(client);
-        if (slot != null && slot.claim.epoch() < laterEpoch) {
-            slot.followedBy(new Successor(node, ""));
+    /** Tells the connections before a claim of their successor, and closes the open one. Completes when it is closed. */
+    private CompletionStage<Void> takeOver(@Nullable ConnectionSlot open, Claim later, Successor by, boolean asks) {
+        before(open, later).forEach(slot -> slot.followedBy(by, asks ? later : null));
+        if (open == null || open.claim.epoch() >= later.epoch()) {
+            return CompletableFuture.completedStage(null);
         }
+        open.disconnect(EndRequest.TAKEN_OVER);
+        return open.closed;
     }
 
-    private void tellAsked(@Nullable ConnectionSlot open, Claim later, String node) {
-        ConnectionSlot last = open != null ? open : storing.get(later.client());
-        if (last != null && last.claim.epoch() < later.epoch()) {
-            last.asked.complete(new Asker(later, node));
-        }
+    /** The client's connections before a claim that are open, or still store their last messages. */
+    Stream<ConnectionSlot> before(Claim later) {
+        return before(slots.get(later.client()), later);
+    }
+
+    /** The open connection is looked up first, because it may be closing. */
+    private Stream<ConnectionSlot> before(@Nullable ConnectionSlot open, Claim later) {
+        Claim first = new Claim(later.client(), Long.MIN_VALUE);
+        return Stream.concat(Stream.ofNullable(open), storing.subMap(first, later).values().stream())
+                .filter(slot -> slot.claim.epoch() < later.epoch());
+    }
+
+    /** Completes when the store has finished the messages of the client's closed connections. */
+    CompletionStage<Void> lastMessagesOf(ClientId client) {
+        return Stages.all(before(new Claim(client, Long.MAX_VALUE))
+                .map(slot -> slot.permit.lastMessages())
+                .toList());
     }
 
     @Nullable

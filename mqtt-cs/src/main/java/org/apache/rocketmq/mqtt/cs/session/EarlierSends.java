@@ -25,7 +25,6 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.cs.Ports;
-import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
 
 /**
  * Lets a repeated message of QoS 2 wait while a closed connection still sends it to a broker: a search would miss it. The
@@ -54,7 +53,7 @@ final class EarlierSends {
 
     /** The last changes of a connection, with the name of this gateway if the connection still sends. */
     List<SessionChange> addIfUnfinished(PublishPermit permit, List<SessionChange> last) {
-        return permit.settled().toCompletableFuture().isDone()
+        return permit.isSettled()
                 ? last
                 : Stream.concat(last.stream(), nodes.find(nodes.self()).map(UnfinishedSends::at).stream())
                         .toList();
@@ -97,8 +96,6 @@ final class EarlierSends {
     }
 
     private boolean isSendingBefore(Claim later) {
-
-        ConnectionSlot last = registry.before(later);
-        return last != null && !last.permit.settled().toCompletableFuture().isDone();
+        return registry.before(later).anyMatch(slot -> !slot.permit.isSettled());
     }
 }

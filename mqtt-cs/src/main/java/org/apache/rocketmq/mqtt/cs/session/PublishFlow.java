@@ -86,10 +86,6 @@ final class PublishFlow {
 
     private final PublishPermit permit;
 
-    /** Whether the session ends with the connection. Any thread reads it. */
-    private volatile boolean endsSession;
-
-    private boolean hasLeftSession;
     private long keys;
     private UnfinishedSends unfinished = UnfinishedSends.NONE;
 
@@ -104,8 +100,6 @@ final class PublishFlow {
     /** Null unless the client has left messages that are {@link #notRecorded}. */
     private @Nullable CompletionStage<Boolean> isEndKnown;
 
-    /** Messages that the store has not finished. */
-    private int storing;
     /** Answers that wait until a packet id is recorded as free. */
     private int forgetting;
     /** Null until the client publishes. */
@@ -176,7 +170,7 @@ final class PublishFlow {
     }
 
     boolean isStoring() {
-        return storing > 0;
+        return permit.hasMessages();
     }
 
     /** Whether no other message of the client may be on its way to the store beside this one: see {@link PublishStore}. */
@@ -194,31 +188,19 @@ final class PublishFlow {
         return !pubRecs.isEmpty();
     }
 
-    /** The session will end with the connection, so a takeover must not withdraw messages: they do not come again. */
-    void sessionEnds() {
-        endsSession = true;
-        permit.keep();
-    }
-
-    boolean endsSession() {
-        return endsSession;
-    }
-
-    /** The client has left a session that ends, so the end of the connection does not withdraw its messages either. */
-    void willNotBeSentAgain() {
-        hasLeftSession = true;
+    /** The client has left. If its session ends, it will not send its messages again. */
+    void clientLeft() {
+        if (!permit.endsSession()) {
+            return;
+        }
+        permit.leaveSession();
         if (leftAt == null && nodes.isLeaseSure()) { // otherwise it may have left long ago
             leftAt = pauses.now();
         }
     }
 
     void close() {
-        if (!hasLeftSession) {
-            permit.withdraw();
-        }
-        if (storing > 0) {
-            slot.lastMessages = new CompletableFuture<>();
-        }
+        permit.close();
         if (records != null) {
             records.close();
         }
@@ -291,7 +273,7 @@ final class PublishFlow {
     private boolean hasJustLeft(Qos qos) {
         Long at = leftAt;
         long patience = settings.takeoverTimeout().toNanos();
-        return (qos == Qos.AT_MOST_ONCE || endsSession)
+        return (qos == Qos.AT_MOST_ONCE || permit.endsSession())
                 && at != null
                 && pauses.now() - at < patience
                 && !pauses.pausedSince(at - patience);
@@ -438,7 +420,7 @@ final class PublishFlow {
     private CompletionStage<Void> notRecorded(Throwable sessionEnded) {
         GatewayException unwanted =
                 new GatewayException(Category.UNWANTED, "the packet id is not recorded", sessionEnded);
-        if (!hasLeftSession) {
+        if (!permit.hasLeftSession()) {
             return CompletableFuture.failedStage(unwanted);
         }
         if (isEndKnown == null) {
@@ -497,7 +479,7 @@ final class PublishFlow {
         Message message = publish.message(connection.client().id());
         int size = message.weight();
         requests.add(size);
-        storing++;
+        permit.messageAdded();
         connection.call(
                 () -> ack == null ? append.apply(message) : endPermitOnFailure(message, append.apply(message)),
                 stored -> {
@@ -516,10 +498,7 @@ final class PublishFlow {
     }
 
     private void finished(int size) {
-        CompletableFuture<Void> last = slot.lastMessages;
-        if (--storing == 0 && last != null) {
-            last.complete(null);
-        }
+        permit.messageFinished();
         requests.answered(size);
         onFinished.run();
     }

@@ -8,17 +8,26 @@ import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 
 /**
- * The right of one connection to store messages of QoS 2. It ends when the connection ends, or when a message of its
- * client could not be stored. The store refuses all messages that it has not begun to send by then: the client sends
- * them again on its next connection, and only that one stores them. Safe for any thread.
+ * The right of one connection to store messages, and the owner of those that are unfinished at its end. It ends with the
+ * connection, or when a message of its client could not be stored. The store refuses all messages of QoS 2 that it has not
+ * begun to send by then: the client sends them again on its next connection, and only that one stores them. A client
+ * whose session ends sends nothing again, so its messages go on. The connection's event loop counts the messages and
+ * closes the permit; the rest is safe for any thread.
  */
 final class PublishPermit {
 
-    private final CompletableFuture<Void> settled = new CompletableFuture<>();
-    private volatile boolean ended;
-    /** Whether attempts go on after the end. */
-    private volatile boolean isKept;
+    private static final CompletableFuture<Void> NO_MESSAGES = CompletableFuture.completedFuture(null);
 
+    private volatile CompletableFuture<Void> lastMessages = NO_MESSAGES;
+    private volatile boolean ended;
+    private volatile boolean isWithdrawn;
+    private volatile boolean endsSession;
+    private boolean hasLeftSession;
+
+    /** Messages of any QoS that the store has not finished. */
+    private int messages;
+
+    /** Attempts that have begun; guarded by this. */
     private int storing;
 
     /** An attempt that has permission until the permit refuses. */
@@ -69,13 +78,9 @@ final class PublishPermit {
 
         @Override
         public void finished() {
-            boolean last;
             synchronized (PublishPermit.this) {
-                last = begun && --storing == 0 && ended;
+                storing -= begun ? 1 : 0;
                 begun = false;
-            }
-            if (last) {
-                settled.complete(null);
             }
         }
     }
@@ -94,37 +99,72 @@ final class PublishPermit {
     }
 
     /** May be called again. */
-    void end() {
-        boolean none;
-        synchronized (this) {
-            ended = true;
-            none = storing == 0;
-        }
-        if (none) {
-            settled.complete(null);
-        }
+    synchronized void end() {
+        ended = true;
     }
 
-    /** The session ends with the connection, so the client sends nothing again: only {@link #withdraw} refuses messages. */
-    void keep() {
-        isKept = true;
+    /** The session will end with the connection, so a takeover must not withdraw messages: they do not come again. */
+    void sessionEnds() {
+        endsSession = true;
+    }
+
+    boolean endsSession() {
+        return endsSession;
+    }
+
+    /** The client has left a session that ends, so {@link #close} does not withdraw its messages either. */
+    void leaveSession() {
+        hasLeftSession = true;
+    }
+
+    boolean hasLeftSession() {
+        return hasLeftSession;
     }
 
     void withdraw() {
-        isKept = false;
+        isWithdrawn = true;
         end();
     }
 
+    void messageAdded() {
+        messages++;
+    }
+
+    void messageFinished() {
+        if (--messages == 0) {
+            lastMessages.complete(null);
+        }
+    }
+
+    boolean hasMessages() {
+        return messages > 0;
+    }
+
+    /** The connection has ended. To be called once. */
+    void close() {
+        if (!hasLeftSession) {
+            withdraw();
+        }
+        if (hasMessages()) {
+            lastMessages = new CompletableFuture<>();
+        }
+    }
+
+    /** Completes when the store has finished the messages that were unfinished at {@link #close}. */
+    CompletionStage<Void> lastMessages() {
+        return lastMessages;
+    }
+
     boolean refuses() {
-        return ended && !isKept;
+        return isWithdrawn || (ended && !endsSession);
     }
 
     boolean hasEnded() {
         return ended;
     }
 
-    /** Completes, on any thread, when the permit has ended and all attempts that had begun are finished. */
-    CompletionStage<Void> settled() {
-        return settled;
+    /** Whether the permit has ended, and all attempts that had begun are finished. */
+    synchronized boolean isSettled() {
+        return ended && storing == 0;
     }
 }

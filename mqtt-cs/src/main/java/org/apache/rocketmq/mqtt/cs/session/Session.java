@@ -105,7 +105,7 @@ final class Session {
         this.resumption = new SubscriptionResume(steps);
         this.publishes = new PublishFlow(connection, node, ownership.slot(), writer, requests, onFinished);
         if (ownership.expirySeconds == 0) {
-            publishes.sessionEnds();
+            ownership.slot().permit.sessionEnds();
         }
         this.subscribes = new SubscribeFlow(connection, node, steps, delivery, events, requests, onFinished);
         this.acks = new AckFlow(
@@ -349,10 +349,11 @@ final class Session {
      */
     void applyAtEnd(List<Object> waiting, DisconnectReason cause, boolean hasDisconnected) {
         boolean isBroken = cause == DisconnectReason.TAKEN_OVER || cause == DisconnectReason.KEEP_ALIVE;
-        boolean hasLeft =
-                hasDisconnected || cause == DisconnectReason.CONNECTION_LOST || (isBroken && publishes.endsSession());
-        if (hasLeft && publishes.endsSession()) {
-            publishes.willNotBeSentAgain();
+        boolean hasLeft = hasDisconnected
+                || cause == DisconnectReason.CONNECTION_LOST
+                || (isBroken && ownership.slot().permit.endsSession());
+        if (hasLeft) {
+            publishes.clientLeft();
         }
         if (writer.isStored()) {
             subscribes.notBegun().forEach(subscriptions::subscribeAtEnd);

@@ -405,7 +405,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         DisconnectReason reason = disconnects.onDisconnect(packet);
         leaving = reason;
         if (disconnects.endsSession()) {
-            session.publishes.sessionEnds();
+            ownership.slot().permit.sessionEnds();
         }
         if (reason == DisconnectReason.DISCONNECT && mayEndSessionAtOnce()) {
             close(reason, "");

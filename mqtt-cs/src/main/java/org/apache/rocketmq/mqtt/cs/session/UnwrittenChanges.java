@@ -30,8 +30,10 @@ final class UnwrittenChanges {
     private static final int BYTES_PER_CHANGE = 80;
     private static final int BYTES_PER_LOG_POSITION = 24;
 
-    private final ConcurrentNavigableMap<Claim, Last> byClaim = new ConcurrentSkipListMap<>(
-            Comparator.comparing((Claim claim) -> claim.client().value()).thenComparingLong(Claim::epoch));
+    static final Comparator<Claim> BY_CLIENT_AND_EPOCH =
+            Comparator.comparing((Claim claim) -> claim.client().value()).thenComparingLong(Claim::epoch);
+
+    private final ConcurrentNavigableMap<Claim, Last> byClaim = new ConcurrentSkipListMap<>(BY_CLIENT_AND_EPOCH);
 
     /** Completes when the claims that this node has requested for a client so far are answered. */
     private final Map<ClientId, CompletableFuture<Void>> requested = new ConcurrentHashMap<>();

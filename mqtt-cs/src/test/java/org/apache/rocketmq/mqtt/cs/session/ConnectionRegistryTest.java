@@ -102,6 +102,31 @@ final class ConnectionRegistryTest {
     }
 
     @Test
+    void knowsEachClosedConnectionUntilItsLastMessageIsStored() {
+        ConnectionSlot first = closedWithAMessage(1);
+        ConnectionSlot second = closedWithAMessage(2);
+        Claim third = new Claim(CLIENT, 3);
+        assertThat(registry.before(third)).containsExactly(first, second);
+
+        second.permit.messageFinished();
+        CompletableFuture<Void> stored = registry.lastMessagesOf(CLIENT).toCompletableFuture();
+        assertThat(registry.before(third)).containsExactly(first);
+        assertThat(stored).isNotDone();
+
+        first.permit.messageFinished();
+        assertThat(registry.before(third)).isEmpty();
+        assertThat(stored).isDone();
+    }
+
+    private ConnectionSlot closedWithAMessage(long epoch) {
+        ConnectionSlot slot = registered("closed", epoch);
+        slot.permit.messageAdded();
+        slot.permit.close();
+        registry.remove(slot);
+        return slot;
+    }
+
+    @Test
     void removesClosedConnections() {
         ConnectionSlot first = registered("first", 1);
         registry.remove(first);
