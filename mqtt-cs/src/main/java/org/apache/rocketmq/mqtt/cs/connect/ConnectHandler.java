@@ -314,9 +314,10 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
             acquire.run();
             return;
         }
+        long since = node.host().nanos() - held.toNanos() - (now() - addedAt);
         PortCall.call(
                 channel,
-                () -> node.takeovers().later.exists(id, held.plusNanos(now() - addedAt)),
+                () -> node.takeovers().later.exists(id, since, loop.executor(), channel::isActive),
                 exists -> {
                     if (exists) {
                         end(Result.OVERTAKEN, "the client has connected again");

@@ -1,21 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
-import java.time.Duration;
+import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.Codec;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.PeerService;
+import org.apache.rocketmq.mqtt.common.internal.Retry;
+import org.apache.rocketmq.mqtt.common.internal.RouteCopy;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.Peers.Service;
 import org.apache.rocketmq.mqtt.cs.ChannelOwner;
-import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.codec.InboundDecoder;
 import org.apache.rocketmq.mqtt.cs.codec.InboundFlow.HoldReason;
+import org.apache.rocketmq.mqtt.cs.peer.PeerConnections;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
 
 /** Finds out whether a client has connected elsewhere while a front held its earlier CONNECT. Safe for any thread. */
@@ -25,6 +29,8 @@ public final class LaterConnections {
             Service.LATER_CONNECTION,
             Codec.record(Question.class, Codec.TEXT.as(ClientId::new, ClientId::value), Codec.I64),
             Codec.FLAG);
+
+    private static final Backoff PAUSES = new Backoff(200, 1_000);
 
     private final Host host;
     private final Ports ports;
@@ -40,18 +46,43 @@ public final class LaterConnections {
         SERVICE.serve(ports.peers(), (node, question) -> answer(question));
     }
 
-    /** Whether the client uses a connection that is younger than this. A gateway that does not answer has none. */
-    public CompletionStage<Boolean> exists(ClientId client, Duration age) {
-        Question question = new Question(client, age.toNanos());
+    /**
+     * Whether the client uses a connection that began after the given time. Asks again until the client's gateway answers,
+     * has stopped or has lost its lease.
+     *
+     * @param since on the monotonic clock
+     * @param isWanted asked on any thread before each repetition; if not, the last failure is the result
+     */
+    public CompletionStage<Boolean> exists(ClientId client, long since, EventExecutor loop, BooleanSupplier isWanted) {
+        RouteCopy routes = RouteCopy.of(ports.routes());
+        return Retry.on(loop, PAUSES)
+                .asLongAs(isWanted)
+                .run(failures -> routes == null
+                        ? askAll(client, since)
+                        : routes.requireLatest().thenCompose(latest -> askAll(client, since)));
+    }
+
+    private CompletionStage<Boolean> askAll(ClientId client, long since) {
+        Question question = new Question(client, host.nanos() - since);
         List<CompletionStage<Boolean>> answers = new ArrayList<>();
-        answers.add(PortCall.invoke(() -> answer(question)));
-        ports.routes()
-                .others(client, node -> answers.add(PortCall.invoke(() -> SERVICE.ask(ports.peers(), node, question))));
+        answers.add(answer(question));
+        ports.routes().others(client, node -> {
+            if (ports.nodes().find(node).isPresent() && !ports.peers().hasStopped(node)) {
+                answers.add(ask(node, question));
+            }
+        });
         return answers.stream()
-                .map(answer -> answer.exceptionally(fault -> false))
                 .reduce(
                         CompletableFuture.completedStage(false),
                         (all, one) -> all.thenCombine(one, Boolean::logicalOr));
+    }
+
+    /** A gateway of an earlier release cannot tell, so its connection is taken over. */
+    private CompletionStage<Boolean> ask(String node, Question question) {
+        return SERVICE.ask(ports.peers(), node, question)
+                .exceptionallyCompose(fault -> fault.toString().contains(PeerConnections.UNKNOWN_SERVICE)
+                        ? CompletableFuture.completedStage(false)
+                        : CompletableFuture.failedStage(fault));
     }
 
     private CompletionStage<Boolean> answer(Question question) {
