@@ -4,10 +4,14 @@ package org.apache.rocketmq.mqtt.common.internal;
 /** Nodes that tell when the lease of this node may have become sure again. Safe for any thread. */
 public interface LeaseRenewals {
 
-    /** @param listener runs on any thread, and must not block */
+    /** @param listener runs on any thread after a renewal, or a failure to reach the metadata, and must not block */
     void onRenewal(Runnable listener);
 
-    /** Whether the lease may have ended while this process was suspended, and no renewal was tried to the end since. Cheap. */
+    /**
+     * Whether the lease may have ended while this process was suspended, and the metadata was not asked since. If it does
+     * not answer, the node is like any other without metadata, whose clients continue (ADR 014). The listeners run when
+     * this turns false. Cheap.
+     */
     default boolean isLeaseUnchecked() {
         return false;
     }

@@ -7,9 +7,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.LeaseRenewals;
 import org.apache.rocketmq.mqtt.common.internal.Replays;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
@@ -62,7 +62,7 @@ public final class EventLoopDelivery {
                         DevicePorts.NONE.replays(),
                         (client, message, outcome) -> {},
                         cache,
-                        () -> false),
+                        listener -> {}),
                 tracer,
                 meters,
                 executor);
@@ -75,7 +75,7 @@ public final class EventLoopDelivery {
             Replays replays,
             ReceiptReporter.Sink receipts,
             MessageCache cache,
-            BooleanSupplier isLeaseUnchecked) {}
+            LeaseRenewals lease) {}
 
     /** @param meters shared by all event loops */
     public EventLoopDelivery(
@@ -96,7 +96,7 @@ public final class EventLoopDelivery {
         this.receipts = stores.receipts;
         this.cache = stores.cache;
         this.tracer = tracer;
-        this.scheduler = new SessionScheduler(host, executor, stores.isLeaseUnchecked);
+        this.scheduler = new SessionScheduler(host, executor, stores.lease);
     }
 
     public Host host() {

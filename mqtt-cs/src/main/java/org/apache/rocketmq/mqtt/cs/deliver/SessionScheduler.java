@@ -5,9 +5,9 @@ import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.LeaseRenewals;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.SessionOwner;
 
@@ -23,18 +23,17 @@ final class SessionScheduler implements Runnable {
     /** The first message of a queue costs a session much more than a later one, and a command needs several runs. */
     private static final int BROADCAST_SESSIONS_PER_RUN = 32;
 
-    private static final long LEASE_POLL_MILLIS = 20;
-
     private final Host host;
     private final EventExecutor loop;
-    private final BooleanSupplier isLeaseUnchecked;
+    private final LeaseRenewals lease;
     /** Sessions with something to deliver, each at most once. */
     private final ArrayDeque<Session> ready = new ArrayDeque<>();
 
     private final ArrayDeque<Session> inBroadcast = new ArrayDeque<>();
     private boolean isBroadcast;
 
-    private boolean scheduled; // or running
+    private boolean scheduled; // or running, or it awaits the lease
+    private boolean awaitsLease;
     private long nowMillis;
 
     interface Session {
@@ -45,10 +44,17 @@ final class SessionScheduler implements Runnable {
         SessionOwner owner();
     }
 
-    SessionScheduler(Host host, EventExecutor loop, BooleanSupplier isLeaseUnchecked) {
-        this.isLeaseUnchecked = isLeaseUnchecked;
+    SessionScheduler(Host host, EventExecutor loop, LeaseRenewals lease) {
+        this.lease = lease;
         this.host = host;
         this.loop = loop;
+        lease.onRenewal(() -> PortCall.execute(loop, this::renewalEnded));
+    }
+
+    private void renewalEnded() {
+        if (awaitsLease) {
+            run();
+        }
     }
 
     void add(Session session) {
@@ -77,8 +83,8 @@ final class SessionScheduler implements Runnable {
 
     @Override
     public void run() {
-        if (isLeaseUnchecked.getAsBoolean()) { // the routes end with the lease, so the queues may have gaps
-            runAfter(LEASE_POLL_MILLIS);
+        awaitsLease = lease.isLeaseUnchecked();
+        if (awaitsLease) { // the routes end with the lease, so the queues may have gaps
             return;
         }
         nowMillis = host.millis();
@@ -86,7 +92,7 @@ final class SessionScheduler implements Runnable {
         serve(inBroadcast, BROADCAST_SESSIONS_PER_RUN);
         scheduled = !ready.isEmpty() || !inBroadcast.isEmpty();
         if (scheduled) {
-            runAfter(0);
+            runAgain();
         }
     }
 
@@ -109,9 +115,9 @@ final class SessionScheduler implements Runnable {
 
     /** The event loop reads its sockets before it runs a scheduled task, but after it runs an executed one. */
     @SuppressWarnings("FutureReturnValueIgnored") // the task is never cancelled
-    private void runAfter(long millis) {
+    private void runAgain() {
         if (!loop.isShuttingDown()) {
-            loop.schedule(this, millis, TimeUnit.MILLISECONDS);
+            loop.schedule(this, 0, TimeUnit.MILLISECONDS);
         }
     }
 }

@@ -37,9 +37,7 @@ public record EventLoopServices(
                                 node.devices().replays(),
                                 new ReceiptWrites(node, executor),
                                 node.cache(),
-                                node.ports().nodes() instanceof LeaseRenewals lease
-                                        ? lease::isLeaseUnchecked
-                                        : () -> false),
+                                node.ports().nodes() instanceof LeaseRenewals lease ? lease : listener -> {}),
                         node.ports().tracer(),
                         node.deliveryMeters(),
                         executor),

@@ -16,7 +16,7 @@ class BroadcastTest {
     private static final int COMMAND = -1;
 
     private final EmbeddedChannel channel = new EmbeddedChannel();
-    private final SessionScheduler scheduler = new SessionScheduler(Host.system(), channel.eventLoop(), () -> false);
+    private final SessionScheduler scheduler = new SessionScheduler(Host.system(), channel.eventLoop(), listener -> {});
     private final List<Integer> served = new ArrayList<>();
 
     @Test

@@ -66,7 +66,7 @@ final class NodeLease implements AutoCloseable {
     /** When {@link #renew} last ran. A long time since then shows that the process was suspended. */
     private volatile long ranAt;
 
-    /** The end of the last suspension, until a later renewal has succeeded or failed; otherwise null. */
+    /** The end of the last suspension, until a later request has ended; otherwise null. */
     private volatile @Nullable Long resumedAt;
 
     private volatile boolean isKept;
@@ -136,7 +136,7 @@ final class NodeLease implements AutoCloseable {
 
     /** See {@link LeaseRenewals#isLeaseUnchecked}. */
     boolean isUnchecked() {
-        return !isSure() && (wasSuspended() || resumedAt != null) && joined && !hasLeft && !closed;
+        return !isSure() && (wasSuspended() || resumedAt != null) && joined && !hasLeft;
     }
 
     private boolean wasSuspended() {
@@ -197,6 +197,10 @@ final class NodeLease implements AutoCloseable {
         renewedAt = sentAt;
         isHeld = !hasLeft;
         joined = true;
+        tellListeners();
+    }
+
+    private void tellListeners() {
         renewalListeners.forEach(Runnable::run);
     }
 
@@ -272,13 +276,30 @@ final class NodeLease implements AutoCloseable {
     private void done(long sentAt) {
         synchronized (this) {
             isSending = false;
-            Long resumed = resumedAt;
-            if (resumed == null || sentAt - resumed >= 0) {
-                resumedAt = null;
-                return;
-            }
         }
-        renew(); // the result is from before the suspension
+        if (!requestEnded(sentAt)) {
+            renew();
+        }
+    }
+
+    /**
+     * A renewal was answered, or a poll of the {@link RoutePoller} has failed: a renewal waits for as long as the metadata
+     * is away.
+     *
+     * @return false if the request is from before a suspension, and so tells nothing
+     */
+    boolean requestEnded(long sentAt) {
+        synchronized (this) {
+            Long resumed = resumedAt;
+            if (resumed != null && sentAt - resumed < 0) {
+                return false;
+            }
+            resumedAt = null;
+        }
+        if (!isSure()) {
+            tellListeners();
+        }
+        return true;
     }
 
     /** The {@link RoutePoller} has learned that the given run has no lease. */
@@ -292,6 +313,7 @@ final class NodeLease implements AutoCloseable {
     CompletionStage<Void> leave() {
         hasLeft = true;
         isHeld = false;
+        tellListeners();
         return client.send(new Command.LeaveNode(node, incarnation)).thenApply(outcome -> null);
     }
 

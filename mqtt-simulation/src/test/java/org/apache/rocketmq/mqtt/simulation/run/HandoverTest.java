@@ -191,6 +191,36 @@ final class HandoverTest {
                 .hasSize(overtaken);
     }
 
+    /** The gateway that gets the held CONNECT cannot reach that of the later connection, or lacks its route. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aHeldConnectWaitsUntilItKnowsOfALaterConnection(boolean isPeerAway) {
+        Profile sensor = Profile.of("sensor", Profile.Protocol.MQTT5, 2, 0);
+        List<Target> gateways = List.of(Target.gateway(0), Target.gateway(1), Target.gateway(2));
+        NetworkFault.How cut = NetworkFault.How.PARTITION;
+        Duration wakes = FAULT_AT.plusSeconds(5);
+
+        Outcome outcome = run(
+                Profile.of("reader", Profile.Protocol.MQTT5, 0, 0),
+                new NetworkFault(FAULT_AT, Target.FRONT, gateways, cut, Duration.ofSeconds(10)),
+                new NetworkFault(FAULT_AT, Target.FRONT, gateways.subList(0, 2), cut, THREE_LEASES),
+                new NetworkFault(
+                        wakes.plusMillis(2_500),
+                        Target.gateway(2),
+                        isPeerAway ? gateways.subList(0, 2) : List.of(Target.MEMBERS),
+                        cut,
+                        Duration.ofMillis(4_500)),
+                new ClientStep(
+                        wakes.minusSeconds(1),
+                        new Action.Leave(sensor, Connection.End.CLOSED, 900, 1, Action.Leave.SessionEnd.NONE, true)),
+                new ClientStep(wakes, new Action.Publish(sensor, Content.of("a/x", 1))),
+                new ClientStep(wakes, new Action.Leave(sensor, Connection.End.DISCONNECTED, 3_000, 1)));
+
+        assertThat(outcome.findings()).isEmpty();
+        assertThat(count(outcome, "mqtt_connects result overtaken")).isOne();
+        assertThat(count(outcome, "mqtt_takeovers")).isZero();
+    }
+
     @Test
     void aMessageWaitsForOnlyOneOfTwoSilentGateways() {
         Profile other = Profile.of("other", Profile.Protocol.MQTT5, 1, 0);
@@ -214,17 +244,40 @@ final class HandoverTest {
         return new Variant(Variant.plain().brokers(), new TreeMap<>(Map.of("compatibleWith", release)));
     }
 
-    @Test
-    void aGatewayThatWasSuspendedBeyondItsLeaseDeliversNothingBehindAGap() {
+    @ParameterizedTest
+    @CsvSource({"11500, 0", "11500, 40", "25000, 40"})
+    void aGatewayThatWasSuspendedBeyondItsLeaseDeliversNothingBehindAGap(int pauseMillis, int cutSeconds) {
         Profile other = Profile.of("other", Profile.Protocol.MQTT5, 1, 0);
         Action publish = new Action.Publish(WRITER, Content.of("a/x", 1));
         Outcome outcome = run(
                 Profile.of("reader", Profile.Protocol.MQTT5, 0, 0),
-                new ServerFault(FAULT_AT, Target.gateway(0), ServerFault.How.PAUSE, Duration.ofMillis(11_500)),
+                new ServerFault(FAULT_AT, Target.gateway(0), ServerFault.How.PAUSE, Duration.ofMillis(pauseMillis)),
+                new NetworkFault(
+                        FAULT_AT,
+                        Target.gateway(0),
+                        List.of(Target.MEMBERS),
+                        NetworkFault.How.PARTITION,
+                        Duration.ofSeconds(cutSeconds)),
                 new ClientStep(FAULT_AT.plusMillis(10_500), publish),
                 new ClientStep(FAULT_AT.plusSeconds(11), new Action.Subscribe(other, "a/x", 1, List.of(publish))));
 
         assertThat(outcome.findings()).isEmpty();
+        assertThat(outcome.counts().keySet()).noneMatch(key -> key.startsWith("skipped excused"));
+    }
+
+    @Test
+    void aGatewayThatWakesUpWithoutMetadataGoesOnDelivering() {
+        Outcome outcome = run(
+                Profile.of("reader", Profile.Protocol.MQTT5, 0, 0),
+                new MemberFault(FAULT_AT, Target.MEMBERS, MemberFault.How.CRASH, THREE_LEASES.multipliedBy(2)),
+                new ServerFault(FAULT_AT, Target.gateway(0), ServerFault.How.PAUSE, Duration.ofSeconds(8)),
+                new ClientStep(FAULT_AT.plusSeconds(1), new Action.Publish(WRITER, Content.of("a/x", 1))),
+                new ClientStep(FAULT_AT.plus(THREE_LEASES), new Action.Publish(WRITER, Content.of("a/x", 1))));
+
+        assertThat(outcome.findings()).isEmpty();
+        assertThat(count(outcome, "delivery-late excused: PATH_BROKEN"))
+                .as("only the message of the pause")
+                .isOne();
     }
 
     private static long count(Outcome outcome, String name) {
