@@ -134,6 +134,10 @@ public final class Cluster implements AutoCloseable {
         }
     }
 
+    boolean hasFeatures() {
+        return commands.programs().haveFeatures();
+    }
+
     RocketMqAdmin rocketmq() {
         return rocketmq;
     }

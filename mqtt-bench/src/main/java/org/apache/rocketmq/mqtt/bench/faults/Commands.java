@@ -24,9 +24,6 @@ import org.apache.rocketmq.mqtt.bench.load.StayingDevices;
  * @param work folder for data and logs
  */
 record Commands(Layout layout, Programs programs, Path work, boolean deliverFromMemory) {
-    /** The value of {@code compatibleWith} during an upgrade. */
-    private static final String FORMER_RELEASE = "d44a9946";
-
     /** Replays, receipts and offline events need rules that allow them. */
     private static final String RULES = "allow replay\nallow subscribe topic=" + ReceiptLoad.RECEIPTS
             + "\nallow subscribe topic=" + StayingDevices.OFFLINE_EVENTS + "\nallow both\n";
@@ -63,14 +60,14 @@ record Commands(Layout layout, Programs programs, Path work, boolean deliverFrom
                         home.resolve("logs/process.out").toFile()));
         process.environment().keySet().removeIf(name -> name.startsWith("MQTT_"));
         setEnvironment(node, process.environment());
-        // only runs with faults have links, and an earlier release knows neither the rules nor AMQP
-        if (node.role() == Role.GATEWAY && layout.proxied() && programs.former().isEmpty()) {
+        // only runs with faults have links, and d44a9946 knows neither the rules nor AMQP
+        if (node.role() == Role.GATEWAY && layout.proxied() && programs.haveFeatures()) {
             Path rules = Files.writeString(home.resolve("acl.conf"), RULES);
             process.environment().put("MQTT_ACL_FILE", rules.toString());
             process.environment().put("MQTT_AMQP_PORT", Integer.toString(layout.port(Port.AMQP)));
         }
         if (stage == Stage.COMPATIBLE) {
-            process.environment().put("MQTT_COMPATIBLE_WITH", FORMER_RELEASE);
+            process.environment().put("MQTT_COMPATIBLE_WITH", programs.formerRelease());
         }
         return process;
     }

@@ -105,7 +105,7 @@ public final class FaultTest implements Scenario {
     static Setup setup(Options options, Set<Kind> kinds) throws Options.UsageException {
         if (options.on("front") && kinds.contains(Kind.UPGRADE)) {
             throw new Options.UsageException(
-                    "--front: not with --upgrade-from, because earlier releases accept no front");
+                    "--front: not with --upgrade-from, because its restarts are not judged as planned ones");
         }
         Replication fixed = options.on("slaves") ? Replication.SLAVE : Replication.NONE;
         return new Setup(

@@ -33,6 +33,17 @@ record Programs(Path distribution, Optional<Path> former, Optional<Path> rocketm
         return stage == Stage.FORMER ? former.orElseThrow() : distribution;
     }
 
+    /** Whether all have replays, receipts, delayed messages and AMQP, which came together. */
+    boolean haveFeatures() {
+        return former.map(folder -> Files.exists(folder.resolve("lib/mqtt-amqp-2.0.0-SNAPSHOT.jar")))
+                .orElse(true);
+    }
+
+    /** The value of {@code compatibleWith} during an upgrade. */
+    String formerRelease() {
+        return haveFeatures() ? "9dc8cae3" : "d44a9946";
+    }
+
     /** The JVM option for the archive of classes that {@code bin/mqtt.sh} has written for a folder of jars, if any. */
     static List<String> archiveOf(Path libraries) throws IOException {
         Path folder = libraries.resolveSibling("run");

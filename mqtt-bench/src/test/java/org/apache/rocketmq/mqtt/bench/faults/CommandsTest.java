@@ -43,6 +43,16 @@ class CommandsTest {
         assertThat(Programs.archiveOf(work.resolve("other/lib"))).isEmpty();
     }
 
+    @Test
+    void anUpgradeIsCompatibleWithTheReleaseThatItBeginsOn(@TempDir Path former) throws IOException {
+        Programs programs = new Programs(Path.of("/new"), Optional.of(former), Optional.empty());
+        assertThat(programs.formerRelease()).isEqualTo("d44a9946");
+
+        Files.createFile(Files.createDirectory(former.resolve("lib")).resolve("mqtt-amqp-2.0.0-SNAPSHOT.jar"));
+
+        assertThat(programs.formerRelease()).isEqualTo("9dc8cae3");
+    }
+
     private static Commands withController(Path work) {
         Layout layout = new Layout(77, 1, 2, Replication.CONTROLLER, Wiring.DIRECT, List.of(1, 2, 3, 4, 5, 6, 7, 8, 9));
         Programs programs = new Programs(Path.of("/new"), Optional.of(Path.of("/old")), Optional.of(Path.of("/rmq")));
