@@ -58,13 +58,22 @@ record OrderExcuses(Limits limits, Disturbances faults, Causes causes) {
     Optional<Excuse> notComparable(Session session, Delivery overtaken, Delivery later) {
         Message message = overtaken.message;
         // A subscription that began between two attempts gets only the second copy. At QoS 0, so does a connection.
+        // So does any subscriber after the first copy has expired.
         return Excuse.ONLY_SECOND_COPY
                 .when(message.stored.size() > 1
                         && ((overtaken.qos == 0 && message.firstStored() < overtaken.connection.accepted)
+                                || mayHaveExpired(message, later.at)
                                 || session.subscriptions.stream()
                                         .noneMatch(subscription -> isOwedFirstCopy(subscription, overtaken))))
                 .or(() -> Excuse.QOS_CHANGED.when(
                         !message.topic.equals(later.message.topic) && hasWaitedWithAnotherQos(session, overtaken)));
+    }
+
+    /** The lifetime begins anew when the client sends the message again. */
+    private static boolean mayHaveExpired(Message message, long at) {
+        return message.expirySeconds > 0
+                && message.attempts.size() > 1
+                && message.sent + message.expirySeconds * SECOND < at;
     }
 
     /** A subscription with only QoS 0 keeps no message for the next connection. */

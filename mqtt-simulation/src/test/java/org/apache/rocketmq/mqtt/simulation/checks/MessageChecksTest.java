@@ -163,6 +163,23 @@ class MessageChecksTest {
     }
 
     @Test
+    void acceptsTheSecondCopyOfAMessageWhoseFirstHasExpired() {
+        Connection client = story.subscriber("a/+", 1);
+        Message message = story.publish("a/1", 1);
+        Message later = story.publish("a/2", 1);
+        story.pass(2);
+        message.attempt(story.publisher, story.history.now());
+        story.store(message);
+        story.deliver(later, client);
+        story.deliver(message, client);
+
+        message.expirySeconds = 3;
+        assertThat(story.findings()).containsExactly("out-of-order");
+        message.expirySeconds = 1;
+        assertThat(story.findings()).isEmpty();
+    }
+
+    @Test
     void findsAMessageWithoutAFilter() {
         Connection client = story.subscriber("a/+", 1);
         story.deliver(story.publish("b/1", 1), client);
