@@ -159,6 +159,11 @@ public final class Broker {
         return !hasMaster() && !isForgotten && nanosSinceListed() < REMOVED_AFTER_NANOS;
     }
 
+    /** Whether the master is not expected back. It is not searched, so it gets no messages until it is listed again. */
+    public boolean isRemoved() {
+        return !hasMaster() && !isMissing();
+    }
+
     /** The master was missing before this gateway started. */
     void missingFor(long nanos) {
         servers.update(now ->

@@ -241,7 +241,7 @@ final class BrokerConnections {
      * mark, or at the offsets of lost messages after the mark was set.
      */
     private CompletionStage<?> requireCopy(Broker broker, Replica slave, MessageExt message, boolean isOfOtherMaster) {
-        boolean isRemoved = !broker.hasMaster() && !broker.isMissing(); // then no other log is left
+        boolean isRemoved = broker.isRemoved(); // then no other log is left
         CompletionStage<Boolean> isCopy;
         if (broker.positionOf(message.getCommitLogOffset()) < broker.mark()
                 && (isRemoved

@@ -382,7 +382,7 @@ public final class Cluster implements AutoCloseable {
     public Collection<Broker> possible() {
         List<Broker> possible = new ArrayList<>(); // not a stream: this runs for each stored message
         for (Broker broker : brokers.all()) {
-            if (broker.hasMaster() || broker.isMissing()) {
+            if (!broker.isRemoved()) {
                 possible.add(broker);
             }
         }

@@ -151,7 +151,7 @@ final class LightQueueBudgets {
     /** A new broker gets no message before its first mark, and tells its settings before that. */
     private boolean isLimited(Broker broker) {
         return broker.hasFirstMark()
-                && (broker.hasMaster() || broker.isMissing())
+                && !broker.isRemoved()
                 && (broker.lightQueues.hasReachedQuota()
                         || (broker.capabilities().hasLightQueues() && capacityOf(broker) != UNLIMITED));
     }

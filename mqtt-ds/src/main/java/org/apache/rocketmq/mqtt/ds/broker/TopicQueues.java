@@ -31,7 +31,7 @@ public record TopicQueues(List<QueueAddress> readable, List<QueueAddress> writab
         Broker best = null;
         for (QueueAddress queue : writable) {
             Broker each = queue.broker();
-            if (best == null || (each != best && isBetter(each, best, brokerHash))) {
+            if (each != best && !each.isRemoved() && (best == null || isBetter(each, best, brokerHash))) {
                 best = each;
             }
         }

@@ -128,9 +128,8 @@ public final class TopicRoutes {
 
     /** Whether each broker says that it lacks the topic. False while one is away. */
     public CompletionStage<Boolean> isGone(String topic) {
-        List<Broker> possible = brokers.all().stream()
-                .filter(broker -> broker.hasMaster() || broker.isMissing())
-                .toList();
+        List<Broker> possible =
+                brokers.all().stream().filter(broker -> !broker.isRemoved()).toList();
         if (possible.isEmpty() || !possible.stream().allMatch(Broker::answers)) {
             return CompletableFuture.completedStage(false);
         }

@@ -148,7 +148,7 @@ final class DuplicateCheck {
     private CompletionStage<Optional<Stored>> findAt(
             Broker broker, String topic, @Nullable QueueAddress queue, Sought sought) {
         String key = sought.key();
-        if (!broker.hasMaster() && !broker.isMissing()) { // removed, but a route or a slave is left
+        if (broker.isRemoved()) { // a route or a slave is left
             return calls.keys()
                     .findAtSlave(broker, topic, key)
                     .thenApply(position -> position.map(at -> new Stored(broker, at)));

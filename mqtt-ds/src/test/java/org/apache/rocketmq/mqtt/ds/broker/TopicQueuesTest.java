@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.ds.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -43,6 +44,16 @@ final class TopicQueuesTest {
         }
         Brokers.useAgain(b);
         assertThat(IntStream.range(0, TOPICS).mapToObj(i -> home(queues, i))).isEqualTo(before);
+    }
+
+    @Test
+    void choosesNoRemovedBrokerEvenIfThereIsNoOther() {
+        TopicQueues one = TopicQueues.of("parent", List.of(a), 4);
+        Brokers.remove(a);
+        assertThat(one.home(0)).as("it is only missing").isNotNull();
+
+        a.missingFor(Duration.ofMinutes(11).toNanos());
+        assertThat(one.home(0)).isNull();
     }
 
     @Test
