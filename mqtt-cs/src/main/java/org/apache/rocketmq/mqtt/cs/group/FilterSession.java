@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.cs.group;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.deliver.Absence;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryMemory;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
+import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 import org.apache.rocketmq.mqtt.cs.deliver.OutgoingMessage;
 import org.apache.rocketmq.mqtt.cs.deliver.Receiver;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,9 @@ final class FilterSession extends GroupSession {
     private static final int LAST_PACKET_ID = 65_535;
 
     private final QueueName queue;
+    /** What members have finished while this session was starting, by packet id. */
+    private final Map<Integer, Delivery.Source> finishedEarly = new HashMap<>(0);
+
     private OrderBy order = OrderBy.NONE;
 
     /** Whether the group belongs to clients that may be away. */
@@ -135,11 +140,31 @@ final class FilterSession extends GroupSession {
         delivery().resume(queue, state.positions().getOrDefault(queue, now), absence, Qos.EXACTLY_ONCE);
         delivery().skipSent(state);
         delivery().countExpired(state, expired -> {}); // a group has no events
+        List<Delivery> unfinished = completeFinished(state.inflight());
         if (left == null) {
-            delivery().resume(state.inflight());
+            delivery().resume(unfinished);
         } else { // members can answer only messages that the dispatcher has
-            delivery().resume(left.sorted(state.inflight()), () -> ready(state.inflight()));
+            delivery().resume(left.sorted(unfinished), () -> ready(unfinished));
         }
+    }
+
+    /** A member has finished a message of the session that this one is about to replace. */
+    void finishedEarly(GroupMessage message) {
+        finishedEarly.put(message.packetId(), message.source());
+    }
+
+    /** Returns the messages that are still in flight. */
+    private List<Delivery> completeFinished(List<Delivery> inflight) {
+        List<Delivery> unfinished = new ArrayList<>();
+        for (Delivery sent : inflight) {
+            if (sent.source().equals(finishedEarly.get(sent.packetId()))) {
+                writer().add(new SessionChange.Completed(sent.packetId()));
+            } else {
+                unfinished.add(sent);
+            }
+        }
+        finishedEarly.clear();
+        return unfinished;
     }
 
     @Override

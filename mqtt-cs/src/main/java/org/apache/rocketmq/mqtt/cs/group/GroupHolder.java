@@ -56,7 +56,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
 
     private GroupSession session;
     /** Replaces the session as soon as it is ready. */
-    private @Nullable GroupSession next;
+    private @Nullable FilterSession next;
 
     /** Members that wait for the session; null when it is ready. */
     private @Nullable Map<GroupMember, Runnable> joining = new LinkedHashMap<>();
@@ -367,7 +367,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
      * stored first: otherwise a message of QoS 2 could leave the group and not reach a client without a stored session.
      */
     private void beginAgain() {
-        GroupSession started = new FilterSession(name, loop, this);
+        FilterSession started = new FilterSession(name, loop, this);
         next = started;
         CompletionStage<Void> unused = session.write(List.of()).whenComplete((stored, fault) -> {
             if (fault == null) {
@@ -383,6 +383,9 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
     public void finished(GroupMessage message) {
         finishedInSecond++;
         session.finished(message);
+        if (next != null) { // the present session may have ended
+            next.finishedEarly(message);
+        }
     }
 
     @Override
@@ -429,7 +432,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
 
     private void finish(CompletableFuture<Void> stored, Runnable then, long millisLeft) {
         boolean isStoring = !stored.isDone() && loop.ports().nodes().isLeaseSure();
-        boolean isIdle = !dispatcher.waitsForMembers() && session.rejectedCount() == 0;
+        boolean isIdle = !dispatcher.waitsForMembers() && session.rejectedCount() == 0 && next == null;
         if (closed || (!isStoring && (millisLeft <= 0 || isIdle))) {
             then.run();
         } else {

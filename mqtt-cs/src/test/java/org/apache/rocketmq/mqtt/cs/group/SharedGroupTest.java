@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.Bytes5;
@@ -24,6 +25,8 @@ import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class SharedGroupTest {
 
@@ -358,6 +361,35 @@ final class SharedGroupTest {
         gateway.fakes.writes.open();
         gateway.run();
         assertThat(one.payloads()).containsExactlyInAnyOrder("m0", "m1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anAcknowledgementCountsWhileTheGroupBeginsAgain(boolean leaves) {
+        one.subscribe(SHARED, 1);
+        gateway.store("a/x", "acknowledged", 1);
+        assertThat(one.payloads()).containsExactly("acknowledged");
+        TestClient stored = gateway.connect(stored());
+        stored.subscribe(SHARED, 2);
+        gateway.fakes.writes.shut();
+        gateway.store("a/x", "m0", 2);
+        carryOutWrites(1); // the stored member begins to take m0
+        gateway.fakes.ends.shut();
+        stored.drop();
+        gateway.fakes.writes.open();
+        gateway.run();
+
+        one.send(pubAck(1));
+        if (leaves) {
+            one.send(disconnect());
+        }
+        gateway.fakes.ends.open();
+        gateway.pass(Duration.ofSeconds(1));
+        two.send(Bytes.subscribe(1, SHARED, 1));
+        gateway.store("a/x", "m1", 1);
+
+        assertThat(Stream.concat(one.payloads().stream(), two.payloads().stream()))
+                .containsExactlyInAnyOrder("m0", "m1");
     }
 
     @Test
