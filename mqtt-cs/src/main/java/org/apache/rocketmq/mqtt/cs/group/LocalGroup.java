@@ -224,7 +224,8 @@ public final class LocalGroup implements SharedGroup {
     @Override
     public void leave(GroupMember member, boolean hasUnknownResult) {
         Membership membership = known.get(member);
-        leave(member, group -> group.leave(member, hasUnknownResult), membership != null && membership.isRejoining());
+        boolean staysOpen = connection instanceof RemoteGroup || (membership != null && membership.isRejoining());
+        leave(member, group -> group.leave(member, hasUnknownResult), staysOpen);
     }
 
     /** @param staysOpen whether the group is needed until the holder has been told */

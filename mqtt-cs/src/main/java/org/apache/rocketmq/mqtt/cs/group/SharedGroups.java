@@ -108,7 +108,11 @@ public final class SharedGroups {
             return (entry == null ? none : entry.group.report(node))
                     .thenCompose(answer -> peers.afterRequests(node, call.group(), answer));
         }
-        return entry == null ? none : entry.group.answer(node, call);
+        // After a refusal the holder drops the member, and would ignore its last acknowledgements.
+        return (entry == null ? none : entry.group.answer(node, call))
+                .thenCompose(answer -> answer == GroupAnswer.NO && call instanceof GroupCall.Give
+                        ? peers.afterRequests(node, call.group(), answer)
+                        : CompletableFuture.completedStage(answer));
     }
 
     private CompletionStage<QueueAnswer> answerRequest(String node, GroupProtocol.RemoteRequest request) {

@@ -112,6 +112,22 @@ final class RemoteMembersTest {
     }
 
     @Test
+    void theLastAcknowledgementsOfASlowGatewayCount() {
+        join(one, 1);
+        join(two, 1);
+        store(0, 2, 1);
+        assertThat(two.payloads()).hasSize(1);
+        assertThat(one.payloads()).hasSize(1);
+
+        two.write(pubAck(1), disconnect());
+        here.store("a", "m2", 1);
+        here.store("a", "m3", 1);
+        gateways.pass(1);
+
+        assertThat(one.payloads()).containsExactlyInAnyOrder("m2", "m3");
+    }
+
+    @Test
     void aMemberElsewhereMayChangeItsQos_MQTT5_4_8_2_5() {
         join(one, 0);
         join(two, 1);
