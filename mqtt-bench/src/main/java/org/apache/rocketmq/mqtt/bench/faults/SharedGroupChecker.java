@@ -44,6 +44,9 @@ final class SharedGroupChecker {
         private final List<Delivery> deliveries = new ArrayList<>(1);
         private boolean acknowledged;
 
+        /** How many further copies its publisher may have sent, and no member has got. */
+        private int copies;
+
         /** Whether a member has completed it, or it has ended with a session. */
         private boolean finished;
 
@@ -124,6 +127,13 @@ final class SharedGroupChecker {
         }
     }
 
+    /** The publisher of a flow with QoS 1 has lost its connection, so it sends again what is not acknowledged. */
+    synchronized void publishesAgain(int flow) {
+        messages()
+                .filter(message -> message.flow.number == flow && !message.acknowledged)
+                .forEach(message -> message.copies++);
+    }
+
     private void finish(Message message) {
         if (!message.finished) {
             message.finished = true;
@@ -160,7 +170,9 @@ final class SharedGroupChecker {
 
     private void suspectRepetition(Message message, Delivery again) {
         Delivery before = message.deliveries.get(message.deliveries.size() - 1);
-        if (qos == 1) { // at QoS 2, nothing excuses a repetition
+        if (message.copies > 0) {
+            message.copies--;
+        } else if (qos == 1) { // at QoS 2, nothing excuses a repetition
             String what = "messages delivered again without the end of a connection";
             suspicions.add(new Suspicion(violation(what, before, again), null, before.nanos, again.nanos));
         }

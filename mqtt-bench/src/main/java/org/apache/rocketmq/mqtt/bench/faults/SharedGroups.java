@@ -35,6 +35,7 @@ final class SharedGroups implements ClientObserver, AutoCloseable {
     private static final long TAKEOVER_NANOS = Scene.LEASE.plusSeconds(1).toNanos();
 
     final List<SharedGroup> groups = new ArrayList<>();
+    private final List<Topic> topics = new ArrayList<>();
     private final Scene scene;
     private final int members;
     private final double rate;
@@ -46,7 +47,6 @@ final class SharedGroups implements ClientObserver, AutoCloseable {
         this.rate = options.number("group-rate");
         String prefix = Options.newPrefix("shared");
         Versions versions = new Versions(seed);
-        List<Topic> topics = new ArrayList<>();
         if (members > 0) {
             for (SharedGroup.Kind kind : List.of(
                     new SharedGroup.Kind("qos1", prefix + "/qos1/+", 1, false),
@@ -132,6 +132,12 @@ final class SharedGroups implements ClientObserver, AutoCloseable {
                 publishers.clientId(client),
                 "details",
                 List.of(details).toString());
+        for (int flow = 0; flow < topics.size() && event.equals("disconnected"); flow++) {
+            Topic topic = topics.get(flow);
+            if (topic.qos() == 1 && client.equals("p" + topic.publisher())) {
+                groups.get(flow / TOPICS).checker.publishesAgain(flow);
+            }
+        }
     }
 
     /** To be called after the last message has arrived. */

@@ -126,6 +126,18 @@ class SharedGroupCheckerTest {
     }
 
     @Test
+    void acceptsOneCopyOfAMessageThatItsPublisherSentAgain() {
+        publish(qos1, 1);
+        qos1.published(FLOW, 1, now());
+        qos1.publishesAgain(FLOW);
+        handle(qos1, "a", 0, 1);
+        handle(qos1, "b", 1);
+        assertThat(qos1.faults()).isEmpty();
+        handle(qos1, "b", 0, 1);
+        assertThat(qos1.faults()).containsExactly("2 messages delivered again without the end of a connection");
+    }
+
+    @Test
     void acceptsARepetitionAtQos1AfterAFault() {
         publish(qos1, 1);
         handle(qos1, "a", 0);
