@@ -16,6 +16,7 @@ import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 import java.util.Optional;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.LeaseEnd;
+import org.apache.rocketmq.mqtt.simulation.history.Message;
 
 /** When a will, or the end of a lease that makes it due, may be late. */
 record WillExcuses(Disturbances faults, Causes causes, ConnectionExcuses connections) {
@@ -52,11 +53,11 @@ record WillExcuses(Disturbances faults, Causes causes, ConnectionExcuses connect
         return Excuse.PEERS_APART.when(stored <= due + PEER_SILENCE
                 && causes.crashOf(connection, due).isEmpty() // then the time limit holds
                 && causes.history().messages.stream()
-                        .anyMatch(message -> message.isDirect()
-                                && !message.attempts.isEmpty()
-                                && message.attempts.get(0).connection() == connection
-                                && message.sent + PEER_SILENCE + SECOND / 2 > stored
-                                && faults.hit(ANY, message.sent, stored, GATEWAY_CRASHED, GATEWAY_PAUSED, PEER_CUT)));
+                        .filter(Message::isDirect)
+                        .flatMap(message -> message.attempts.stream())
+                        .anyMatch(attempt -> attempt.connection() == connection
+                                && attempt.at() + PEER_SILENCE + SECOND / 2 > stored
+                                && faults.hit(ANY, attempt.at(), stored, GATEWAY_CRASHED, GATEWAY_PAUSED, PEER_CUT)));
     }
 
     /** A claim that overtakes the end of a connection must ask the old gateway for a DISCONNECT (docs/adr/014). */

@@ -147,6 +147,22 @@ class ConnectionChecksTest {
     }
 
     @Test
+    void letsAWillWaitBehindARepeatedMessageWhileAGatewayIsSilent() {
+        Message message = story.publish("a/1", 2);
+        story.pass(5);
+        Connection client = withWill(0);
+        story.cut(0, 2, 5);
+        client.end(End.CLOSED, story.history.now());
+        story.passMillis(1_600);
+        publishWill(client);
+        story.reconnect(client, End.CLOSED, 1);
+        assertThat(story.findings()).containsExactly("will-late");
+
+        message.attempt(client, client.ended);
+        assertThat(story.findings()).isEmpty();
+    }
+
+    @Test
     void wantsAWillAfterTheMessagesOfItsConnection() {
         Connection client = withWill(0);
         Message message = story.history.newMessage(Message.Origin.CLIENT, client.client.name(), "a/1", 0);
