@@ -30,7 +30,7 @@ final class LastAcks {
     private @Nullable Future<?> timer;
     private boolean ignoresOthers;
     private boolean awaitsDisconnect;
-    private boolean isComplete;
+    private boolean isWaiting;
     private boolean isCancelled;
 
     /**
@@ -60,6 +60,7 @@ final class LastAcks {
      *     session [MQTT5-3.1.2-23]
      */
     void start(BiFunction<Runnable, Duration, Future<?>> schedule, boolean mayHaveUnreadEnd) {
+        isWaiting = true;
         awaitsDisconnect = mayHaveUnreadEnd && reason == DisconnectReason.TAKEN_OVER;
         check();
         if (!isCancelled) {
@@ -70,25 +71,30 @@ final class LastAcks {
 
     /**
      * Whether the session handles an input. Other packets than acknowledgements count as unread from the first for which
-     * the gateway has no room.
+     * the gateway has no room, or which needs deliveries that end with a stop.
      */
     boolean admits(Object input, boolean hasRoom) {
-        ignoresOthers |= !hasRoom;
+        ignoresOthers |= !hasRoom || (reason == DisconnectReason.SHUTDOWN && needsDeliveries(input));
         return !ignoresOthers
                 || (input instanceof Packet.Disconnect && reason == DisconnectReason.TAKEN_OVER)
                 || (input instanceof Packet.Ack ack && ack.type() != PacketType.PUBREL);
     }
 
+    /** Whether a packet takes effect only after the client's earlier messages were delivered to it. */
+    static boolean needsDeliveries(Object input) {
+        return input instanceof Packet.Subscribe || input instanceof Packet.Unsubscribe;
+    }
+
     /** To be called after each packet. */
     void check() {
         boolean mayComeAgain = writer.isStored() || DeliveryReport.hasSharedSubscriptions(delivery);
-        if (isComplete
+        if (!isWaiting
                 || isCancelled
                 || awaitsDisconnect
                 || (mayComeAgain && DeliveryReport.inflightCount(delivery) > 0)) {
             return;
         }
-        isComplete = true;
+        isWaiting = false;
         if (reason == DisconnectReason.SHUTDOWN && writer.isStored()) {
             // this gateway may be gone when the client's next gateway asks for the changes
             CompletionStage<Void> unused = writer.flushAll().whenComplete((stored, fault) -> finish());

@@ -61,7 +61,7 @@ final class PacketOrder {
         this.apply = apply;
     }
 
-    /** @param input a {@link Packet}, a {@link Fault}, or the {@link DisconnectReason} with which the input ends */
+    /** @param input a {@link Packet}, a {@link Fault}, {@link LastAcks}, or the {@link DisconnectReason} of the end */
     void add(Object input) {
         if (waiting.isEmpty() && !proceeding && mayStart(input)) {
             start(input);
@@ -75,6 +75,10 @@ final class PacketOrder {
                 session.subscribes.onQueued(subscribe);
             }
         }
+    }
+
+    boolean holdsSubscriptionChange() {
+        return waiting.stream().anyMatch(each -> LastAcks.needsDeliveries(each.input));
     }
 
     /** Whether a PUBLISH of QoS 2 waits. */
@@ -147,6 +151,9 @@ final class PacketOrder {
     }
 
     private boolean mayStart(Object input) {
+        if (input instanceof LastAcks) {
+            return true;
+        }
         boolean isSubscribing = session.subscribes.isSubscribing();
         boolean isUnsubscribing = session.isUnsubscribing();
         boolean isStoring = session.publishes.isStoring();

@@ -377,6 +377,8 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
             reauthentication.onAuth(auth);
         } else if (input instanceof Fault fault) {
             reject(fault);
+        } else if (input instanceof LastAcks acks) {
+            await(acks);
         } else if (input == DisconnectReason.DISCONNECT && mayCloseAtOnce()) {
             close(DisconnectReason.DISCONNECT, "");
         } else {
@@ -546,12 +548,21 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         if (!session.isAccepted() || inputEnded || session.isParking) {
             close.run();
         } else if (lastAcks == null || (lastAcks.reason == DisconnectReason.SHUTDOWN && reason != lastAcks.reason)) {
-            lastAcks = new LastAcks(reason, session.delivery, session.writer, close, lastAcks);
-            stopDeliveries();
-            boolean mayEndSession = client.isStored() && client.dialect().isMqtt5();
-            lastAcks.start(this::schedule, (ownership.hasWill() || mayEndSession) && !hasRoom());
-            inbound.ignoreHolds();
+            LastAcks acks = new LastAcks(reason, session.delivery, session.writer, close, lastAcks);
+            lastAcks = acks;
+            if (reason == DisconnectReason.SHUTDOWN && order.holdsSubscriptionChange()) {
+                order.add(acks); // the change must follow the messages that it waits for
+            } else {
+                await(acks);
+            }
         }
+    }
+
+    private void await(LastAcks acks) {
+        stopDeliveries();
+        boolean mayEndSession = client.isStored() && client.dialect().isMqtt5();
+        acks.start(this::schedule, (ownership.hasWill() || mayEndSession) && !hasRoom());
+        inbound.ignoreHolds();
     }
 
     /** Answers are still sent. */

@@ -23,6 +23,7 @@ import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.cs.Bytes5;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.PortControl;
 import org.apache.rocketmq.mqtt.cs.TestClient;
@@ -92,6 +93,23 @@ final class PacketOrderTest {
 
         open(fakes.routeAdds);
         assertThat(back.received()).containsExactly("SUBACK 1 [1]");
+    }
+
+    @Test
+    void aStopLetsAWaitingUnsubscribeFollowItsMessages() {
+        TestClient device = gateway.connect(device(PERSISTENT));
+        device.subscribe("a", 0);
+        fakes.appends.shut();
+        device.send(publish("a", "own"), unsubscribe(2, "a"));
+        device.fire(EndRequest.STOP);
+        device.send(subscribe(3, "b", 0));
+
+        open(fakes.appends);
+        gateway.pass(Duration.ofSeconds(1));
+
+        assertThat(device.received()).containsExactly("PUBLISH q0 a own", "UNSUBACK 2");
+        assertThat(device.isOpen()).isFalse();
+        assertThat(filtersOfDevice()).isEmpty();
     }
 
     @Test
