@@ -197,7 +197,7 @@ final class BurstWriter {
         Outgoing reference = senders.outgoing(content, broker, false, permit);
         reference.ignorePauses();
         long mark = Math.max(0, broker.mark());
-        reference.identify(identityOf(messages, content, broker));
+        reference.identify(identityOf(messages.stream().map(Unlisted::identity).toList(), content, broker));
         senders.unconfirmed()
                 .addTo(reference, messages.get(0).publication().message().publisher());
         return senders.submit(content, reference)
@@ -218,14 +218,19 @@ final class BurstWriter {
                 });
     }
 
-    /** The first send of a reference has keys if that of one of its messages would. */
-    private static Identity identityOf(List<Unlisted> messages, Reference content, Broker broker) {
-        List<Identity> own = messages.stream().map(Unlisted::identity).toList(); // keeps no payload in memory
+    /**
+     * The first send of a reference has keys if that of one of its messages would. {@link StoredReferences} keeps the
+     * result without counting it, so it holds only those keys.
+     */
+    static Identity identityOf(List<Identity> own, Reference content, Broker broker) {
+        List<String> keys = own.stream()
+                .map(each -> each.since() == null ? "" : each.keys().get().get(0))
+                .toList();
         return new Identity(
-                () -> IntStream.range(0, own.size())
-                        .mapToObj(number -> own.get(number).since() == null
+                () -> IntStream.range(0, keys.size())
+                        .mapToObj(number -> keys.get(number).isEmpty()
                                 ? content.keyOfMessage(number, broker.name())
-                                : own.get(number).keys().get().get(0))
+                                : keys.get(number))
                         .toList(),
                 own.stream()
                         .map(Identity::since)
