@@ -97,6 +97,14 @@ final class BrokerTable {
                 .toList();
     }
 
+    /** Whether a master or slave of any broker has the address. It may be an unlisted one with a new name. */
+    boolean listsServerAt(String address) {
+        return brokers.values().stream()
+                .anyMatch(broker -> (broker.hasMaster() && broker.address().equals(address))
+                        || broker.slaves().stream()
+                                .anyMatch(slave -> slave.address().equals(address)));
+    }
+
     Collection<Broker> all() {
         return brokers.values();
     }

@@ -208,7 +208,7 @@ public final class Cluster implements AutoCloseable {
         List<CompletionStage<Boolean>> pings = new ArrayList<>();
         for (Broker broker : brokers.recentlyMissing()) {
             for (String address : missing.lastAddresses(broker)) {
-                if (broker.slaves().stream().noneMatch(slave -> slave.address().equals(address))) {
+                if (!brokers.listsServerAt(address)) {
                     pings.add(calls.connections
                             .ping(address, AsyncRemotingClient.TIMEOUT_MILLIS)
                             .handle((answer, fault) -> fault == null && running.add(broker.name() + '@' + address)));

@@ -222,6 +222,19 @@ final class ClusterTest {
     }
 
     @Test
+    void startsWithoutABrokerWhoseAddressIsListedUnderAnotherName() throws Exception {
+        known.queuesEndAt(0);
+        done(cluster.start(60_000));
+        await().until(() -> !done(metadata.load("broker/broker-a/address/")).isEmpty());
+        names.lists(Map.of("renamed", known.address()));
+        try (Cluster restarted =
+                new Cluster(List.of(names.address()), TestSettings.OPEN, metadata, scheduler, new CountingMeters())) {
+            done(restarted.start(60_000));
+            assertThat(restarted.masters()).extracting(Broker::name).containsExactly("renamed");
+        }
+    }
+
+    @Test
     void storesOnlyTheLastAddressOfAMaster() throws Exception {
         done(cluster.start(60_000));
         names.lists(Map.of("broker-a", learned.address()));
