@@ -55,6 +55,9 @@ final class AckTimeouts {
         /** The first of these checks that found a packet of the client; 0 if none has. */
         private int aliveAtCheck;
 
+        /** Whether the last check found a packet of the client. */
+        private boolean isAlive;
+
         private Wait(Delivery delivery, int transferChecks) {
             this.delivery = delivery;
             this.transferChecks = transferChecks;
@@ -63,6 +66,11 @@ final class AckTimeouts {
         /** Whether the link has worked meanwhile. A link that returns may bring a ping just before the acknowledgement. */
         boolean isIgnored() {
             return aliveAtCheck > 0 && (isSkipped || aliveAtCheck < checks);
+        }
+
+        /** Whether the link works now too: it may have returned for one packet only, and broken again. */
+        boolean isStillIgnored() {
+            return isIgnored() && (isSkipped || isAlive);
         }
 
         /** The pause doubles with each repeat. */
@@ -84,8 +92,9 @@ final class AckTimeouts {
             return isSkipped && repeats == 0 ? checks : checks - transferChecks;
         }
 
-        private void count(boolean isAlive) {
+        private void count(boolean hasPacket) {
             checks++;
+            isAlive = hasPacket;
             if (isAlive && aliveAtCheck == 0 && lateChecks() > 0) {
                 aliveAtCheck = checks;
             }

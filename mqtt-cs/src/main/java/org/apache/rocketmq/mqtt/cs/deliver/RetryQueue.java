@@ -128,7 +128,7 @@ final class RetryQueue {
         Message message = stored.message();
         boolean hasExpired = message.properties().isExpired(context.loop.host.millis());
         if (hasExpired || attempts(wait, stored) >= context.loop.settings.maxAttempts()) {
-            if (wait.isIgnored() && inflight.canMove()) { // the retry queue drops and reports an expired message
+            if (wait.isStillIgnored() && inflight.canMove()) { // the retry queue drops and reports an expired message
                 store(wait.delivery, message, attempts(wait, stored));
             }
         } else if (!context.isClosed() && inflight.isUnchanged(wait.delivery)) {

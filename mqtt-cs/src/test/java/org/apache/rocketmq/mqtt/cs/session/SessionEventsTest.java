@@ -285,6 +285,7 @@ final class SessionEventsTest {
         here.pass(RETRY);
         client.send(pingReq());
         here.pass(RETRY);
+        client.send(pingReq());
         here.pass(RETRY);
         assertThat(changes())
                 .last()
