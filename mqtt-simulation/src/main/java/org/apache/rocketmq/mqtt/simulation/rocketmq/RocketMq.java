@@ -28,7 +28,8 @@ import org.apache.rocketmq.remoting.protocol.ResponseCode;
 /** A name server and its brokers, and what a backend service or a checker can do with them. */
 public final class RocketMq {
     static final String CLUSTER = "DefaultCluster";
-    private static final String DISPATCH_TOPIC = "MQTT_DISPATCH";
+    /** They have copies for light queues, and route requests. */
+    private static final List<String> INTERNAL_TOPICS = List.of("MQTT_DISPATCH", "MQTT_NOTIFY_RETRY");
 
     private static final Duration SEND_TIMEOUT = Duration.ofSeconds(5);
 
@@ -167,15 +168,14 @@ public final class RocketMq {
         world.note("destroyed: message of " + lost.topic() + " at " + lost.offset());
         Reference reference = Reference.decode(lost.message);
         if (reference == null) {
-            // A copy for light queues does not replace the message: consumers do not read it.
+            // A copy in an internal topic does not replace the message: consumers do not read it.
             // Nor does an unanswered attempt of its burst, which no reference names.
             String burst = Reference.idIn(lost.message);
             List<StoredMessage> copies = messages()
                     .filter(each -> burst == null
                             || each.offset() >= lost.offset()
                             || !burst.equals(Reference.idIn(each.message)))
-                    .filter(each ->
-                            !each.topic().equals(DISPATCH_TOPIC) || lost.topic().equals(DISPATCH_TOPIC))
+                    .filter(each -> !INTERNAL_TOPICS.contains(each.topic()) || INTERNAL_TOPICS.contains(lost.topic()))
                     .filter(each -> Arrays.equals(each.body(), lost.body()))
                     .toList();
             if (copies.isEmpty()) {

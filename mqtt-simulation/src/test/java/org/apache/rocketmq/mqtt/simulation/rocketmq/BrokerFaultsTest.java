@@ -85,6 +85,21 @@ class BrokerFaultsTest {
     }
 
     @Test
+    void aRouteRequestDoesNotReplaceALostMessage() {
+        try (ModelServers servers = start(Replication.CONTROLLER_ASYNC)) {
+            servers.cluster.createTopic("MQTT_NOTIFY_RETRY", 1);
+            servers.call(servers.master(), Servers.send("MQTT_NOTIFY_RETRY", 0, "message", Map.of()));
+            heal(servers);
+            servers.broker.inject(BrokerFault.REPLICATION_LAG, TIME);
+            send(servers, servers.master(), "message");
+            servers.broker.inject(BrokerFault.FAILOVER, TIME);
+            heal(servers);
+
+            assertThat(destroyed).containsExactly("message");
+        }
+    }
+
+    @Test
     void reportsALossBeforeTheNextMessageThatMayRepairIt() {
         try (ModelServers servers = start(Replication.CONTROLLER_ASYNC)) {
             InetSocketAddress old = servers.master();
