@@ -51,7 +51,18 @@ final class InjectedFault {
         return fault.kind().isLoss()
                 && involves(gateway)
                 && !target.startsWith(Layout.CLIENTS)
-                && !fault.family().equals("names");
+                && !fault.family().equals("names")
+                && !fault.family().equals("broker");
+    }
+
+    /** Whether this gateway was stopped in good order. */
+    boolean stopped(int gateway) {
+        return isOfGateways() && !fault.kind().isLoss() && !fault.kind().hitsLinks() && involves(gateway);
+    }
+
+    /** Whether a slave that is behind may have replaced its master. */
+    boolean mayCutLog() {
+        return fault.failsBroker() && fault.target().startsWith(Layout.REPLICATED.toString());
     }
 
     /** Whether the metadata had no leader for some time. */

@@ -28,7 +28,7 @@ final class RedeliveryChecker {
     /** How long an acknowledgement may be only in memory: the default of commitIntervalMs, and two seconds more. */
     private static final long UNSTORED_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** How long after a fault of a broker or the leader a gateway may still be unable to store acknowledgements. */
+    /** How long a gateway may need to use a broker or the metadata again after their fault. */
     private static final long RECOVERY_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /** @param sinceNanos when the client acknowledged the message, or else when it got it */
@@ -141,22 +141,44 @@ final class RedeliveryChecker {
         boolean acknowledged = before.state == State.CONFIRMED;
         if (!acknowledged && dup && packetId == before.packetId) {
             resent++;
-        } else if (republished.contains(message) || mayBeLost(client, before, now)) {
+        } else if (mayBeCopy(message, before, now) || mayBeLost(client, before, now)) {
             excused++;
         } else {
             violations.add(new Violation(acknowledged ? REPEATED : CHANGED, name, message, before.sinceNanos));
         }
     }
 
-    /** Whether a fault may have destroyed what the session knew of a delivery. */
-    private boolean mayBeLost(Client client, Delivery delivery, long now) {
-        long from = delivery.sinceNanos;
-        long to = delivery.state == State.CONFIRMED && now - from > UNSTORED_NANOS ? from + UNSTORED_NANOS : now;
-        List<Integer> gateways = client.gateways.subList(delivery.connection, client.gateways.size());
-        return brokerFailed(from - RECOVERY_NANOS, to)
+    /** Whether the message may be in the queue twice: after a send without an answer, or an entry that was lost. */
+    private boolean mayBeCopy(Stamp message, Delivery first, long now) {
+        long due = message.dueNanos();
+        boolean isUnanswered = clients.values().stream().anyMatch(client -> client.publishing.contains(message));
+        return republished.contains(message)
                 || faults.stream()
-                        .anyMatch(one -> (one.lostLeader() && one.touches(from - RECOVERY_NANOS, to))
-                                || (gateways.stream().anyMatch(one::lost) && one.touches(from, to)));
+                        .filter(one -> one.fault.failsBroker()
+                                && one.touches(first.sinceNanos - RECOVERY_NANOS, storedBy(first, now)))
+                        .anyMatch(one -> isUnanswered || one.touches(due - RECOVERY_NANOS, due) || one.mayCutLog());
+    }
+
+    /** Whether a later connection may lack what the session knew of a delivery. */
+    private boolean mayBeLost(Client client, Delivery delivery, long now) {
+        List<Integer> gateways = client.gateways.subList(delivery.connection, client.gateways.size());
+        if (gateways.size() == 1) {
+            return false;
+        }
+        long from = delivery.sinceNanos;
+        long stored = storedBy(delivery, now);
+        // Without a leader the progress stays in memory, but the next gateway gets it from there.
+        boolean lacksLeader =
+                faults.stream().anyMatch(one -> one.lostLeader() && one.touches(from - RECOVERY_NANOS, stored));
+        return faults.stream()
+                .filter(one -> one.touches(from, lacksLeader ? now : stored))
+                .anyMatch(one ->
+                        gateways.stream().anyMatch(each -> one.lost(each) || (lacksLeader && one.stopped(each))));
+    }
+
+    private static long storedBy(Delivery delivery, long now) {
+        long from = delivery.sinceNanos;
+        return delivery.state == State.CONFIRMED && now - from > UNSTORED_NANOS ? from + UNSTORED_NANOS : now;
     }
 
     private boolean brokerFailed(long from, long to) {

@@ -152,9 +152,7 @@ class RedeliveryCheckerTest {
         "PAUSE, gateway-1, 101, 110",
         "KILL, gateway-2, 102, 110",
         "CUT, gateway-1>meta, 95, 110",
-        "SILENCE, gateway-1>gateway, 95, 110",
-        "KILL, meta-leader, 95, 99",
-        "KILL, broker-1, 101, 110"
+        "SILENCE, gateway-1>gateway, 95, 110"
     })
     void aCrashMayLoseTheLatestAcknowledgements(Kind kind, String target, int from, int to) {
         fault(kind, target, from, to);
@@ -172,13 +170,53 @@ class RedeliveryCheckerTest {
         "SLOW, gateway-1>meta, 95, 110",
         "CUT, clients>gateway-1, 101, 110",
         "CUT, gateway-1>names-1, 95, 110",
-        "KILL, meta-follower, 95, 110"
+        "KILL, meta-follower, 95, 110",
+        "KILL, meta-leader, 95, 99",
+        "KILL, broker-2, 101, 110",
+        "CUT, gateway-1>broker-1, 101, 110"
     })
     void otherFaultsLoseNoAcknowledgement(Kind kind, String target, int from, int to) {
+        checker.stored("p0", MESSAGE, second(100));
         fault(kind, target, from, to);
         acknowledgeAndPing();
         moveAndGetAgain(8, false);
         assertThat(found()).containsExactly(REPEATED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"KILL", "STOP"})
+    void withoutALeaderALaterEndOfTheGatewayLosesAcknowledgements(Kind end) {
+        fault(Kind.KILL, "meta-leader", 99, 110);
+        fault(end, "gateway-1", 108, 115);
+        acknowledgeAndPing();
+        moveAndGetAgain(8, false);
+        assertThat(found()).isEmpty();
+    }
+
+    @Test
+    void aConnectionThatContinuesLosesNoAcknowledgement() {
+        fault(Kind.CUT, "gateway-1>meta", 95, 110);
+        acknowledgeAndPing();
+        checker.arrived("s0", MESSAGE, 8, false, second(102));
+        checker.acknowledged("s0", 8, second(102));
+        assertThat(found()).containsExactly(REPEATED);
+    }
+
+    @Test
+    void aSendWithoutAnAnswerMayBeStoredTwice() {
+        fault(Kind.CUT, "gateway-1>broker-2", 101, 110);
+        acknowledgeAndPing();
+        moveAndGetAgain(8, false);
+        assertThat(found()).isEmpty();
+    }
+
+    @Test
+    void aFailoverMayLoseAnEntryThatIsAddedAgain() {
+        checker.stored("p0", MESSAGE, second(100));
+        fault(Kind.FAILOVER, "broker-1", 101, 110);
+        acknowledgeAndPing();
+        moveAndGetAgain(8, false);
+        assertThat(found()).isEmpty();
     }
 
     @Test
