@@ -85,6 +85,7 @@ record RepeatExcuses(Limits limits, Disturbances faults, Causes causes) {
         // A gateway that only lacks the metadata still tells the next one what its client has acknowledged.
         boolean isReachable = !shared
                 && connection.next == second.connection
+                && !startedAfterLeaseEnd(second, gateway, sent)
                 && !faults.hit(gateway, sent, second.at, GATEWAY_CRASHED, GATEWAY_PAUSED, GATEWAY_STOPPED, PEER_CUT);
         return Excuse.GATEWAY_AWAY
                 .when(!isReachable && faults.hitLease(gateway, sent, committed))
@@ -96,6 +97,15 @@ record RepeatExcuses(Limits limits, Disturbances faults, Causes causes) {
                         Excuse.PATH_BROKEN.when((shared || !handedOver) && faults.hitPath(connection, sent, committed)))
                 .or(() -> Excuse.CLIENT_STALLED.when(
                         (shared || !connection.client.isMqtt5()) && isOverdue(first, second)));
+    }
+
+    /** The metadata lists no gateway without a lease, so one that starts later cannot reach it. */
+    private boolean startedAfterLeaseEnd(Delivery second, int former, long since) {
+        return causes.history().leaseEnds.stream()
+                .filter(end -> end.node().equals("gateway-" + former) && end.ended() >= since)
+                .anyMatch(end -> faults.during(
+                                second.connection.gateway, end.ended(), second.at, GATEWAY_CRASHED, GATEWAY_STOPPED)
+                        .anyMatch(restart -> end.ended() <= Math.min(restart.to(), second.at)));
     }
 
     private boolean isOverdue(Delivery first, Delivery second) {

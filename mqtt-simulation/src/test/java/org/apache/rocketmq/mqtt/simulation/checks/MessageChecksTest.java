@@ -13,6 +13,7 @@ import org.apache.rocketmq.mqtt.simulation.history.Change;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.Connection.End;
 import org.apache.rocketmq.mqtt.simulation.history.Delivery;
+import org.apache.rocketmq.mqtt.simulation.history.LeaseEnd;
 import org.apache.rocketmq.mqtt.simulation.history.Message;
 import org.apache.rocketmq.mqtt.simulation.history.Profile;
 import org.apache.rocketmq.mqtt.simulation.history.Receipt;
@@ -112,6 +113,21 @@ class MessageChecksTest {
         story.fault(GATEWAY_CRASHED, 1, 5);
         story.deliver(message, story.reconnect(client, End.LOST, 0));
         assertThat(story.findings()).containsExactly("repeated");
+    }
+
+    @Test
+    void excusesARepeatIfTheNextGatewayStartsAfterTheEndOfTheLease() {
+        Connection client = story.subscriber("a/+", 1);
+        Message message = story.publish("a/1", 1);
+        story.fault(Disturbance.Kind.META_CUT, 1, 20);
+        story.deliver(message, client);
+        story.fault(GATEWAY_CRASHED, 2, 11);
+        story.pass(10);
+        story.deliver(message, story.reconnect(client, End.CLOSED, 2));
+        assertThat(story.findings()).containsExactly("repeated");
+
+        story.history.leaseEnds.add(new LeaseEnd("gateway-1", message.sent, client.ended));
+        assertThat(story.findings()).isEmpty();
     }
 
     @Test
