@@ -69,8 +69,9 @@
       <allow class="com.google.common.base.Ticker"/>
     </subpackage>
 
-    <!-- Counts by hash, for millions of first levels. -->
+    <!-- Counts by hash, for millions of first levels; the answers to a reader take turns. -->
     <subpackage name="backend">
+      <allow class="com.google.common.util.concurrent.MoreExecutors"/>
       <allow pkg="com.google.common.hash"/>
       <allow pkg="io.netty.util.collection"/>
     </subpackage>

@@ -86,6 +86,35 @@ final class BackendReaderShardsTest {
         assertThat(c.meters.count("mqtt_store_dispatched")).isPositive();
     }
 
+    /** The producer rotates over the queues. One of the two nodes does not read the topic itself. */
+    @Test
+    void keepsTheOrderOfPlainSendsAcrossTopicsAndToOneClient() throws Exception {
+        Gateway a = gateways.start("gateway-a");
+        Gateway b = gateways.start("gateway-b");
+        subscribers.addAll(List.of(a.subscribe(prefix + "/cmd/+"), b.subscribe(prefix + "/cmd/+"), b.connect(prefix)));
+
+        for (int i = 0; i < 100; i++) {
+            sent.add(Integer.toString(i));
+            sendTo(prefix + "/cmd/" + i % 3, sent.get(i));
+        }
+        for (String body : sent) {
+            sendTo(prefix + "/p2p/" + prefix, body);
+        }
+
+        for (Subscriber subscriber : subscribers) {
+            await().atMost(60, SECONDS).until(() -> subscriber.payloads().size() >= sent.size());
+            assertThat(subscriber.payloads()).isEqualTo(sent);
+        }
+    }
+
+    private void sendTo(String mqttTopic, String body) throws Exception {
+        MessageExt message = new MessageExt();
+        message.setTopic(prefix);
+        message.putUserProperty("originMqttTopic", mqttTopic);
+        message.setBody(body.getBytes(StandardCharsets.UTF_8));
+        service.send(message);
+    }
+
     private void subscribe(Gateway gateway) throws Exception {
         for (int i = 0; i < TOPICS; i++) {
             subscribers.add(gateway.subscribe(prefix + i));
@@ -99,8 +128,7 @@ final class BackendReaderShardsTest {
             List<String> expected =
                     sent.stream().filter(body -> body.startsWith(topic + ":")).toList();
             await().atMost(60, SECONDS)
-                    .untilAsserted(
-                            () -> assertThat(subscriber.payloads()).containsExactlyInAnyOrderElementsOf(expected));
+                    .untilAsserted(() -> assertThat(subscriber.payloads()).containsExactlyElementsOf(expected));
         }
     }
 

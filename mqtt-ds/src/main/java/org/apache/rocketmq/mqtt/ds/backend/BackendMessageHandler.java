@@ -17,11 +17,21 @@ interface BackendMessageHandler {
     /** Name in the saved checkpoints. */
     String name();
 
-    /** Completes when the messages of a pull can be handled. After a failure, they are pulled again. */
+    /** Whether the queues that a topic has at a broker are read together, in the order of its log. */
+    default boolean mergesQueues() {
+        return true;
+    }
+
+    /** False for a message that is skipped at once, so that it needs no place in the order. */
+    default boolean needs(MessageExt stored) {
+        return true;
+    }
+
+    /** Completes when the messages of a batch can be handled. After a failure, they are pulled again. */
     default CompletionStage<Void> prepare(List<MessageExt> pulled) {
         return CompletableFuture.completedStage(null);
     }
 
-    /** Begins to handle a consume queue of a broker, from its checkpoint on. */
+    /** Begins to handle consume queues of a broker, from their checkpoints on. */
     QueueHandler begin(Broker broker, ShardAssignment assignment);
 }

@@ -16,7 +16,6 @@ import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
 import org.apache.rocketmq.mqtt.ds.format.DispatchKeys;
 import org.apache.rocketmq.mqtt.ds.format.GatewayMark;
-import org.apache.rocketmq.mqtt.ds.format.InnerBatches;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +49,15 @@ record DirectMessageHandler(
     }
 
     @Override
+    public boolean needs(MessageExt stored) {
+        return GatewayMark.isCopied(stored) // its properties are not known yet
+                || mayAddressClient(stored)
+                || MessageCodec.isRetained(stored)
+                || stored.getProperty(ReceiptRequest.PROPERTY) != null
+                || topics.isRoutedOutsideItsParent(stored);
+    }
+
+    @Override
     public CompletionStage<Void> prepare(List<MessageExt> pulled) {
         return RouteCopy.of(queues.routes()) != null && pulled.stream().anyMatch(this::mayAddressUnknownClient)
                 ? queues.learnClients()
@@ -57,12 +65,8 @@ record DirectMessageHandler(
     }
 
     private boolean mayAddressUnknownClient(MessageExt stored) {
-        if (MessageCodec.isFromGateway(stored)) {
-            return false;
-        }
         TopicName topic = MessageCodec.topicOf(stored);
-        return InnerBatches.isBatch(stored)
-                || GatewayMark.isCopied(stored) // its topic is not known yet
+        return GatewayMark.isCopied(stored) // its topic is not known yet
                 || (topic != null && queues.lacksAddressee(topic))
                 || MessageCodec.queueNames(stored).stream()
                         .filter(MessageCodec::isDirectQueue)
@@ -98,7 +102,8 @@ record DirectMessageHandler(
 
     /** Whether a client may have got the message while it was known. */
     private static boolean mayAddressClient(MessageExt stored) {
-        return MessageCodec.hasTopicProperty(stored)
+        TopicName topic = MessageCodec.topicOf(stored);
+        return (topic != null && topic.addressee() != null)
                 || MessageCodec.queueNames(stored).stream().anyMatch(MessageCodec::isDirectQueue);
     }
 

@@ -4,12 +4,10 @@ package org.apache.rocketmq.mqtt.ds.backend;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.ds.format.DispatchKeys;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A message of a backend service, and light queues that lack it: either those of filters, or direct queues of clients.
@@ -41,10 +39,8 @@ record Dispatch(
         return blockOf(stored.getQueueOffset());
     }
 
-    /** The FIFO message group; null if there is none. */
-    @Nullable
-    String group() {
-        return stored.getProperty(MessageConst.PROPERTY_SHARDING_KEY);
+    int queueId() {
+        return stored.getQueueId();
     }
 
     Dispatch withAgain(boolean mayBeStored) {

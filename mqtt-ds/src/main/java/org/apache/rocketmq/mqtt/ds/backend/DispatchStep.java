@@ -2,28 +2,25 @@
 package org.apache.rocketmq.mqtt.ds.backend;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
+import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
-import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.format.InnerBatches;
-import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.apache.rocketmq.mqtt.ds.send.ReferenceStore;
 
 /**
- * Messages that are added to light queues at the same time: some by one reference, the others by copies. The next step
- * begins when all are stored, which keeps the order of each MQTT topic and each FIFO message group. ADR 004 explains the
- * choice between a reference and a copy. Not changed after {@link #plan}.
+ * Consecutive messages that one request adds to light queues: a reference, or the copy of one message. The next step
+ * begins when this one is stored, so that the commit log has the order of the messages. ADR 004 explains the choice.
  */
-final class DispatchStep {
+record DispatchStep(List<Dispatch> messages, boolean isReference) {
 
-    /** A reader without the messages in memory needs a second request. So many messages of a queue make up for it. */
-    private static final int FEWEST_IN_QUEUE = 3;
+    /** A reader without the messages in memory needs a second request. So many messages make up for it. */
+    private static final int FEWEST_MESSAGES = 3;
+
+    private static final int MOST_MESSAGES = 32;
 
     /** Bytes of a payload that gets a reference of its own. */
     private static final int LARGE = 4 << 10;
@@ -36,93 +33,73 @@ final class DispatchStep {
     /** Brokers delete a message that much before its reference, which shortens the time for which devices can get it. */
     private static final long OLDEST_MILLIS = 3_600_000;
 
-    private final Messages referred = new Messages();
-    private final Messages copied = new Messages();
-
-    private static final class Messages {
-        final List<Dispatch> all = new ArrayList<>();
-        final Set<TopicName> topics = new HashSet<>();
-        final Set<String> groups = new HashSet<>();
-        final Set<QueueName> queues = new HashSet<>();
-        long bytes;
-
-        void add(Dispatch next) {
-            all.add(next);
-            topics.add(next.message().topic());
-            queues.addAll(next.queues());
-            bytes += next.message().weight();
-            String group = next.group();
-            if (group != null) {
-                groups.add(group);
-            }
-        }
-
-        boolean mustPrecede(Dispatch next) {
-            return topics.contains(next.message().topic()) || groups.contains(next.group());
-        }
-    }
-
-    private DispatchStep() {}
-
-    /** @param block messages of one block that queues lack, in their order */
-    static List<DispatchStep> plan(List<Dispatch> block, Broker broker, ReferenceStore references, long nowMillis) {
-        Map<QueueName, Integer> counts = new HashMap<>();
-        block.forEach(each -> each.queues().forEach(queue -> counts.merge(queue, 1, Integer::sum)));
-        return plan(
-                block,
-                each -> isCheaperAsReference(each, counts, references)
-                        && !each.again()
-                        && !InnerBatches.isPart(each.stored()) // it has no log position of its own
-                        && references.showsLogOffsets(broker, each.stored().getTopic())
-                        && nowMillis - each.stored().getStoreTimestamp() < OLDEST_MILLIS
-                        && ReferenceStore.canName(each.queues())
-                        && references.canReferAt(broker, each.message()));
-    }
-
-    static List<DispatchStep> planCopies(List<Dispatch> messages) {
-        return plan(messages, each -> false);
-    }
-
-    private static boolean isCheaperAsReference(
-            Dispatch message, Map<QueueName, Integer> counts, ReferenceStore references) {
-        int size = message.message().payload().size();
-        return size >= LARGE_FOR_PEER
-                || message.queues().stream().allMatch(queue -> counts.getOrDefault(queue, 0) >= FEWEST_IN_QUEUE)
-                || (size >= LARGE && message.queues().stream().noneMatch(references::isReadByPeer));
-    }
-
-    private static List<DispatchStep> plan(List<Dispatch> messages, Predicate<Dispatch> getsReference) {
+    /** @param needed messages that queues lack, in their order; those of each consume queue are of one block */
+    static List<DispatchStep> plan(List<Dispatch> needed, Broker broker, ReferenceStore references) {
         List<DispatchStep> steps = new ArrayList<>();
-        DispatchStep step = null;
-        for (Dispatch each : messages) {
-            boolean isReferred = getsReference.test(each);
-            if (step == null || !(isReferred ? step.canRefer(each) : step.canCopy(each))) {
-                step = new DispatchStep();
-                steps.add(step);
+        Row row = new Row();
+        for (Dispatch each : needed) {
+            boolean canBeNamed = canBeNamed(each, broker, references);
+            if (!canBeNamed || !row.hasRoomFor(each, references)) {
+                steps.addAll(row.steps(references));
+                row = new Row();
             }
-            (isReferred ? step.referred : step.copied).add(each);
+            if (canBeNamed) {
+                row.add(each);
+            } else {
+                steps.add(new DispatchStep(List.of(each), false));
+            }
         }
+        steps.addAll(row.steps(references));
         return steps;
     }
 
-    private boolean canRefer(Dispatch next) {
-        Set<QueueName> named = new HashSet<>(referred.queues);
-        return !copied.mustPrecede(next)
-                && referred.all.size() < Reference.MOST
-                && (referred.all.isEmpty() || referred.bytes + next.message().weight() <= MOST_BYTES)
-                && (!named.addAll(next.queues()) || ReferenceStore.canName(named));
+    static List<DispatchStep> planCopies(List<Dispatch> messages) {
+        return messages.stream()
+                .map(each -> new DispatchStep(List.of(each), false))
+                .toList();
     }
 
-    /** The copies of a step keep their order within a topic, but not across topics. */
-    private boolean canCopy(Dispatch next) {
-        return !referred.mustPrecede(next) && !copied.groups.contains(next.group());
+    private static boolean canBeNamed(Dispatch message, Broker broker, ReferenceStore references) {
+        MessageExt stored = message.stored();
+        return !message.again()
+                && !InnerBatches.isPart(stored) // it has no log position of its own
+                && references.showsLogOffsets(broker, stored.getTopic())
+                && broker.host().millis() - stored.getStoreTimestamp() < OLDEST_MILLIS
+                && ReferenceStore.canName(message.queues())
+                && references.canReferAt(broker, message.message());
     }
 
-    List<Dispatch> referred() {
-        return referred.all;
-    }
+    /** Consecutive messages that one reference can name. */
+    private static final class Row {
+        private final List<Dispatch> all = new ArrayList<>();
+        private final Set<QueueName> queues = new HashSet<>();
+        private long bytes;
 
-    List<Dispatch> copied() {
-        return copied.all;
+        boolean hasRoomFor(Dispatch next, ReferenceStore references) {
+            Set<QueueName> named = new HashSet<>(queues);
+            return all.isEmpty()
+                    || (all.size() < MOST_MESSAGES
+                            && bytes + next.message().weight() <= MOST_BYTES
+                            && (next.queueId() == all.get(0).queueId() || references.canSpanQueues())
+                            && (!named.addAll(next.queues()) || ReferenceStore.canName(named)));
+        }
+
+        void add(Dispatch next) {
+            all.add(next);
+            queues.addAll(next.queues());
+            bytes += next.message().weight();
+        }
+
+        List<DispatchStep> steps(ReferenceStore references) {
+            return all.size() >= FEWEST_MESSAGES || all.stream().anyMatch(each -> isLarge(each, references))
+                    ? List.of(new DispatchStep(all, true))
+                    : planCopies(all);
+        }
+
+        private static boolean isLarge(Dispatch message, ReferenceStore references) {
+            int size = message.message().payload().size();
+            return size >= LARGE_FOR_PEER
+                    || (size >= LARGE && message.queues().stream().noneMatch(references::isReadByPeer));
+        }
     }
 }

@@ -18,24 +18,25 @@ import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.apache.rocketmq.mqtt.ds.send.ReferenceStore;
 
 /**
- * Finds out which messages of a consume queue were added to light queues before, by a gateway that has stopped or by an
- * attempt without an answer.
+ * Finds out which messages were added to light queues before, by a gateway that has stopped or by an attempt without an
+ * answer.
  *
- * <p>A reference has the key of its first message, and the next run does not know which one that was: pulls end at other
- * offsets, and subscriptions have changed. So the search covers all earlier messages of the {@linkplain Dispatch#block
- * block}, also those that no queue needs now. Keeps only the blocks of the last pull. Owned by a {@link QueueDispatcher}.
+ * <p>A reference has the key of its first message, and the next run does not know which one that was: batches end at other
+ * offsets, and subscriptions have changed. But a reference ends before the consume queue of that message reaches its next
+ * {@linkplain Dispatch#block block}. So the search covers the latest block of each queue, also the messages that no light
+ * queue needs now. Owned by a {@link QueueDispatcher}.
  */
 final class EarlierDispatches {
 
     private final Broker broker;
     private final ReferenceStore references;
 
-    /** By key. They are searched for only if a queue needs a later message of their block. */
+    /** By key. They are searched for only if a queue needs a later message. */
     private final Map<String, Unsearched> unsearched = new LinkedHashMap<>();
 
-    private final Map<Listed, Entries> listed = new HashMap<>();
+    private final Map<Listed, Set<String>> listed = new HashMap<>(); // with the queues that dropped the reference
 
-    private record Unsearched(long block, ReferenceStore.Sought sought) {}
+    private record Unsearched(int queueId, long block, ReferenceStore.Sought sought) {}
 
     /** A message that a reference has added to the queues of filters, or to those of clients. */
     private record Listed(long logOffset, boolean isDirect) {
@@ -46,48 +47,54 @@ final class EarlierDispatches {
         }
     }
 
-    private record Entries(long block, Set<String> dropped) {}
-
     EarlierDispatches(Broker broker, ReferenceStore references) {
         this.broker = broker;
         this.references = references;
     }
 
-    void forgetBefore(long block) {
-        unsearched.values().removeIf(each -> each.block < block);
-        listed.values().removeIf(each -> each.block < block);
+    /** These messages are done. */
+    void pass(List<Dispatch> messages) {
+        if (isSettled()) {
+            return;
+        }
+        Map<Integer, Long> blocks = new HashMap<>();
+        for (Dispatch each : messages) {
+            blocks.put(each.queueId(), each.block());
+            listed.remove(new Listed(each.stored().getCommitLogOffset(), false));
+            listed.remove(new Listed(each.stored().getCommitLogOffset(), true));
+        }
+        unsearched.values().removeIf(each -> each.block < blocks.getOrDefault(each.queueId, each.block));
+    }
+
+    /** Whether it is certain that no reference names both a message that is done and a later one. */
+    boolean isSettled() {
+        return unsearched.isEmpty() && listed.isEmpty();
     }
 
     /**
      * Returns the messages with the queues that still need them. Fails with RETRY, and can then be called again.
-     *
-     * @param messages of one block, and at least one
      */
     CompletionStage<List<Dispatch>> check(List<Dispatch> messages) {
-        long block = messages.get(0).block();
         boolean needsSearch = false;
         for (Dispatch each : messages) {
             if (each.again()) {
                 Message message = each.message();
                 ReferenceStore.Sought sought =
                         new ReferenceStore.Sought(each.key(), message.topic(), message.publisher());
-                unsearched.put(each.key(), new Unsearched(block, sought));
+                unsearched.put(each.key(), new Unsearched(each.queueId(), each.block(), sought));
                 needsSearch |= !each.queues().isEmpty() && !listed.containsKey(Listed.of(each));
             }
         }
-        CompletionStage<Set<String>> copies = needsSearch ? search(block) : CompletableFuture.completedStage(Set.of());
+        CompletionStage<Set<String>> copies = needsSearch ? search() : CompletableFuture.completedStage(Set.of());
         return copies.thenApply(
                 keys -> messages.stream().map(each -> rest(each, keys)).toList());
     }
 
     /** Returns the keys that copies have. */
-    private CompletionStage<Set<String>> search(long block) {
+    private CompletionStage<Set<String>> search() {
         Map<String, CompletableFuture<Optional<ReferenceStore.Found>>> results = new HashMap<>();
-        unsearched.forEach((key, each) -> {
-            if (each.block == block) {
-                results.put(key, references.find(broker, each.sought).toCompletableFuture());
-            }
-        });
+        unsearched.forEach((key, each) ->
+                results.put(key, references.find(broker, each.sought).toCompletableFuture()));
         return Stages.all(results.values()).thenApply(done -> {
             unsearched.keySet().removeAll(results.keySet());
             Set<String> copies = new HashSet<>();
@@ -96,18 +103,18 @@ final class EarlierDispatches {
                 if (reference == null) {
                     copies.add(key);
                 } else {
-                    note(reference, new Entries(block, found.dropped()));
+                    note(reference, found.dropped());
                 }
             }));
             return copies;
         });
     }
 
-    private void note(Reference reference, Entries entries) {
+    private void note(Reference reference, Set<String> dropped) {
         for (String queue : reference.queues().keySet()) {
             for (int number : reference.numbersIn(queue)) {
                 long logOffset = reference.targets().get(number).logOffset();
-                listed.put(new Listed(logOffset, MessageCodec.isDirectQueue(queue)), entries);
+                listed.put(new Listed(logOffset, MessageCodec.isDirectQueue(queue)), dropped);
             }
         }
     }
@@ -117,9 +124,9 @@ final class EarlierDispatches {
         if (!message.again() || message.queues().isEmpty()) {
             return message;
         }
-        Entries entries = listed.get(Listed.of(message));
-        return entries != null
-                ? message.replacing(entries.dropped)
+        Set<String> dropped = listed.get(Listed.of(message));
+        return dropped != null
+                ? message.replacing(dropped)
                 : message.withAgain(copies.contains(message.key()) || !ReferenceStore.canName(message.queues()));
     }
 }

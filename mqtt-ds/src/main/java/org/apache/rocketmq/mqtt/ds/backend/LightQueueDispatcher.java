@@ -118,18 +118,23 @@ public final class LightQueueDispatcher {
                 .thenApply(ended -> Objects.requireNonNull(result.getNow(null), "the request was refused"));
     }
 
-    /** Completes when the copy is stored or refused for good; fails if the assignment ends before. */
+    /**
+     * Completes when the copy is stored or refused for good; fails if the assignment ends before.
+     *
+     * @param beforeAttempt runs before each attempt
+     */
     CompletionStage<Void> copy(
             Message message,
             Set<QueueName> missing,
             String key,
             boolean again,
             @Nullable StartPoint since,
-            ShardAssignment assignment) {
+            ShardAssignment assignment,
+            Runnable beforeAttempt) {
         // The store may keep the message until after the assignment, so it asks again before it sends.
-        return writes.run(
-                message,
-                assignment,
-                repeated -> store.store(message, missing, key, again || repeated, since, assignment::isActive));
+        return writes.run(message, assignment, repeated -> {
+            beforeAttempt.run();
+            return store.store(message, missing, key, again || repeated, since, assignment::isActive);
+        });
     }
 }

@@ -57,6 +57,11 @@ public final class OrderedHandler implements BackendMessageHandler {
     }
 
     @Override
+    public boolean mergesQueues() {
+        return false;
+    }
+
+    @Override
     public QueueHandler begin(Broker broker, ShardAssignment assignment) {
         return (stored, again) -> handle(stored, again, broker, assignment);
     }

@@ -3,16 +3,15 @@ package org.apache.rocketmq.mqtt.ds.backend;
 
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.apache.rocketmq.common.message.MessageExt;
-import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
@@ -26,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gathers the messages of one pull that light queues lack, and adds them in {@linkplain DispatchStep steps}. Lives as
- * long as its {@link ConsumeQueueReader} reads on without a jump. One step runs at a time, and owns the state.
+ * Gathers the messages of one batch that light queues lack, and adds them in their order, in {@linkplain DispatchStep
+ * steps}. Lives as long as its {@link MergingReader} reads on without a jump. One step runs at a time, and owns the state.
  */
 final class QueueDispatcher implements QueueHandler {
 
@@ -38,7 +37,12 @@ final class QueueDispatcher implements QueueHandler {
     private final ShardAssignment assignment;
     private final Router router;
     private final EarlierDispatches earlier;
-    private final List<Dispatch> pulled = new ArrayList<>(0);
+    private final WaitingCopies waiting = new WaitingCopies();
+
+    /** The batch, in parts that have one block of each consume queue. A reference stays within a part. */
+    private final List<List<Dispatch>> parts = new ArrayList<>(0);
+
+    private final Map<Integer, Long> blocksOfLastPart = new HashMap<>();
 
     /** Decides what a message needs, and {@linkplain #add adds} it for the light queues that lack it. */
     @FunctionalInterface
@@ -64,6 +68,12 @@ final class QueueDispatcher implements QueueHandler {
 
     @Override
     public CompletionStage<Void> handle(MessageExt stored, boolean again) {
+        long block = Dispatch.blockOf(stored.getQueueOffset());
+        if (parts.isEmpty() || blocksOfLastPart.getOrDefault(stored.getQueueId(), block) != block) {
+            parts.add(new ArrayList<>());
+            blocksOfLastPart.clear();
+        }
+        blocksOfLastPart.put(stored.getQueueId(), block);
         return router.handle(stored, again, this);
     }
 
@@ -87,7 +97,7 @@ final class QueueDispatcher implements QueueHandler {
                 again,
                 again,
                 new CompletableFuture<>());
-        pulled.add(dispatch);
+        parts.get(parts.size() - 1).add(dispatch);
         return dispatch.done();
     }
 
@@ -102,34 +112,23 @@ final class QueueDispatcher implements QueueHandler {
     }
 
     @Override
-    public void endOfPull() {
-        if (pulled.isEmpty()) {
-            return;
-        }
-        List<Dispatch> all = List.copyOf(pulled);
-        pulled.clear();
-        earlier.forgetBefore(all.get(0).block());
-        Collection<List<Dispatch>> blocks = all.stream()
-                .collect(Collectors.groupingBy(Dispatch::block, LinkedHashMap::new, Collectors.toList()))
-                .values();
-        inTurn(blocks, this::dispatch).whenComplete((done, fault) -> all.forEach(each -> finish(each, fault)));
+    public void endOfBatch() {
+        List<List<Dispatch>> all = List.copyOf(parts);
+        parts.clear();
+        inTurn(all, this::dispatch)
+                .whenComplete((done, fault) -> all.forEach(part -> part.forEach(each -> finish(each, fault))));
     }
 
     /** A checkpoint within a reference would hide its first message from the next reader. */
     @Override
-    public long checkpointBefore(long offset) {
-        return Dispatch.blockOf(offset);
+    public boolean canResume(boolean again) {
+        return waiting.areStored() && (!again || earlier.isSettled());
     }
 
-    private CompletionStage<Void> dispatch(List<Dispatch> block) {
-        return needed(block)
-                .thenCompose(needed -> inTurn(
-                        DispatchStep.plan(
-                                needed,
-                                broker,
-                                store.references(),
-                                broker.host().millis()),
-                        this::run));
+    private CompletionStage<Void> dispatch(List<Dispatch> part) {
+        return needed(part)
+                .thenCompose(needed -> inTurn(DispatchStep.plan(needed, broker, store.references()), this::run))
+                .thenRun(() -> earlier.pass(part));
     }
 
     private CompletionStage<List<Dispatch>> needed(List<Dispatch> messages) {
@@ -137,22 +136,28 @@ final class QueueDispatcher implements QueueHandler {
             return CompletableFuture.completedStage(messages);
         }
         return store.untilDone(messages.get(0).message(), assignment, () -> earlier.check(messages))
-                .thenApply(checked -> checked.stream()
-                        .filter(each -> !each.queues().isEmpty())
-                        .toList());
+                .thenCompose(checked -> whenKnownToPeers(messages)
+                        .thenApply(known -> checked.stream()
+                                .filter(each -> !each.queues().isEmpty())
+                                .toList()));
     }
 
     private CompletionStage<Void> run(DispatchStep step) {
-        List<CompletionStage<Void>> all = new ArrayList<>();
-        if (!step.referred().isEmpty()) {
-            all.add(refer(step.referred()));
-        }
-        // The store refuses a copy at once if it has no memory, and would take the next one of the topic.
-        step.copied().stream()
-                .collect(Collectors.groupingBy(each -> each.message().topic(), LinkedHashMap::new, Collectors.toList()))
-                .values()
-                .forEach(ofTopic -> all.add(inTurn(ofTopic, this::copy)));
-        return Stages.all(all);
+        List<Dispatch> messages = step.messages();
+        boolean isReferred = step.isReference()
+                && messages.stream()
+                        .allMatch(each -> waiting.lastOf(each.message().topic()) == null);
+        return (isReferred ? refer(messages) : inTurn(messages, this::copy))
+                .thenCompose(stored -> whenKnownToPeers(messages));
+    }
+
+    /** A subscriber at another gateway would otherwise find a later message in another light queue first. */
+    private CompletionStage<Void> whenKnownToPeers(List<Dispatch> messages) {
+        return store.references()
+                .whenKnownToPeers(messages.stream()
+                        .flatMap(each -> each.queues().stream())
+                        .distinct()
+                        .toList());
     }
 
     /** If the reference fails, its messages get copies, unless a search finds it. */
@@ -184,7 +189,30 @@ final class QueueDispatcher implements QueueHandler {
     /** A fault that concerns only this message does not stop the others: the reader skips and counts it. */
     private CompletionStage<Void> copy(Dispatch message) {
         StartPoint since = message.isRepeated() ? StartPoint.EARLIEST.with(broker.name(), message.position()) : null;
-        return store.copy(message.message(), message.queues(), message.key(), message.again(), since, assignment)
+        CompletableFuture<Void> refused = new CompletableFuture<>();
+        Runnable checkQuota = () -> {
+            if (broker.hasReachedQuota()) {
+                refused.complete(null);
+            }
+        };
+        CompletionStage<Void> before = waiting.lastOf(message.message().topic());
+        CompletionStage<Void> stored = (before == null ? CompletableFuture.<Void>completedStage(null) : before)
+                .thenCompose(turn -> store.copy(
+                        message.message(),
+                        message.queues(),
+                        message.key(),
+                        message.again(),
+                        since,
+                        assignment,
+                        checkQuota));
+        if (before != null) {
+            refused.complete(null);
+        }
+        return stored.applyToEither(
+                        refused, first -> stored.toCompletableFuture().isDone())
+                .thenCompose(isStored -> isStored || !waiting.add(message.message(), stored)
+                        ? stored
+                        : CompletableFuture.<Void>completedStage(null))
                 .exceptionally(fault -> {
                     finish(message, fault);
                     return null;

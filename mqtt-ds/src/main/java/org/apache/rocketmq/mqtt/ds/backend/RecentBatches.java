@@ -4,10 +4,11 @@ package org.apache.rocketmq.mqtt.ds.backend;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.LongPredicate;
+import java.util.stream.IntStream;
 
 /**
- * The messages of a consume queue that were handled last. Their copies for light queues come later in the commit log,
- * so a broker can lose a copy and keep its message. Owned by a {@link ConsumeQueueReader}.
+ * The batches of messages that were handled last. Their copies for light queues come later in the commit log,
+ * so a broker can lose a copy and keep its message. Owned by a {@link MergingReader}.
  */
 final class RecentBatches {
 
@@ -18,31 +19,32 @@ final class RecentBatches {
 
     private final Deque<Batch> batches = new ArrayDeque<>(1);
 
-    private record Batch(long offset, long beganNanos, long copiesBefore) {}
+    @SuppressWarnings("ArrayRecordComponent") // never changed or compared
+    private record Batch(long[] offsets, long beganNanos, long copiesBefore) {}
 
-    /** Messages from a queue offset on were handled. Their copies at the same broker are before the mark. */
-    void add(long offset, long mark, long nowNanos) {
+    /** Messages from these queue offsets on were handled. Their copies at the same broker are before the mark. */
+    void add(long[] offsets, long mark, long nowNanos) {
         if (batches.size() < MAX_BATCHES) {
-            batches.add(new Batch(offset, nowNanos, mark));
+            batches.add(new Batch(offsets, nowNanos, mark));
         } else if (nowNanos - batches.getLast().beganNanos() < BATCH_NANOS) {
             Batch last = batches.removeLast();
-            batches.add(new Batch(last.offset(), last.beganNanos(), mark));
+            batches.add(new Batch(last.offsets(), last.beganNanos(), mark));
         } else {
             batches.removeFirst();
-            batches.add(new Batch(offset, nowNanos, mark));
+            batches.add(new Batch(offsets, nowNanos, mark));
         }
     }
 
-    /** The messages from a queue offset on are read again. */
-    void forgetFrom(long offset) {
-        batches.removeIf(batch -> batch.offset() >= offset);
+    /** The messages from these queue offsets on are read again. */
+    void forgetFrom(long[] offsets) {
+        batches.removeIf(batch -> IntStream.range(0, offsets.length).allMatch(i -> batch.offsets()[i] >= offsets[i]));
     }
 
-    /** The first queue offset whose copy may be at a lost log position; the highest number if there is none. */
-    long firstWithLostCopy(LongPredicate isLost) {
+    /** The first offset of a queue whose copy may be at a lost log position; the highest number if there is none. */
+    long firstWithLostCopy(int queue, LongPredicate isLost) {
         return batches.stream()
                 .filter(batch -> isLost.test(batch.copiesBefore() - 1))
-                .mapToLong(Batch::offset)
+                .mapToLong(batch -> batch.offsets()[queue])
                 .min()
                 .orElse(Long.MAX_VALUE);
     }

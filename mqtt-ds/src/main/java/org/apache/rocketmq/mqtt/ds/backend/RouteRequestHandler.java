@@ -51,7 +51,7 @@ public record RouteRequestHandler(
                 .untilDone(message, assignment, () -> lacking(request))
                 .thenCompose(lacking -> lacking.isEmpty()
                         ? CompletableFuture.completedStage(null)
-                        : dispatcher.copy(message, lacking, key, again, null, assignment));
+                        : dispatcher.copy(message, lacking, key, again, null, assignment, () -> {}));
     }
 
     private boolean isListed(RouteRequest request) {

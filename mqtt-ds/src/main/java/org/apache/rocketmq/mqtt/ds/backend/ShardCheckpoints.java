@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.ds.backend;
 
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -10,7 +11,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 
-/** The next offset of each queue of a shard. Owned by the scheduler's thread; a reader sets only its {@link #open}. */
+/** The next offset of each queue of a shard. Owned by the scheduler's thread; readers only call {@link #move}. */
 final class ShardCheckpoints {
 
     static final String PREFIX = "feed/";
@@ -33,11 +34,27 @@ final class ShardCheckpoints {
 
     /** The next offset of a queue, as {@code Broker.counted}. From now on, an earlier reader of it has no effect. */
     AtomicLong open(String handler, QueueAddress queue) {
-        String name = prefix(handler) + queue.topic() + '/' + queue.broker().name() + '/' + queue.queueId();
+        String name = nameOf(handler, queue);
         AtomicLong before = current.get(name);
         AtomicLong opened = new AtomicLong(before == null ? NONE : before.get());
         current.put(name, opened);
         return opened;
+    }
+
+    boolean has(String handler, QueueAddress queue) {
+        AtomicLong checkpoint = current.get(nameOf(handler, queue));
+        return checkpoint != null && checkpoint.get() != NONE;
+    }
+
+    private static String nameOf(String handler, QueueAddress queue) {
+        return prefix(handler) + queue.topic() + '/' + queue.broker().name() + '/' + queue.queueId();
+    }
+
+    /** A save has all these changes or none, because a reference can name messages of several queues. Any thread. */
+    synchronized void move(List<AtomicLong> opened, long generationBase, long[] offsets) {
+        for (int i = 0; i < offsets.length; i++) {
+            opened.get(i).set(generationBase + offsets[i]);
+        }
     }
 
     Set<String> topics(String handler) {
@@ -80,7 +97,7 @@ final class ShardCheckpoints {
         return PREFIX + handler + '/';
     }
 
-    Map<String, Long> unsaved() {
+    synchronized Map<String, Long> unsaved() {
         Map<String, Long> changes = new HashMap<>();
         saved.keySet().forEach(name -> changes.put(name, NONE));
         current.forEach((name, offset) -> changes.put(name, offset.get()));

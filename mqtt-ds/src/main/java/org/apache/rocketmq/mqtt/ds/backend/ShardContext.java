@@ -1,15 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.backend;
 
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.pull.ConsumeQueue;
 
-/** Shared by all readers of one shard during one assignment. {@code owner} runs tasks on the scheduler's thread. */
+/**
+ * Shared by all readers of one shard during one assignment.
+ *
+ * @param ends asks a broker for the ends of the queues of a topic
+ * @param owner runs tasks on the scheduler's thread
+ */
 record ShardContext(
         Function<QueueAddress, ConsumeQueue> sources,
+        BiFunction<Broker, String, CompletionStage<Map<Integer, Long>>> ends,
         ShardCheckpoints checkpoints,
         ShardAssignment assignment,
         Scheduler scheduler,

@@ -66,6 +66,7 @@ final class ShardReader implements ShardAssignment {
         ShardContext shard = new ShardContext(
                 OwnMessageSkipper.at(
                         context.cluster().calls(), context.pullTerms().holdMillis(), context.scheduler()),
+                context.cluster().calls()::latestEnds,
                 checkpoints,
                 this,
                 context.scheduler(),

@@ -116,7 +116,13 @@ public final class TopicFollower implements Duty {
         Run(BooleanSupplier sure) {
             this.sure = sure;
             ShardContext context = new ShardContext(
-                    ConsumeQueue.at(cluster.calls(), PULL_HOLD_MILLIS), checkpoints, this, scheduler, owner, pullTerms);
+                    ConsumeQueue.at(cluster.calls(), PULL_HOLD_MILLIS),
+                    cluster.calls()::latestEnds,
+                    checkpoints,
+                    this,
+                    scheduler,
+                    owner,
+                    pullTerms);
             this.readers = new TopicReaders(cluster, topic::equals, context, handler);
         }
 

@@ -1,15 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.backend;
 
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
@@ -77,7 +83,7 @@ final class TopicReaders {
     /** These topics exist. */
     void onTopics(Set<String> topics) {
         readers.values().stream()
-                .filter(reader -> reader.queues.isEmpty() && topics.contains(reader.topic))
+                .filter(reader -> reader.groups.isEmpty() && topics.contains(reader.topic))
                 .forEach(TopicReader::refresh);
         TopicStart from = allFrom;
         if (from != null) {
@@ -101,12 +107,13 @@ final class TopicReaders {
         return Stages.all(topics().stream().map(this::close).toList());
     }
 
-    /** Reads one topic, with one {@link ConsumeQueueReader} per consume queue. */
+    /** Reads one topic, with one {@link MergingReader} for each broker, or for each queue if the handler merges none. */
     private final class TopicReader {
 
         private final String topic;
         private final TopicStart start;
-        private final Map<QueueAddress, ConsumeQueueReader> queues = new HashMap<>();
+        private final Map<List<QueueAddress>, MergingReader> groups = new LinkedHashMap<>();
+        private final Map<List<QueueAddress>, CompletionStage<Void>> closing = new LinkedHashMap<>();
         private boolean over;
 
         TopicReader(String topic, TopicStart start) {
@@ -130,31 +137,57 @@ final class TopicReaders {
         }
 
         private void update(List<QueueAddress> found) {
-            queues.entrySet().removeIf(entry -> {
-                boolean gone = !found.contains(entry.getKey());
-                if (gone) {
-                    CompletionStage<Void> unused = entry.getValue().close();
-                }
-                return gone;
-            });
-            found.stream().filter(queue -> !queues.containsKey(queue)).forEach(this::open);
+            Collection<List<QueueAddress>> wanted = found.stream()
+                    .filter(this::hasStart)
+                    .collect(Collectors.groupingBy(
+                            queue -> handler.mergesQueues() ? queue.broker() : queue,
+                            LinkedHashMap::new,
+                            Collectors.toList()))
+                    .values();
+            List.copyOf(groups.keySet()).stream()
+                    .filter(group -> !wanted.contains(group))
+                    .forEach(this::close);
+            wanted.stream()
+                    .filter(group -> !groups.containsKey(group))
+                    .filter(group -> closing.keySet().stream().allMatch(old -> Collections.disjoint(old, group)))
+                    .forEach(this::open);
         }
 
-        private void open(QueueAddress queue) {
-            long position = start.at(queue.broker());
-            AtomicLong checkpoint = context.checkpoints().open(handler.name(), queue);
-            // Otherwise a later refresh knows where to start.
-            if (position >= 0 || checkpoint.get() != ShardCheckpoints.NONE) {
-                ConsumeQueueReader reader = new ConsumeQueueReader(queue, checkpoint, position, context, handler);
-                queues.put(queue, reader);
-                reader.step();
+        /** Otherwise a later refresh knows where to start. */
+        private boolean hasStart(QueueAddress queue) {
+            return start.at(queue.broker()) >= 0 || context.checkpoints().has(handler.name(), queue);
+        }
+
+        private void open(List<QueueAddress> group) {
+            List<AtomicLong> checkpoints = group.stream()
+                    .map(queue -> context.checkpoints().open(handler.name(), queue))
+                    .toList();
+            MergingReader reader =
+                    new MergingReader(group, checkpoints, start.at(group.get(0).broker()), context, handler);
+            groups.put(group, reader);
+            reader.start();
+        }
+
+        /** The next reader of these queues starts when this one has handled its last batch. */
+        private void close(List<QueueAddress> group) {
+            CompletionStage<Void> idle =
+                    Objects.requireNonNull(groups.remove(group)).close();
+            if (!idle.toCompletableFuture().isDone()) {
+                closing.put(group, idle);
+                idle.thenRunAsync(
+                        () -> {
+                            closing.remove(group);
+                            refresh();
+                        },
+                        context.owner());
             }
         }
 
         CompletionStage<Void> close() {
             over = true;
-            return Stages.all(
-                    queues.values().stream().map(ConsumeQueueReader::close).toList());
+            List<CompletionStage<Void>> idle = new ArrayList<>(closing.values());
+            groups.values().forEach(reader -> idle.add(reader.close()));
+            return Stages.all(idle);
         }
     }
 }

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -22,6 +24,7 @@ import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RemotingSerializable;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
+import org.apache.rocketmq.remoting.protocol.admin.TopicStatsTable;
 import org.apache.rocketmq.remoting.protocol.body.QueryConsumeQueueResponseBody;
 import org.apache.rocketmq.remoting.protocol.header.GetMaxOffsetResponseHeader;
 import org.apache.rocketmq.remoting.protocol.header.PullMessageResponseHeader;
@@ -253,6 +256,19 @@ public final class BrokerCalls {
     /** Like {@link #readableEnd}, but only the master is asked. */
     public CompletionStage<Long> endAtMaster(QueueAddress queue) {
         return endAt(queue, queue.broker().master());
+    }
+
+    /** The same for all queues of a topic, by their ids. RocketMQ 4.9 leaves out those that are not writable. */
+    public CompletionStage<Map<Integer, Long>> latestEnds(Broker broker, String topic) {
+        return connections
+                .read(broker.forPulls(), broker, RequestCode.GET_TOPIC_STATS_INFO, RequestHeaders.topicStats(topic))
+                .thenApply(response -> {
+                    Map<Integer, Long> ends = new HashMap<>();
+                    AsyncRemotingClient.body("statistics of " + topic, response, TopicStatsTable.class)
+                            .getOffsetTable()
+                            .forEach((queue, offsets) -> ends.put(queue.getQueueId(), offsets.getMaxOffset()));
+                    return ends;
+                });
     }
 
     /** The version of a slave is not known. */

@@ -12,7 +12,7 @@ public final class DispatchKeys {
     /** The handler of messages that match filters. */
     public static final String ROUTED = "routed";
 
-    /** A reference names only messages of one <em>block</em>: so many offsets, from a multiple of this number on. */
+    /** A reference names one <em>block</em> of each consume queue at most: so many offsets, from a multiple of this number on. */
     public static final int BLOCK_SIZE = 32;
 
     private DispatchKeys() {}

@@ -7,12 +7,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.MessageArchive.Found;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.KeyIndex;
+import org.apache.rocketmq.mqtt.ds.broker.LogPositions;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
+import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch;
 import org.apache.rocketmq.mqtt.ds.format.DispatchKeys;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
@@ -22,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Follows a message of a backend service to the copy or the reference that has added it to light queues (ADR 004). A
  * copy has a key that names the message. A reference has the key of its first message, which is in the same block of the
- * consume queue, so at most 32 keys are tried for each reader. Any thread.
+ * consume queue, or shortly before in another queue. Any thread.
  *
  * @param broker has the service's message
  * @param original the same message as {@code stored}
@@ -30,6 +34,9 @@ import org.slf4j.LoggerFactory;
 record DispatchSearch(Cluster cluster, String dispatchTopic, Broker broker, MessageExt stored, Found original) {
 
     private static final Logger LOG = LoggerFactory.getLogger(DispatchSearch.class);
+
+    /** Messages of other queues whose keys are tried, for each reader. */
+    private static final int MOST_NEIGHBOURS = 128;
 
     /** The original if no light queue has the message, or a broker that may know does not answer. */
     CompletionStage<Found> run() {
@@ -55,7 +62,9 @@ record DispatchSearch(Cluster cluster, String dispatchTopic, Broker broker, Mess
                 || broker.capabilities().hasTieredStorage()) {
             return atAnyBroker(MessageCodec.uniqueKeyOf(DispatchKeys.byOffset(reader, stored, broker.name())));
         }
-        return orElse(atAnyBroker(keyOf(reader, original.position())), () -> inEarlierReference(reader));
+        return orElse(
+                atAnyBroker(keyOf(reader, original.position())),
+                () -> orElse(inEarlierReference(reader), () -> inReferenceOfOtherQueue(reader)));
     }
 
     private String keyOf(String reader, long position) {
@@ -86,6 +95,35 @@ record DispatchSearch(Cluster cluster, String dispatchTopic, Broker broker, Mess
         return cluster.calls()
                 .logPositions(queue, stored.getQueueOffset() - earlier, earlier)
                 .thenCompose(block -> inLastReference(reader, block.positions()));
+    }
+
+    private CompletionStage<Optional<Found>> inReferenceOfOtherQueue(String reader) {
+        return cluster.openTopics().queues(stored.getTopic()).thenCompose(route -> {
+            List<CompletableFuture<List<Long>>> all = route.map(TopicQueues::readable).orElse(List.of()).stream()
+                    .filter(queue -> queue.broker().equals(broker) && queue.queueId() != stored.getQueueId())
+                    .map(queue -> positionsBefore(queue).toCompletableFuture())
+                    .toList();
+            return Stages.all(all).thenCompose(done -> {
+                List<Long> positions = all.stream()
+                        .flatMap(each -> each.join().stream())
+                        .sorted()
+                        .toList();
+                int first = Math.max(0, positions.size() - MOST_NEIGHBOURS);
+                return inLastReference(reader, positions.subList(first, positions.size()));
+            });
+        });
+    }
+
+    private CompletionStage<List<Long>> positionsBefore(QueueAddress queue) {
+        QueueOffsetSearch search = new QueueOffsetSearch(cluster.calls(), queue, original.position());
+        return cluster.calls().readableEnd(queue).thenCompose(search::runBefore).thenCompose(next -> {
+            int count = (int) Math.min(next.offset(), DispatchKeys.BLOCK_SIZE);
+            return count == 0
+                    ? CompletableFuture.completedStage(List.of())
+                    : cluster.calls()
+                            .logPositions(queue, next.offset() - count, count)
+                            .thenApply(LogPositions::positions);
+        });
     }
 
     /** References do not overlap, so only the one that begins last can have the message. */

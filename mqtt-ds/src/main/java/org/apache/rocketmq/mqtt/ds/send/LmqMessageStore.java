@@ -296,6 +296,7 @@ public final class LmqMessageStore implements MessageStore {
         if (since != null) {
             copy.original().outgoing().identify(Outgoing.Identity.of(MessageCodec.uniqueKeyOf(key), since));
         }
+        senders.unconfirmed().addTo(copy.original().outgoing(), UnconfirmedMessages.SERVICES);
         return store(copy);
     }
 

@@ -53,6 +53,15 @@ public interface ReferenceStore {
     /** Whether all gateways read references, and a copy of the message would go to this broker. */
     boolean canReferAt(Broker broker, Message message);
 
+    /** Whether all gateways find a reference that names messages of several consume queues. */
+    boolean canSpanQueues();
+
+    /**
+     * Completes when the other gateways know of the copies and references in some queues. If one does not answer, the next
+     * ones name them instead. Never fails.
+     */
+    CompletionStage<Void> whenKnownToPeers(Collection<QueueName> queues);
+
     /** Whether a gateway that lacks the messages in its memory has subscribers of a queue. */
     boolean isReadByPeer(QueueName queue);
 

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.ds.send;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,12 +18,14 @@ import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TraceStep;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.RequestQueue;
 import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
+import org.apache.rocketmq.mqtt.ds.format.EarlierMessage;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
@@ -76,6 +79,22 @@ final class ReferenceWriter implements ReferenceStore {
         return senders.arrivals().isReadByPeer(queue);
     }
 
+    @Override
+    public boolean canSpanQueues() {
+        return senders.nodes().allSupport(Feature.FLEETS);
+    }
+
+    @Override
+    public CompletionStage<Void> whenKnownToPeers(Collection<QueueName> queues) {
+        CompletionStage<Void> known = senders.arrivals().whenKnownToPeers(queues);
+        return (known == null ? CompletableFuture.<Void>completedStage(null) : known).thenRun(() -> {
+            List<EarlierMessage> unconfirmed = senders.arrivals().unconfirmed(queues);
+            if (!unconfirmed.isEmpty()) {
+                senders.unconfirmed().add(UnconfirmedMessages.SERVICES, unconfirmed);
+            }
+        });
+    }
+
     private String topic() {
         return senders.settings().dispatchTopic();
     }
@@ -89,6 +108,7 @@ final class ReferenceWriter implements ReferenceStore {
         Outgoing outgoing =
                 senders.outgoing(reference, broker, false, () -> permit.getAsBoolean() && canReferAt(broker, first));
         outgoing.identify(identityOf(entries, broker));
+        senders.unconfirmed().addTo(outgoing, UnconfirmedMessages.SERVICES);
         outgoing.allowWithoutSlave(); // the service has its acknowledgement already
         CompletionStage<Void> done = senders.submit(
                         new OrderedSender.Key(topic(), first.topic(), first.publisher()), outgoing)

@@ -16,12 +16,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * The latest messages of each publisher that another gateway has not confirmed, because the link to it is broken. The
  * publisher's next messages name them, so that a subscriber there does not get those first. Empty while all links work.
- * Keeps the {@value #MOST_PUBLISHERS} latest publishers. The loop of a publisher replaces its list, and any thread reads it.
+ * Keeps the {@value #MOST_PUBLISHERS} latest publishers. Thread-safe.
  */
 final class UnconfirmedMessages {
 
     /** By then the other gateway has read the notice from RocketMQ, or has lost its lease. */
     static final Duration KEPT = Duration.ofSeconds(15);
+
+    /** Stands for all backend services. A client with this ID only names more messages than it needs to. */
+    static final ClientId SERVICES = new ClientId("$services");
 
     static final int MOST_QUEUES = 64;
     private static final int MOST_PUBLISHERS = 10_000;
@@ -38,7 +41,7 @@ final class UnconfirmedMessages {
     }
 
     /** @param messages the latest of some queues; they replace earlier ones of the same queue and broker */
-    void add(ClientId publisher, List<EarlierMessage> messages) {
+    synchronized void add(ClientId publisher, List<EarlierMessage> messages) {
         Set<List<Object>> seen = new HashSet<>();
         List<EarlierMessage> all = Stream.concat(messages.stream(), of(publisher).stream())
                 .filter(each -> seen.add(List.of(each.queue(), each.broker())))

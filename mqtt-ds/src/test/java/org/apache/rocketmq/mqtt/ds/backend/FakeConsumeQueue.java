@@ -4,9 +4,12 @@ package org.apache.rocketmq.mqtt.ds.backend;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import org.apache.rocketmq.common.message.MessageAccessor;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
@@ -28,11 +31,26 @@ final class FakeConsumeQueue implements ConsumeQueue {
     int pulls;
     int mostPerPull = Integer.MAX_VALUE;
     private final Broker broker;
-    private long commitLogEnd;
+    private final int id;
+    private final AtomicLong commitLogEnd;
 
     FakeConsumeQueue(Broker broker, long commitLogEnd) {
+        this(broker, 0, new AtomicLong(commitLogEnd));
+    }
+
+    private FakeConsumeQueue(Broker broker, int id, AtomicLong commitLogEnd) {
         this.broker = broker;
+        this.id = id;
         this.commitLogEnd = commitLogEnd;
+    }
+
+    /** Another queue with the same commit log. */
+    FakeConsumeQueue sibling(int queueId) {
+        return new FakeConsumeQueue(broker, queueId, commitLogEnd);
+    }
+
+    static Map<Integer, Long> endsOf(List<FakeConsumeQueue> queues) {
+        return queues.stream().collect(Collectors.toMap(each -> each.id, each -> (long) each.messages.size()));
     }
 
     /** Stores a message and ends the held pull. */
@@ -56,15 +74,15 @@ final class FakeConsumeQueue implements ConsumeQueue {
     /** Stores a message. The held pull goes on. */
     void add(MessageExt message) {
         message.setQueueOffset(messages.size());
-        message.setCommitLogOffset(commitLogEnd);
-        commitLogEnd += MESSAGE_BYTES;
+        message.setCommitLogOffset(commitLogEnd.getAndAdd(MESSAGE_BYTES));
+        message.setQueueId(id);
         messages.add(message);
     }
 
     /** Loses the last messages and the end of the commit log. */
     void lose(int count) {
         messages.subList(messages.size() - count, messages.size()).clear();
-        commitLogEnd -= count * MESSAGE_BYTES;
+        commitLogEnd.addAndGet(-count * MESSAGE_BYTES);
     }
 
     /** Ends the held pull without messages, so that the reader pulls again. */
@@ -76,7 +94,7 @@ final class FakeConsumeQueue implements ConsumeQueue {
     }
 
     long commitLogEnd() {
-        return commitLogEnd;
+        return commitLogEnd.get();
     }
 
     @Override
@@ -98,6 +116,13 @@ final class FakeConsumeQueue implements ConsumeQueue {
         CompletableFuture<PullResponse> waiting = new CompletableFuture<>();
         held.add(waiting);
         return waiting;
+    }
+
+    @Override
+    public CompletionStage<PullResponse> pullNow(PullFilter filter, long offset, int max, long end) {
+        return offset == messages.size()
+                ? CompletableFuture.completedStage(new PullResponse(Outcome.NOTHING_NEW, List.of(), offset, 0, offset))
+                : pull(filter, offset, max);
     }
 
     @Override

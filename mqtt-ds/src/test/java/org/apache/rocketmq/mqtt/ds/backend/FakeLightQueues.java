@@ -37,6 +37,9 @@ final class FakeLightQueues implements LightQueueDispatcher.CopyStore, Reference
 
     final Set<String> dropping = new HashSet<>(); // the broker drops the entries of references in these queues
     Predicate<Message> atHome = message -> true;
+    Predicate<Message> isRefused = message -> false; // its copy fails at once
+    CompletableFuture<Void> knownToPeers = CompletableFuture.completedFuture(null);
+    boolean canSpanQueues = true;
     boolean hasPeer;
     boolean showsLogOffsets = true;
     boolean losesAnswers;
@@ -77,6 +80,9 @@ final class FakeLightQueues implements LightQueueDispatcher.CopyStore, Reference
             boolean again,
             @Nullable StartPoint since,
             BooleanSupplier wanted) {
+        if (isRefused.test(message)) {
+            return CompletableFuture.failedStage(new GatewayException(Category.RETRY, "no further light queues"));
+        }
         if (copiesWithoutMemory > 0) {
             copiesWithoutMemory--;
             return CompletableFuture.failedStage(new GatewayException(Category.RETRY, "no memory"));
@@ -147,6 +153,16 @@ final class FakeLightQueues implements LightQueueDispatcher.CopyStore, Reference
     @Override
     public boolean canReferAt(Broker broker, Message message) {
         return atHome.test(message);
+    }
+
+    @Override
+    public boolean canSpanQueues() {
+        return canSpanQueues;
+    }
+
+    @Override
+    public CompletionStage<Void> whenKnownToPeers(Collection<QueueName> queues) {
+        return knownToPeers;
     }
 
     @Override

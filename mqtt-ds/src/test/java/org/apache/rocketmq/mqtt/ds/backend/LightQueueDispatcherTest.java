@@ -96,7 +96,7 @@ final class LightQueueDispatcherTest {
 
     private CompletableFuture<Void> dispatched(QueueName... missing) {
         return dispatcher
-                .copy(MESSAGE, Set.of(missing), "key", false, null, assignment)
+                .copy(MESSAGE, Set.of(missing), "key", false, null, assignment, () -> {})
                 .toCompletableFuture();
     }
 }

@@ -5,15 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.rocketmq.common.message.MessageAccessor;
-import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.sysflag.MessageSysFlag;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
@@ -32,8 +30,9 @@ import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Messages of a service on their way from a consume queue to light queues. The payloads are their numbers. */
+/** Messages of a service on their way from consume queues to light queues. The payloads are their numbers. */
 final class QueueDispatcherTest {
 
     private static final long START = 9_000_000;
@@ -41,23 +40,98 @@ final class QueueDispatcherTest {
 
     private final CountingMeters meters = new CountingMeters();
     private final Broker broker = Brokers.knownTo(START);
-    private final QueueAddress address = new QueueAddress(broker, "t", 0);
     private final FakeConsumeQueue source = new FakeConsumeQueue(broker, START);
+    private final List<FakeConsumeQueue> sources = new ArrayList<>(List.of(source));
     private final FakeLightQueues lightQueues = new FakeLightQueues();
     private final DelayedTasks delayed = new DelayedTasks();
     private final InMemoryRoutes routes = new InMemoryRoutes();
     private final AtomicLong checkpoint = new AtomicLong(ShardCheckpoints.NONE);
+    private final List<AtomicLong> checkpoints = new ArrayList<>(List.of(checkpoint));
+    private int count;
 
     @Test
-    void refersToSeveralMessagesOfAQueueAndCopiesTheOthers() {
+    void refersToConsecutiveMessagesOfSeveralQueuesAndTopics() {
+        useQueues(4);
         subscribe("t/a", "t/b");
         start();
 
-        send("t/a", "t/b", "t/a", "t/b", "t/a", "t/nobody");
+        send("t/a", "t/b", "t/nobody", "t/a", "t/b");
         dispatch();
 
-        assertThat(lightQueues.stored).containsExactlyInAnyOrder("[0, 2, 4]", "1", "3");
+        assertThat(lightQueues.stored).containsExactly("[0, 1, 3, 4]");
         assertThat(lightQueues.searches).isZero();
+    }
+
+    @Test
+    void refersOnlyWithinAQueueWhileAGatewayOfAnEarlierReleaseMayTakeOver() {
+        useQueues(2);
+        subscribe("t/a");
+        lightQueues.canSpanQueues = false;
+        start();
+
+        send("t/a", "t/a");
+        Stream.of(0, 0, 0, 1).forEach(queue -> send("t/a", 10, queue));
+        dispatch();
+
+        assertThat(lightQueues.stored).containsExactly("0", "1", "[2, 3, 4]", "5");
+    }
+
+    /** An earlier release has stored one reference for each queue, and only the checkpoint of the first. */
+    @Test
+    void findsTheReferencesOfAnEarlierRelease() {
+        useQueues(2);
+        subscribe("t/a");
+        IntStream.range(0, 12).forEach(i -> send("t/a", 10));
+        start(List.of(0));
+        dispatch();
+        start(List.of(1));
+        dispatch();
+        checkpoints.get(1).set(broker.counted(0));
+        sources.forEach(each -> each.mostPerPull = 1);
+
+        send("t/a", 10);
+        start();
+        dispatch();
+
+        assertThat(lightQueues.stored).containsExactly("[0, 2, 4, 6, 8, 10]", "[1, 3, 5, 7, 9, 11]", "12");
+    }
+
+    @Test
+    void storesTheNextCopyWhenOtherGatewaysKnowOfTheLast() {
+        subscribe("t/a", "t/b");
+        lightQueues.knownToPeers = new CompletableFuture<>();
+        start();
+        send("t/a", "t/b");
+        dispatch();
+        assertThat(lightQueues.stored).containsExactly("0");
+
+        lightQueues.knownToPeers.complete(null);
+        dispatch();
+
+        assertThat(lightQueues.stored).containsExactly("0", "1");
+    }
+
+    @Test
+    void letsOtherTopicsPassAMessageForWhichTheBrokerHasNoLightQueue() {
+        subscribe("t/new", "t/old");
+        lightQueues.isRefused = message -> message.topic().value().equals("t/new");
+        start();
+        send("t/new", "t/old");
+        dispatch();
+        Brokers.reachQuota(broker);
+        delayed.run();
+        send("t/old", "t/new", "t/old");
+        dispatch();
+        assertThat(received("t/old")).containsExactly("1", "2", "4");
+        assertThat(checkpoint).hasValue(broker.counted(0));
+
+        lightQueues.isRefused = message -> false;
+        delayed.run();
+        dispatch();
+        dispatch();
+
+        assertThat(received("t/new")).containsExactly("0", "3");
+        assertThat(checkpoint).hasValue(broker.counted(5));
     }
 
     @ParameterizedTest
@@ -84,7 +158,7 @@ final class QueueDispatcherTest {
         send("t/batch", LARGE).setSysFlag(MessageSysFlag.INNER_BATCH_FLAG);
         dispatch();
 
-        assertThat(lightQueues.stored).containsExactlyInAnyOrder("0", "1", "2");
+        assertThat(lightQueues.stored).containsExactly("0", "1", "2");
     }
 
     /** In compaction topics and tiered storage, each queue counts its log offsets from 0. */
@@ -99,7 +173,7 @@ final class QueueDispatcherTest {
         second.setCommitLogOffset(first.getCommitLogOffset());
         first.setCommitLogOffset(START + 1);
 
-        checkpoint.set(broker.counted(0));
+        checkpoints.forEach(each -> each.set(broker.counted(0)));
         start();
         dispatch();
 
@@ -107,42 +181,29 @@ final class QueueDispatcherTest {
     }
 
     @Test
-    void keepsTheOrderOfATopicWithCopiesAndReferences() {
-        subscribe("t/a", "t/b");
+    void keepsTheOrderOfCopiesAndReferences() {
+        subscribe("t/+");
+        lightQueues.atHome = message -> !message.topic().value().equals("t/elsewhere");
         start();
 
-        send("t/b", LARGE);
-        send("t/a", LARGE);
-        send("t/a", 10);
+        send("t/a", "t/elsewhere", "t/b", "t/c", "t/d", "t/elsewhere");
         dispatch();
 
-        assertThat(lightQueues.stored).containsExactly("[0, 1]", "2");
+        assertThat(lightQueues.stored).containsExactly("0", "1", "[2, 3, 4]", "5");
     }
 
     @Test
-    void keepsTheOrderOfATopicIfACopyHasToWaitForMemory() {
+    void keepsTheOrderIfACopyHasToWaitForMemory() {
         subscribe("t/a", "t/b");
         lightQueues.copiesWithoutMemory = 1;
         start();
-        send("t/a", "t/a", "t/b");
+        send("t/a", "t/b");
 
         dispatch();
         delayed.run();
         dispatch();
 
-        assertThat(lightQueues.stored).containsExactly("2", "0", "1");
-    }
-
-    @Test
-    void keepsTheOrderOfAFifoGroupAcrossTopics() {
-        subscribe("t/a", "t/b", "t/c", "t/d", "t/e");
-        start();
-
-        Stream.of(send("t/a", 10), send("t/b", 10), send("t/c", LARGE), send("t/d", LARGE), send("t/e", 10))
-                .forEach(each -> MessageAccessor.putProperty(each, MessageConst.PROPERTY_SHARDING_KEY, "group"));
-        dispatch();
-
-        assertThat(lightQueues.stored).containsExactly("0", "1", "[2, 3]", "4");
+        assertThat(lightQueues.stored).containsExactly("0", "1");
     }
 
     @Test
@@ -167,7 +228,7 @@ final class QueueDispatcherTest {
 
         send("t/a", "t/a", "t/a");
         dispatch();
-        checkpoint.set(broker.counted(0));
+        checkpoints.forEach(each -> each.set(broker.counted(0)));
         start();
         dispatch();
 
@@ -199,7 +260,7 @@ final class QueueDispatcherTest {
         dispatch();
 
         routes.remove(new TopicFilter("t/a"));
-        checkpoint.set(broker.counted(0));
+        checkpoints.forEach(each -> each.set(broker.counted(0)));
         source.mostPerPull = 1;
         start();
         dispatch();
@@ -218,45 +279,65 @@ final class QueueDispatcherTest {
     }
 
     /** Each run pulls in other portions, has other subscribers beside the two that stay, and dies at any point. */
-    @Test
-    void neitherLosesNorRepeatsAMessageInManyCrashes() {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void neitherLosesNorRepeatsNorReordersAMessageInManyCrashes(int queues) {
         Random random = new Random(1);
-        subscribe("t/a", "t/b");
-        Map<String, List<String>> sent = new HashMap<>();
+        useQueues(queues);
+        subscribe("t/a/+");
+        List<String> sent = new ArrayList<>();
         for (int run = 0; run < 400; run++) {
-            source.mostPerPull = 1 + random.nextInt(40);
-            boolean hasThird = random.nextBoolean();
-            if (hasThird) {
-                subscribe("t/c");
+            sources.forEach(each -> each.mostPerPull = 1 + random.nextInt(40));
+            lightQueues.canSpanQueues = random.nextInt(8) > 0;
+            boolean hasOther = random.nextBoolean();
+            if (hasOther) {
+                subscribe("t/b");
             }
             start();
-            List<Long> saved = new ArrayList<>(List.of(checkpoint.get()));
+            List<List<Long>> saved = new ArrayList<>(List.of(checkpointsNow()));
             for (int i = random.nextInt(20); i > 0; i--) {
-                String topic = "t/" + "abc".charAt(random.nextInt(3));
-                long number = send(topic, random.nextInt(4) == 0 ? 5_000 : 10).getQueueOffset();
-                sent.computeIfAbsent(topic, fresh -> new ArrayList<>()).add(Long.toString(number));
+                String topic = List.of("t/a/0", "t/a/1", "t/b").get(random.nextInt(3));
+                if (!topic.equals("t/b")) {
+                    sent.add(Integer.toString(count));
+                }
+                send(topic, random.nextInt(4) == 0 ? 5_000 : 10, random.nextInt(queues));
             }
-            source.wake();
+            sources.get(random.nextInt(queues)).wake();
             for (int i = random.nextInt(16); i > 0 && lightQueues.answer(); i--) {
-                saved.add(checkpoint.get());
+                saved.add(checkpointsNow());
             }
-            checkpoint.set(saved.get(random.nextInt(saved.size())));
-            if (hasThird) {
-                routes.remove(new TopicFilter("t/c"));
+            List<Long> last = saved.get(random.nextInt(saved.size()));
+            IntStream.range(0, queues).forEach(i -> checkpoints.get(i).set(last.get(i)));
+            if (hasOther) {
+                routes.remove(new TopicFilter("t/b"));
             }
         }
         start();
         dispatch();
 
-        assertThat(received("t/a")).isEqualTo(sent.get("t/a"));
-        assertThat(received("t/b")).isEqualTo(sent.get("t/b"));
-        assertThat(received("t/c")).isNotEmpty().doesNotHaveDuplicates();
+        assertThat(received("t/a/+")).isEqualTo(sent);
+        assertThat(received("t/b")).isNotEmpty().doesNotHaveDuplicates();
         assertThat(meters.discarded("feed_not_handled")).isZero();
     }
 
-    /** A gateway starts, after a crash of the one before. */
+    private List<Long> checkpointsNow() {
+        return checkpoints.stream().map(AtomicLong::get).toList();
+    }
+
+    private void useQueues(int queues) {
+        for (int id = 1; id < queues; id++) {
+            sources.add(source.sibling(id));
+            checkpoints.add(new AtomicLong(ShardCheckpoints.NONE));
+        }
+    }
+
     private void start() {
-        source.held.clear();
+        start(IntStream.range(0, sources.size()).boxed().toList());
+    }
+
+    /** A gateway starts, after a crash of the one before. */
+    private void start(List<Integer> queueIds) {
+        sources.forEach(each -> each.held.clear());
         lightQueues.dropRequests();
         QueueDirectory queues = new QueueDirectory(routes);
         RoutedMessageHandler handler = new RoutedMessageHandler(
@@ -280,12 +361,26 @@ final class QueueDispatcherTest {
                 meters.discard("feed_not_handled"),
                 new LogThrottle(() -> 0));
         ShardContext context = new ShardContext(
-                at -> source, new ShardCheckpoints(), new FakeAssignment(), delayed, Runnable::run, terms);
-        new ConsumeQueueReader(address, checkpoint, START, context, handler).step();
+                at -> sources.get(at.queueId()),
+                (at, topic) -> CompletableFuture.completedStage(FakeConsumeQueue.endsOf(sources)),
+                new ShardCheckpoints(),
+                new FakeAssignment(),
+                delayed,
+                Runnable::run,
+                terms);
+        new MergingReader(
+                        queueIds.stream()
+                                .map(id -> new QueueAddress(broker, "t", id))
+                                .toList(),
+                        queueIds.stream().map(checkpoints::get).toList(),
+                        START,
+                        context,
+                        handler)
+                .start();
     }
 
     private void dispatch() {
-        source.wake();
+        sources.forEach(FakeConsumeQueue::wake);
         boolean isBusy = true;
         while (isBusy) {
             isBusy = lightQueues.answer();
@@ -301,12 +396,16 @@ final class QueueDispatcherTest {
     }
 
     private MessageExt send(String topic, int size) {
+        return send(topic, size, count % sources.size());
+    }
+
+    private MessageExt send(String topic, int size, int queueId) {
         MessageExt message = new MessageExt();
         message.setTopic("t");
         message.setStoreTimestamp(System.currentTimeMillis());
         message.putUserProperty(MessageProperties.TOPIC, topic);
-        message.setBody((source.messages.size() + " ".repeat(size)).getBytes(StandardCharsets.UTF_8));
-        source.add(message);
+        message.setBody((count++ + " ".repeat(size)).getBytes(StandardCharsets.UTF_8));
+        sources.get(queueId).add(message);
         return message;
     }
 

@@ -56,6 +56,10 @@ public final class Brokers {
     }
 
     /** A request to the broker has timed out. */
+    public static void reachQuota(Broker broker) {
+        broker.lightQueues.reachedQuota(broker.host().nanos());
+    }
+
     public static void wasSilent(Broker broker) {
         broker.doubts.wasSilent();
     }

@@ -82,6 +82,11 @@ final class NoticeQueueReaderTest {
         }
 
         @Override
+        public CompletionStage<PullResponse> pullNow(PullFilter filter, long offset, int max, long end) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public CompletionStage<Found> firstAtOrAfter(long position) {
             throw new UnsupportedOperationException();
         }

@@ -15,6 +15,13 @@ public interface ConsumeQueue {
     /** Pulls messages. The broker holds the request until there are some. */
     CompletionStage<PullResponse> pull(PullFilter filter, long offset, int max);
 
+    /**
+     * Pulls messages with a request of its own, which the broker answers at once.
+     *
+     * @param end an offset that the queue is known to have reached
+     */
+    CompletionStage<PullResponse> pullNow(PullFilter filter, long offset, int max, long end);
+
     /** The offset after the newest message. */
     CompletionStage<Long> end();
 
@@ -26,6 +33,11 @@ public interface ConsumeQueue {
             @Override
             public CompletionStage<PullResponse> pull(PullFilter filter, long offset, int max) {
                 return calls.pullTogether(queue, filter, offset, max, holdMillis);
+            }
+
+            @Override
+            public CompletionStage<PullResponse> pullNow(PullFilter filter, long offset, int max, long end) {
+                return calls.pullTogether(queue, filter, offset, max, 0);
             }
 
             @Override

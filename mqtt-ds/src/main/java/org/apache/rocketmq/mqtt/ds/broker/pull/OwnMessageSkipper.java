@@ -77,6 +77,19 @@ public final class OwnMessageSkipper implements ConsumeQueue {
         return over.thenCompose(done -> skip(filter, offset, max));
     }
 
+    /** May run beside a {@link #pull}. */
+    @Override
+    public CompletionStage<PullResponse> pullNow(PullFilter filter, long offset, int max, long end) {
+        long from = broker.answers() ? Math.min(end, runBefore(offset).end()) : offset;
+        if (from <= offset) {
+            return queue.pullNow(filter, offset, max, end);
+        }
+        return queue.pullNow(filter, from, max, end)
+                .thenApply(pulled -> pulled.outcome() == PullResponse.Outcome.NOTHING_NEW
+                        ? new PullResponse(PullResponse.Outcome.NOTHING_MATCHED, List.of(), from, pulled.min(), from)
+                        : pulled);
+    }
+
     private Run runBefore(long offset) {
         return own.runBefore(offset, broker.logGeneration());
     }

@@ -149,6 +149,20 @@ final class OwnMessageSkipperTest implements ConsumeQueue, Scheduler {
         assertThat(pulled).containsExactly(START + 1);
     }
 
+    @Test
+    void pullsAtOnceBehindItsOwnMessagesThatTheBrokerHasIndexed() {
+        store(START, 10);
+        indexed = START + 4;
+
+        PullResponse response = skipper.pullNow(PullFilter.ALL, START, 32, indexed)
+                .toCompletableFuture()
+                .join();
+
+        assertThat(pulled).containsExactly(START + 4);
+        assertThat(response.outcome()).isEqualTo(PullResponse.Outcome.NOTHING_MATCHED);
+        assertThat(response.next()).isEqualTo(START + 4);
+    }
+
     private void store(long first, int count) {
         own.stored(first, count, ++position, broker.logGeneration(), now);
         indexed = first + count;
@@ -176,6 +190,13 @@ final class OwnMessageSkipperTest implements ConsumeQueue, Scheduler {
     public CompletionStage<PullResponse> pull(PullFilter filter, long offset, int max) {
         pulled.add(offset);
         return new CompletableFuture<>();
+    }
+
+    @Override
+    public CompletionStage<PullResponse> pullNow(PullFilter filter, long offset, int max, long end) {
+        pulled.add(offset);
+        return CompletableFuture.completedStage(
+                new PullResponse(PullResponse.Outcome.NOTHING_NEW, List.of(), offset, 0, indexed));
     }
 
     @Override

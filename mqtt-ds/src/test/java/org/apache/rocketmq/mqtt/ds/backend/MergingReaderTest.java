@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
@@ -26,11 +27,12 @@ import org.apache.rocketmq.mqtt.ds.broker.Brokers;
 import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.apache.rocketmq.mqtt.ds.broker.pull.ConsumeQueue;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-final class ConsumeQueueReaderTest {
+final class MergingReaderTest {
 
     private static final long START = 9_000_000;
 
@@ -38,6 +40,8 @@ final class ConsumeQueueReaderTest {
     private final Broker broker = Brokers.knownTo(START);
     private final QueueAddress address = new QueueAddress(broker, "t", 0);
     private final FakeConsumeQueue queue = new FakeConsumeQueue(broker, START);
+    private final List<FakeConsumeQueue> three = List.of(queue, queue.sibling(1), queue.sibling(2));
+    private final List<CompletableFuture<Map<Integer, Long>>> askedEnds = new ArrayList<>();
     private final FakeAssignment assignment = new FakeAssignment();
     private final ShardCheckpoints checkpoints = new ShardCheckpoints();
     private final AtomicLong clock = new AtomicLong();
@@ -50,7 +54,7 @@ final class ConsumeQueueReaderTest {
     @Test
     void countsAndSkipsAMessageThatCannotBeHandled() {
         faults.put("bad", new IllegalStateException("on purpose"));
-        ConsumeQueueReader reader = started();
+        MergingReader reader = started();
         queue.store("bad");
         queue.store("good");
         assertThat(handled).containsExactly("bad", "good");
@@ -61,8 +65,8 @@ final class ConsumeQueueReaderTest {
 
     @Test
     void pausesBetweenPullsOnlyWhileAllMessagesAreFromDevices() {
-        ConsumeQueueReader reader = started();
-        for (int i = 0; i < ConsumeQueueReader.OWN_MESSAGES_BEFORE_PAUSES; i++) {
+        MergingReader reader = started();
+        for (int i = 0; i < PulledQueue.OWN_MESSAGES_BEFORE_PAUSES; i++) {
             assertThat(delayed.isEmpty()).isTrue();
             queue.storeOfDevice();
         }
@@ -83,7 +87,7 @@ final class ConsumeQueueReaderTest {
     @Test
     void pullsAMessageAgainAfterATemporaryFailure() {
         faults.put("one", new GatewayException(Category.RETRY, "away"));
-        ConsumeQueueReader reader = started();
+        MergingReader reader = started();
         queue.store("one");
         assertThat(checkpoint()).isEqualTo(broker.counted(0));
         faults.clear();
@@ -97,7 +101,7 @@ final class ConsumeQueueReaderTest {
     @Test
     void leavesFailedMessagesToTheNextReaderWhenTheAssignmentIsOver() {
         faults.put("one", new IllegalStateException("on purpose"));
-        ConsumeQueueReader reader = started();
+        MergingReader reader = started();
         assignment.over = true;
         queue.store("one");
         assertThat(meters.discarded("feed_not_handled")).isZero();
@@ -107,7 +111,7 @@ final class ConsumeQueueReaderTest {
 
     @Test
     void handlesNewMessagesAtOffsetsThatTheBrokerLost() {
-        ConsumeQueueReader reader = started();
+        MergingReader reader = started();
         store("a", "b", "c", "d");
         queue.lose(3);
         Brokers.endsAt(broker, queue.commitLogEnd());
@@ -121,7 +125,7 @@ final class ConsumeQueueReaderTest {
     void handlesAMessageAgainIfTheBrokerLostItsCopy() {
         CompletableFuture<Void> copied = new CompletableFuture<>();
         waits.put("a", copied);
-        ConsumeQueueReader reader = started();
+        MergingReader reader = started();
         store("a");
         Brokers.endsAt(broker, queue.commitLogEnd() + FakeConsumeQueue.MESSAGE_BYTES);
         copied.complete(null);
@@ -140,7 +144,7 @@ final class ConsumeQueueReaderTest {
         Brokers.endsAt(broker, queue.commitLogEnd());
         queue.lose(1);
         Brokers.endsAt(broker, queue.commitLogEnd());
-        ConsumeQueueReader reader = started();
+        MergingReader reader = started();
         assertThat(handled).containsExactly("c");
         assertThat(reader.close().toCompletableFuture()).isCompleted();
     }
@@ -149,7 +153,7 @@ final class ConsumeQueueReaderTest {
     void doesNotMoveTheCheckpointForMessagesOfAnEarlierLogGeneration() {
         CompletableFuture<Void> slow = new CompletableFuture<>();
         waits.put("a", slow);
-        ConsumeQueueReader reader = started();
+        MergingReader reader = started();
         store("a");
         queue.lose(1);
         Brokers.endsAt(broker, queue.commitLogEnd());
@@ -162,7 +166,7 @@ final class ConsumeQueueReaderTest {
 
     @Test
     void readsARecreatedQueueFromTheStart() {
-        ConsumeQueueReader reader = started();
+        MergingReader reader = started();
         store("a", "b", "c");
         queue.messages.clear();
         store("d");
@@ -176,7 +180,7 @@ final class ConsumeQueueReaderTest {
     void retriesAResponseWithoutMessagesAndNextOffset() {
         queue.answers.add(new PullResponse(PullResponse.Outcome.NOTHING_MATCHED, List.of(), 0, 0, 1));
         queue.answers.add(new PullResponse(PullResponse.Outcome.OFFSET_MOVED, List.of(), 0, 0, 1));
-        ConsumeQueueReader reader = started();
+        MergingReader reader = started();
         assertThat(queue.pulls).isEqualTo(1);
         delayed.run();
         assertThat(queue.pulls).isEqualTo(2);
@@ -191,13 +195,13 @@ final class ConsumeQueueReaderTest {
     void logsAnOutageOfABrokerOnceAMinuteForAllItsQueues() {
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         lines.start();
-        Logger logger = (Logger) LoggerFactory.getLogger(ConsumeQueueReader.class);
+        Logger logger = (Logger) LoggerFactory.getLogger(MergingReader.class);
         logger.addAppender(lines);
         try {
             for (int i = 0; i < 100; i++) {
                 queue.answers.add(new PullResponse(PullResponse.Outcome.NOTHING_MATCHED, List.of(), 0, 0, 1));
             }
-            List<ConsumeQueueReader> readers = IntStream.range(0, 5)
+            List<MergingReader> readers = IntStream.range(0, 5)
                     .mapToObj(id -> started(new QueueAddress(broker, "t", id)))
                     .toList();
             IntStream.range(0, 10).forEach(time -> delayed.run());
@@ -212,15 +216,114 @@ final class ConsumeQueueReaderTest {
         }
     }
 
+    @Test
+    void fetchesEarlierMessagesOfQueuesWhosePullsAreStillHeld() {
+        startThree();
+        addUnnoticed(2, "a");
+        addUnnoticed(1, "b");
+        queue.store("c");
+        assertThat(handled).isEmpty();
+
+        askedEnds.get(0).complete(FakeConsumeQueue.endsOf(three));
+
+        assertThat(handled).containsExactly("a", "b", "c");
+        assertThat(askedEnds).hasSize(1);
+    }
+
+    @Test
+    void handlesAMessageOnceThatTheHeldPullBringsAgain() {
+        startThree();
+        addUnnoticed(1, "a");
+        queue.store("b");
+        askedEnds.get(0).complete(FakeConsumeQueue.endsOf(three));
+
+        three.get(1)
+                .held
+                .remove()
+                .complete(new PullResponse(PullResponse.Outcome.FOUND, three.get(1).messages, 1, 0, 1));
+
+        assertThat(handled).containsExactly("a", "b");
+        assertThat(askedEnds).hasSize(1);
+    }
+
+    @Test
+    void trustsEndsOnlyForMessagesThatWereSeenBeforeTheRequest() {
+        startThree();
+        queue.store("a");
+        Map<Integer, Long> ends = FakeConsumeQueue.endsOf(three);
+        addUnnoticed(1, "b");
+        three.get(2).store("c");
+
+        askedEnds.get(0).complete(ends);
+        assertThat(handled).containsExactly("a");
+
+        askedEnds.get(1).complete(FakeConsumeQueue.endsOf(three));
+        assertThat(handled).containsExactly("a", "b", "c");
+    }
+
+    @Test
+    void pullsEachQueueIfTheBrokerDoesNotTellTheEnds() {
+        startThree();
+        addUnnoticed(2, "a");
+        queue.store("b");
+
+        askedEnds.get(0).completeExceptionally(new GatewayException(Category.REFUSED, "no permission"));
+
+        assertThat(handled).containsExactly("a", "b");
+    }
+
+    @Test
+    void asksForNoEndsWhileAllMessagesAreFromDevices() {
+        startThree();
+        three.forEach(FakeConsumeQueue::storeOfDevice);
+
+        assertThat(askedEnds).isEmpty();
+        assertThat(checkpoint()).isEqualTo(broker.counted(1));
+    }
+
+    @Test
+    void mergesABacklogWithoutWaitingForEnds() {
+        List<String> sent = IntStream.range(0, 300).mapToObj(Integer::toString).toList();
+        IntStream.range(0, 300).forEach(i -> addUnnoticed(i % 3, sent.get(i)));
+        startThree();
+
+        assertThat(handled).startsWith(sent.subList(0, 298).toArray(String[]::new));
+        assertThat(askedEnds).hasSizeLessThanOrEqualTo(1);
+    }
+
     private void store(String... ids) {
         List.of(ids).forEach(queue::store);
     }
 
-    private ConsumeQueueReader started() {
+    private MergingReader started() {
         return started(address);
     }
 
-    private ConsumeQueueReader started(QueueAddress address) {
+    private MergingReader started(QueueAddress address) {
+        return started(List.of(address), at -> queue);
+    }
+
+    private void startThree() {
+        started(
+                IntStream.range(0, 3)
+                        .mapToObj(id -> new QueueAddress(broker, "t", id))
+                        .toList(),
+                at -> three.get(at.queueId()));
+    }
+
+    private CompletionStage<Map<Integer, Long>> askForEnds(Broker at, String topic) {
+        askedEnds.add(new CompletableFuture<>());
+        return askedEnds.get(askedEnds.size() - 1);
+    }
+
+    /** The held pull does not end. */
+    private void addUnnoticed(int queueId, String id) {
+        MessageExt message = new MessageExt();
+        message.setMsgId(id);
+        three.get(queueId).add(message);
+    }
+
+    private MergingReader started(List<QueueAddress> addresses, Function<QueueAddress, ConsumeQueue> sources) {
         BackendContext.PullTerms pullTerms = new BackendContext.PullTerms(
                 1_000,
                 meters.counter("mqtt_pulls"),
@@ -228,10 +331,14 @@ final class ConsumeQueueReaderTest {
                 meters.discard("feed_not_handled"),
                 warnings);
         ShardContext context =
-                new ShardContext(at -> queue, checkpoints, assignment, delayed, Runnable::run, pullTerms);
-        ConsumeQueueReader reader =
-                new ConsumeQueueReader(address, checkpoints.open("h", address), START, context, new RecordingHandler());
-        reader.step();
+                new ShardContext(sources, this::askForEnds, checkpoints, assignment, delayed, Runnable::run, pullTerms);
+        MergingReader reader = new MergingReader(
+                addresses,
+                addresses.stream().map(each -> checkpoints.open("h", each)).toList(),
+                START,
+                context,
+                new RecordingHandler());
+        reader.start();
         return reader;
     }
 

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.backend;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+
+/**
+ * Merges consume queues of one topic and broker in the order of the commit log. A message waits until no other queue can
+ * have an earlier one. A later message in that queue proves it. So does the queue's end, if it is requested after the
+ * message was seen, because a broker fills its queues in the order of its log. One request tells the ends of all queues,
+ * for all messages seen so far.
+ *
+ * <p>Owned by a {@link MergingReader}, which drops it after a failure.
+ */
+final class MergedQueues {
+
+    private final List<PulledQueue> queues;
+    private final ShardContext context;
+    private boolean isAskingForEnds;
+
+    /** @param queue index of its queue */
+    record Pulled(MessageExt message, int queue) {}
+
+    MergedQueues(List<PulledQueue> queues, ShardContext context) {
+        this.queues = queues;
+        this.context = context;
+    }
+
+    /** Removes the messages that no other can precede, in their order. */
+    List<Pulled> take() {
+        List<Pulled> taken = new ArrayList<>(0);
+        for (int queue = earliest(); isDue(queues.get(queue).first()); queue = earliest()) {
+            taken.add(new Pulled(queues.get(queue).remove(), queue));
+        }
+        return taken;
+    }
+
+    private int earliest() {
+        int earliest = 0;
+        for (int i = 1; i < queues.size(); i++) {
+            earliest = queues.get(i).first() < queues.get(earliest).first() ? i : earliest;
+        }
+        return earliest;
+    }
+
+    private boolean isDue(long logOffset) {
+        return logOffset != Long.MAX_VALUE && queues.stream().noneMatch(queue -> queue.holdsBack(logOffset));
+    }
+
+    /** For each queue, the offset behind the messages that were taken. */
+    long[] offsets() {
+        return queues.stream().mapToLong(PulledQueue::offset).toArray();
+    }
+
+    /** Whether each queue could be read. */
+    boolean isFullyAnswered() {
+        return queues.stream().allMatch(PulledQueue::isAnswered);
+    }
+
+    boolean hasLostMessages() {
+        return queues.stream().anyMatch(PulledQueue::hasLostMessages);
+    }
+
+    /** Starts the requests that are due. Each completes with a change of this object, which its owner applies. */
+    List<CompletionStage<Runnable>> request() {
+        long earliest = queues.get(earliest()).first();
+        long seen = queues.stream().mapToLong(PulledQueue::seenTo).max().orElseThrow();
+        List<CompletionStage<Runnable>> started = new ArrayList<>(1);
+        if (!isAskingForEnds && queues.stream().anyMatch(queue -> queue.holdsBack(earliest) && queue.seemsAtEnd())) {
+            started.add(askForEnds(seen));
+        }
+        for (PulledQueue queue : queues) {
+            CompletionStage<Runnable> pull = queue.request(earliest, seen);
+            if (pull != null) {
+                started.add(pull);
+            }
+        }
+        return started;
+    }
+
+    /** The queues whose ends the broker does not tell are pulled instead. */
+    private CompletionStage<Runnable> askForEnds(long seen) {
+        isAskingForEnds = true;
+        QueueAddress any = queues.get(0).address;
+        return context.ends()
+                .apply(any.broker(), any.topic())
+                .exceptionally(fault -> {
+                    context.pullTerms().failures().increment();
+                    return Map.of();
+                })
+                .thenApply(ends -> () -> {
+                    isAskingForEnds = false;
+                    queues.forEach(queue -> queue.endsAt(ends.get(queue.address.queueId()), seen));
+                });
+    }
+}

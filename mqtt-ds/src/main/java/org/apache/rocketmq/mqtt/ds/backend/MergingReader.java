@@ -1,0 +1,333 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.backend;
+
+import com.google.common.util.concurrent.MoreExecutors;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.internal.Backoff;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.ds.backend.MergedQueues.Pulled;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.apache.rocketmq.mqtt.ds.broker.pull.ConsumeQueue;
+import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch.Found;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads consume queues of one topic and broker in the order of the commit log, from their checkpoints or, without these,
+ * from a log position. It handles one batch of messages at a time, and then moves all checkpoints together. The answers
+ * to its requests take turns on the threads of the RocketMQ client, and own the state.
+ */
+final class MergingReader {
+
+    private static final Logger LOG = LoggerFactory.getLogger(MergingReader.class);
+
+    private static final Backoff RETRIES = new Backoff(100, 5_000);
+
+    private final List<QueueAddress> queues;
+    private final List<ConsumeQueue> sources;
+    private final List<AtomicLong> checkpoints;
+    private final Broker broker;
+    private final long start;
+    private final ShardContext context;
+    private final BackendMessageHandler handler;
+    private final RecentBatches recent = new RecentBatches();
+    private final Executor turns = MoreExecutors.newSequentialExecutor(Runnable::run);
+
+    private volatile boolean closed;
+    private volatile CompletableFuture<Void> handling = CompletableFuture.completedFuture(null);
+
+    private @Nullable Progress progress; // null until the offsets are found
+    private @Nullable MergedQueues merged;
+    private boolean isBusy; // finds the offsets, or handles a batch
+    private boolean isPaused;
+    private int failures;
+    private boolean warned;
+
+    /** Offsets of all queues in one log generation. The arrays are replaced, and not changed. */
+    private static final class Progress {
+        final long generationBase; // Broker.counted(0)
+        final QueueHandler handler;
+        final long[] againUntil; // messages before these offsets may have been handled
+        long[] handled;
+        long[] resumable; // the checkpoints
+
+        Progress(long generationBase, QueueHandler handler, long[] offsets, long[] againUntil) {
+            this.generationBase = generationBase;
+            this.handler = handler;
+            this.againUntil = againUntil;
+            this.handled = offsets;
+            this.resumable = offsets;
+        }
+    }
+
+    /**
+     * @param checkpoints one for each queue
+     * @param start log position to start at without a checkpoint
+     */
+    MergingReader(
+            List<QueueAddress> queues,
+            List<AtomicLong> checkpoints,
+            long start,
+            ShardContext context,
+            BackendMessageHandler handler) {
+        this.queues = queues;
+        this.sources = queues.stream().map(context.sources()).toList();
+        this.checkpoints = checkpoints;
+        this.broker = queues.get(0).broker();
+        this.start = start;
+        this.context = context;
+        this.handler = handler;
+    }
+
+    void start() {
+        inTurn(() -> {});
+    }
+
+    /** Changes the state, and then does what has become possible. */
+    private void inTurn(Runnable change) {
+        turns.execute(() -> CompletableFuture.runAsync(change, Runnable::run)
+                .thenRun(this::advance)
+                .exceptionally(this::pauseAfter));
+    }
+
+    private void advance() {
+        if (closed || isBusy || isPaused) {
+            return;
+        }
+        Progress at = progress;
+        if (at == null || isOutdated(at)) {
+            findOffsets();
+            return;
+        }
+        MergedQueues reading = merged == null ? open(at.handled) : merged;
+        merged = reading;
+        List<Pulled> batch = reading.take();
+        if (batch.isEmpty()) {
+            moveTo(at, reading.offsets());
+        } else {
+            handle(at, batch, reading.offsets());
+        }
+        for (CompletionStage<Runnable> request : reading.request()) {
+            request.whenComplete((change, fault) -> inTurn(() -> {
+                if (reading.equals(merged) && !isOutdated(at)) {
+                    throwIfFailed(fault);
+                    change.run();
+                    failures = reading.isFullyAnswered() ? 0 : failures;
+                    warned &= failures > 0;
+                }
+            }));
+        }
+    }
+
+    private static void throwIfFailed(@Nullable Throwable fault) {
+        if (fault != null) {
+            throw new CompletionException(Stages.causeOf(fault));
+        }
+    }
+
+    private MergedQueues open(long[] offsets) {
+        return new MergedQueues(
+                indexes()
+                        .mapToObj(i -> new PulledQueue(queues.get(i), sources.get(i), offsets[i], handler, context))
+                        .toList(),
+                context);
+    }
+
+    private IntStream indexes() {
+        return IntStream.range(0, queues.size());
+    }
+
+    /** Whether the broker lost part of its commit log since the offsets were found: they may have changed. */
+    private boolean isOutdated(Progress at) {
+        return broker.counted(0) != at.generationBase;
+    }
+
+    private void findOffsets() {
+        progress = null;
+        merged = null;
+        long base = broker.counted(0);
+        List<CompletableFuture<Found>> found =
+                indexes().mapToObj(i -> findOffset(i).toCompletableFuture()).toList();
+        isBusy = true;
+        Stages.all(found)
+                .whenComplete((all, fault) -> inTurn(() -> {
+                    isBusy = false;
+                    throwIfFailed(fault);
+                    if (broker.counted(0) != base) {
+                        throw new GatewayException(Category.RETRY, broker + " has lost part of its commit log");
+                    }
+                    long[] offsets = found.stream()
+                            .mapToLong(each -> each.join().offset())
+                            .toArray();
+                    recent.forgetFrom(offsets);
+                    begin(
+                            base,
+                            offsets,
+                            found.stream().mapToLong(each -> each.join().end()).toArray());
+                }));
+    }
+
+    /** With a new handler: the broker may have lost what the last one knew. */
+    private void begin(long base, long[] offsets, long[] againUntil) {
+        progress = new Progress(base, handler.begin(broker, context.assignment()), offsets, againUntil);
+        context.checkpoints().move(checkpoints, base, offsets);
+    }
+
+    /**
+     * If the broker lost messages from before the checkpoint, the offsets there have new ones, which must be read. So
+     * must the messages whose copies it may have lost.
+     */
+    private CompletionStage<Found> findOffset(int queue) {
+        ConsumeQueue source = sources.get(queue);
+        long saved = checkpoints.get(queue).get();
+        if (saved == ShardCheckpoints.NONE) {
+            return source.firstAtOrAfter(start);
+        }
+        long changed = broker.firstChangeSince(saved);
+        long at = Broker.uncounted(saved);
+        if (changed != Broker.NOWHERE) {
+            long copied = Math.min(at, recent.firstWithLostCopy(queue, broker::isOfEarlierGeneration));
+            return source.firstAtOrAfter(changed)
+                    .thenApply(first -> new Found(Math.min(copied, first.offset()), first.end()));
+        }
+        return source.end()
+                .thenCompose(end -> at <= end
+                        ? CompletableFuture.completedStage(new Found(at, end))
+                        : source.firstAtOrAfter(start)); // the topic was deleted and created again
+    }
+
+    private void moveTo(Progress at, long[] offsets) {
+        at.handled = offsets;
+        if (at.handler.canResume(indexes().anyMatch(i -> offsets[i] < at.againUntil[i]))) {
+            at.resumable = offsets;
+            context.checkpoints().move(checkpoints, at.generationBase, offsets);
+        }
+    }
+
+    /** @param behind the offsets behind the batch */
+    private void handle(Progress at, List<Pulled> batch, long[] behind) {
+        CompletionStage<Void> prepared =
+                handler.prepare(batch.stream().map(Pulled::message).toList());
+        isBusy = true;
+        prepared.whenComplete((ready, fault) -> inTurn(() -> {
+            isBusy = false;
+            throwIfFailed(fault);
+            if (!isOutdated(at)) {
+                handlePrepared(at, batch, behind);
+            }
+        }));
+    }
+
+    private void handlePrepared(Progress at, List<Pulled> batch, long[] behind) {
+        if (!context.assignment().isSure()) {
+            throw new GatewayException(Category.RETRY, "other nodes may have declared this one dead");
+        }
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        handling = done;
+        if (closed) { // close() sets this first and then reads the other field
+            done.complete(null);
+            return;
+        }
+        isBusy = true;
+        CompletionStage<Void> handled = Stages.start(() -> handleAll(at, batch), Runnable::run);
+        handled.whenComplete((all, fault) -> inTurn(() -> {
+            isBusy = false;
+            try {
+                finish(at, behind, fault);
+            } finally {
+                done.complete(null);
+            }
+        }));
+    }
+
+    private void finish(Progress at, long[] behind, @Nullable Throwable fault) {
+        if (fault != null) {
+            long[] againUntil = indexes()
+                    .mapToLong(i -> Math.max(at.againUntil[i], behind[i]))
+                    .toArray();
+            begin(at.generationBase, at.resumable, againUntil);
+            throwIfFailed(fault);
+        } else if (!isOutdated(at)) { // otherwise the messages are read again, since their copies may be lost
+            recent.add(at.resumable, broker.mark(), broker.host().nanos());
+            moveTo(at, behind);
+        }
+    }
+
+    private CompletionStage<Void> handleAll(Progress at, List<Pulled> batch) {
+        List<CompletableFuture<Void>> handled = new ArrayList<>(batch.size());
+        for (Pulled each : batch) {
+            boolean again = each.message().getQueueOffset() < at.againUntil[each.queue()];
+            handled.add(CompletableFuture.completedFuture(each.message())
+                    .thenCompose(message -> at.handler.handle(message, again))
+                    .exceptionallyCompose(fault -> skipIfPermanent(queues.get(each.queue()), each.message(), fault)));
+        }
+        at.handler.endOfBatch();
+        return Stages.all(handled);
+    }
+
+    /** Skips and counts a message that can never be handled, so that it does not block the others. */
+    private CompletionStage<Void> skipIfPermanent(QueueAddress queue, MessageExt message, Throwable fault) {
+        if (context.assignment().isOver() || !isPermanent(fault)) {
+            return CompletableFuture.failedStage(fault);
+        }
+        context.pullTerms().skipped().increment();
+        LOG.error(
+                "queue={} offset={} msgId={} is skipped: it cannot be handled",
+                queue,
+                message.getQueueOffset(),
+                message.getMsgId(),
+                fault);
+        return CompletableFuture.completedStage(null);
+    }
+
+    /** Errors of the JVM are not: another node may handle the message. */
+    private static boolean isPermanent(Throwable fault) {
+        Throwable cause = Stages.causeOf(fault);
+        return cause instanceof GatewayException known
+                ? known.category() != Category.RETRY && known.category() != Category.UNWANTED
+                : cause instanceof Exception;
+    }
+
+    /** The messages that wait are pulled again. */
+    private @Nullable Void pauseAfter(Throwable fault) {
+        if (merged != null && merged.hasLostMessages()) {
+            progress = null;
+        }
+        merged = null;
+        if (isPaused) {
+            return null;
+        }
+        isPaused = true;
+        context.pullTerms().failures().increment();
+        if (RETRIES.pauseMillis(failures) == RETRIES.longestMillis()
+                && !warned
+                && context.pullTerms().warnings().isDue(broker)) {
+            warned = true;
+            LOG.warn(
+                    "topic={} broker={} messages of backend services are not read: {}",
+                    queues.get(0).topic(),
+                    broker,
+                    fault.toString());
+        }
+        context.scheduler().after(RETRIES.pauseMillis(failures++), () -> inTurn(() -> isPaused = false));
+        return null;
+    }
+
+    /** @return completes when no message is being handled; messages handled until then still move the checkpoints */
+    CompletionStage<Void> close() {
+        closed = true;
+        return handling;
+    }
+}
