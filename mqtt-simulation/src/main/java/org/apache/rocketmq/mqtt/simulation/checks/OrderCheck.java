@@ -67,9 +67,10 @@ record OrderCheck(History history, Excuses excuses, Verdict verdict) {
 
     /** Messages keep their order only if this is equal. */
     static String scope(Message message, Limits limits) {
-        if (message.origin == Message.Origin.SERVICE) {
+        boolean isOfService = message.origin == Message.Origin.SERVICE;
+        if (isOfService && message.isPrivate()) {
             return message.topic;
         }
-        return limits.brokers() > 1 ? message.topic.substring(0, message.topic.indexOf('/')) : "";
+        return isOfService || limits.brokers() > 1 ? message.topic.substring(0, message.topic.indexOf('/')) : "";
     }
 }

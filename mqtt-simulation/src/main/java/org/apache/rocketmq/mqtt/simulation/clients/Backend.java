@@ -7,6 +7,6 @@ import java.util.concurrent.CompletionStage;
 /** The producer of a backend service. */
 @FunctionalInterface
 public interface Backend {
-    /** Sends to one queue of a RocketMQ topic. Completes on SEND_OK, and fails otherwise. */
+    /** Sends to the queues of a RocketMQ topic at one broker in rotation. Completes on SEND_OK, and fails otherwise. */
     CompletionStage<?> send(String topic, Map<String, String> properties, byte[] body);
 }

@@ -316,7 +316,7 @@ public final class Workload {
     }
 
     private Action send() {
-        return new Action.Send(new Content(topics(random.nextInt(1, 4)), qos(), Option.NONE, 0));
+        return new Action.Send(new Content(topics(random.nextInt(1, oneIn(2) ? 4 : 16)), qos(), Option.NONE, 0));
     }
 
     private Profile anyClient() {

@@ -89,7 +89,7 @@ public final class RocketMq {
         return nameServer.answers() && brokers.stream().allMatch(BrokerGroup::isHealthy);
     }
 
-    /** Sends as a backend service, once, to the first queue of the first broker. Fails unless the answer is SEND_OK. */
+    /** Sends as a backend service, once, to the next queue of the first broker. Fails unless the answer is SEND_OK. */
     public CompletableFuture<Void> send(String topic, Map<String, String> properties, byte[] body) {
         Server master = brokers.get(0).roles.master();
         Map<String, String> all = new TreeMap<>(properties);
@@ -99,7 +99,7 @@ public final class RocketMq {
                 Sends.TOPIC,
                 topic,
                 Sends.QUEUE_ID,
-                "0",
+                Long.toString(sent % Math.max(1, master.queuesOf(topic))),
                 Sends.BORN_MILLIS,
                 Long.toString(master.machine.millis()),
                 Sends.PROPERTIES,
