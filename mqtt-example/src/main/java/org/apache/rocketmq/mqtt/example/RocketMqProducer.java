@@ -4,12 +4,17 @@ package org.apache.rocketmq.mqtt.example;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.client.producer.MessageQueueSelector;
 import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.client.producer.SendStatus;
 import org.apache.rocketmq.common.message.Message;
 
 /** A backend service that sends messages to devices with the RocketMQ SDK. */
 public final class RocketMqProducer implements Program {
+
+    /** Messages with the same key go to one broker, and keep their order. A single broker needs no selector. */
+    private static final MessageQueueSelector BY_KEY =
+            (queues, message, key) -> queues.get(Math.floorMod(key.hashCode(), queues.size()));
 
     public static void main(String[] args) {
         System.exit(Program.execute(new RocketMqProducer(), args));
@@ -68,12 +73,12 @@ public final class RocketMqProducer implements Program {
     }
 
     private static boolean send(DefaultMQProducer producer, Message message) throws Exception {
-        SendResult result = producer.send(message);
+        String mqttTopic = message.getProperty(DeviceProperty.TOPIC);
+        SendResult result = producer.send(message, BY_KEY, mqttTopic == null ? message.getTopic() : mqttTopic);
         if (result.getSendStatus() != SendStatus.SEND_OK) {
             System.err.println("failed: " + result);
             return false;
         }
-        String mqttTopic = message.getProperty(DeviceProperty.TOPIC);
         System.out.println("sent topic=" + message.getTopic() + (mqttTopic == null ? "" : " mqttTopic=" + mqttTopic)
                 + " payload=" + new String(message.getBody(), StandardCharsets.UTF_8));
         return true;

@@ -24,7 +24,7 @@ final class JavaExamplesTest {
             import java.util.concurrent.CompletableFuture;
             import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
             import org.apache.rocketmq.client.consumer.listener.*;
-            import org.apache.rocketmq.client.producer.DefaultMQProducer;
+            import org.apache.rocketmq.client.producer.*;
             import org.apache.rocketmq.common.message.*;
             import org.apache.rocketmq.mqtt.common.port.Authenticator;
             import org.springframework.context.annotation.*;
