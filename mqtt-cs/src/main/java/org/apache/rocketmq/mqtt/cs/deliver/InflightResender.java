@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Sends the in-flight messages of a resumed session again, in the order in which they were first sent [MQTT-4.4.0-1]
  * [MQTT-4.6.0-1], before any new message. A message that cannot be read at the first attempt is retried later. It delays
- * only those of its broker, unless that has failed. If the client accepts fewer messages than were in flight, the rest waits for acknowledgements,
- * and new messages of QoS 1 and 2 wait behind it. So they do while its socket is full.
+ * only those of its broker. If the client accepts fewer messages than were in flight, the rest waits for
+ * acknowledgements, and new messages of QoS 1 and 2 wait behind it. So they do while its socket is full.
  *
  * <p>Event loop only; done when all messages are sent or the session ends.
  */
@@ -171,7 +171,7 @@ final class InflightResender {
     }
 
     private boolean awaitsRead(String broker) {
-        return unreadAt.contains(broker) && !pending.isEmpty() && !context.loop.queues.hasFailed(broker);
+        return unreadAt.contains(broker) && !pending.isEmpty();
     }
 
     private void readDone(Set<String> failedAt) {

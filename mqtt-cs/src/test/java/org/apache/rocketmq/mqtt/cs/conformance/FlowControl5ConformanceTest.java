@@ -126,7 +126,7 @@ final class FlowControl5ConformanceTest {
     }
 
     @Test
-    void aMessageOfAFailedBrokerDelaysNoNewOne() {
+    void aMessageOfAFailedBrokerPrecedesItsNewOnes() {
         fakes.brokersHaveFailed = true;
         TestClient client = StoredSession5.begin(gateway);
         subscribe(client, "a", 1);
@@ -137,16 +137,14 @@ final class FlowControl5ConformanceTest {
         client = StoredSession5.resume(gateway, receiveMaximum(1));
         gateway.store("a", "3", 1);
         gateway.store("a", "4", 1);
-        assertThat(StoredSession5.afterConnAck(client)).containsExactly("PUBLISH q1 id=3 a 3");
+        assertThat(StoredSession5.afterConnAck(client)).isEmpty();
         fakes.reads.repair();
         gateway.pass(Duration.ofSeconds(10));
-        assertThat(received(client)).isEmpty();
-        client.send(pubAck(3));
         assertThat(received(client)).containsExactly("PUBLISH q1 id=1 dup a 1");
         client.send(pubAck(1));
         assertThat(received(client)).containsExactly("PUBLISH q1 id=2 dup a 2");
         client.send(pubAck(2));
-        assertThat(received(client)).containsExactly("PUBLISH q1 id=4 a 4");
+        assertThat(received(client)).containsExactly("PUBLISH q1 id=3 a 3");
     }
 
     @ParameterizedTest

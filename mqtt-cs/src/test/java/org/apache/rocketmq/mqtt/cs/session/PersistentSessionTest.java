@@ -378,26 +378,6 @@ final class PersistentSessionTest {
     }
 
     @Test
-    void messageOfAFailedBrokerDoesNotDelayOthers() {
-        fakes.brokersHaveFailed = true;
-        TestClient client = fresh();
-        client.subscribe("a", 1);
-        gateway.store("a", "m1", 1);
-        client.received();
-        client.drop();
-        gateway.store("a", "m2", 1);
-        fakes.reads.shut();
-        TestClient again = connectAs("c");
-        assertThat(again.received()).containsExactly(PRESENT);
-        fakes.reads.fail(0);
-        gateway.run();
-        assertThat(again.received()).containsExactly("PUBLISH q1 id=2 a m2");
-        fakes.reads.open();
-        gateway.pass(Duration.ofSeconds(1));
-        assertThat(again.received()).containsExactly("PUBLISH q1 id=1 dup a m1");
-    }
-
-    @Test
     void resentMessagesCountInTheWindow() {
         gateway.close();
         gateway = new TestGateway(fakes, ConnectSettings.builder().with(s -> s.maxInflight = 2));
