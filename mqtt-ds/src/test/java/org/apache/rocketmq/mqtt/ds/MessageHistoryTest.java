@@ -265,6 +265,28 @@ final class MessageHistoryTest {
     }
 
     @Test
+    void followsMessagesOfAServiceToAReferenceThatBeginsInAnotherQueue() throws Exception {
+        createParent();
+        try (Subscriber subscriber = gateway.subscribe(topic)) {
+            send(parent, 0, topic, List.of("0"));
+            await().atMost(20, SECONDS).until(() -> subscriber.payloads().size() == 1);
+            long references = gateway.meters.count("mqtt_store_references");
+            gateway.member.leaseIsSure(false); // the messages gather
+            try {
+                for (int i = 1; i < 13; i++) {
+                    send(parent, i % 3, topic, numbers(i, i + 1));
+                }
+            } finally {
+                gateway.member.leaseIsSure(true);
+            }
+            await().atMost(20, SECONDS).until(() -> subscriber.payloads().size() == 13);
+
+            assertLeadTo(awaitPages(ofTopic(topic, 7), numbers(0, 13)), queueOf(topic), numbers(0, 13));
+            assertThat(gateway.meters.count("mqtt_store_references")).isGreaterThan(references);
+        }
+    }
+
+    @Test
     void followsACommandToTheQueueOfItsClient() throws Exception {
         String direct = "MQTT_DEFAULT/p2p/" + parent;
         try (Subscriber client = gateway.connect(parent)) {
