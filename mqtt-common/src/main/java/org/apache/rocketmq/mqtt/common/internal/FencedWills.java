@@ -7,7 +7,7 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 /** A store of wills that decides whether a node may still publish one. Safe for any thread; stages fail with RETRY. */
 public interface FencedWills {
 
-    /** False during an upgrade from a release without {@link #discard} and {@link #isDueHere}. */
+    /** False during an upgrade from a release without {@link #discard}. Then {@link #isDueHere} can cost a log entry. */
     boolean isFencing();
 
     /** Deletes the will of a claim, also if it has become due. Call this after a DISCONNECT [MQTT-3.14.4-3]. */

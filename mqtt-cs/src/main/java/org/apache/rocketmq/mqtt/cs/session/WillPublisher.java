@@ -127,15 +127,17 @@ public final class WillPublisher {
         return due instanceof FencedWills fenced && fenced.isFencing() ? fenced : null;
     }
 
-    private CompletionStage<Boolean> isDueHere(DueWill will) {
-        FencedWills fence = fence();
-        return fence == null ? CompletableFuture.completedStage(true) : fence.isDueHere(will.claim());
+    /** @param losses the lease losses when the will became due. Without fencing, a question costs a log entry. */
+    private CompletionStage<Boolean> isDueHere(DueWill will, int losses) {
+        return due instanceof FencedWills store && (store.isFencing() || leaseLosses.get() != losses)
+                ? store.isDueHere(will.claim())
+                : CompletableFuture.completedStage(true);
     }
 
     private CompletionStage<Boolean> isDueAfterTakeover(DueWill will) {
         return due instanceof FencedWills store && !store.isFencing()
                 ? store.isDueAfterTakeover(will.claim())
-                : isDueHere(will);
+                : isDueHere(will, leaseLosses.get());
     }
 
     private boolean isDiscarded(DueWill will) {
@@ -264,14 +266,14 @@ public final class WillPublisher {
             return CompletableFuture.completedStage(true);
         }
         Message message = will.will().message(will.claim().client(), host.millis());
-
+        int losses = leaseLosses.get();
         return Retry.on(loop, PAUSES)
                 .run(failures -> failures == 0
-                        ? storeIfDue(will, message, attempts.apply(0))
+                        ? storeIfDue(will, message, attempts.apply(0), losses)
                         : repeats.run(
                                 message.topic().firstLevel(),
                                 loop,
-                                () -> storeIfDue(will, message, attempts.apply(failures))))
+                                () -> storeIfDue(will, message, attempts.apply(failures), losses)))
                 .exceptionallyCompose(fault -> {
                     if (GatewayException.of(fault).category() == Category.RETRY) {
                         return CompletableFuture.failedStage(fault); // this node stops, and another one publishes it
@@ -286,9 +288,9 @@ public final class WillPublisher {
                 });
     }
 
-    private CompletionStage<Boolean> storeIfDue(DueWill will, Message message, Attempt attempt) {
+    private CompletionStage<Boolean> storeIfDue(DueWill will, Message message, Attempt attempt, int losses) {
         CompletionStage<Boolean> isDue =
-                attempt.mayBeStored() ? isDueHere(will) : CompletableFuture.completedStage(true);
+                attempt.mayBeStored() ? isDueHere(will, losses) : CompletableFuture.completedStage(true);
         return isDue.thenCompose(
                         here -> here ? isAllowed(will.author(), message) : CompletableFuture.completedStage(false))
                 .thenCompose(isAllowed -> isAllowed

@@ -115,6 +115,21 @@ final class FencedWillTest {
     }
 
     @Test
+    void givesAWillUpAfterALostLeaseEvenWithoutTheFence() {
+        fakes.fencesWills = false;
+        fakes.appends.breakDown();
+        device.drop();
+        gateway.run();
+
+        fakes.metadata.takenForDead();
+        fakes.foreignWills.add(new ClientId("device"));
+        fakes.appends.repair();
+        gateway.pass(Duration.ofMinutes(1));
+
+        assertThat(fakes.store.appended()).isEmpty();
+    }
+
+    @Test
     void repeatsFewOfManyWillsWhileTheStoreIsAway() {
         Will will = new Will(new TopicName("status"), Payload.ofUtf8("offline"), Qos.AT_MOST_ONCE, false);
         int count = 10 * WillRepeats.MOST;

@@ -224,6 +224,14 @@ final class MetaWillStore implements WillStore, UntriedWills, FencedWills {
 
     @Override
     public CompletionStage<Boolean> isDueHere(Claim claim) {
+        if (!isFencing()) { // earlier members list only the wills that the node did not get with the end of a claim
+            return meta.ask(new Query.DueWills(node, incarnation.getAsLong(), claim.epoch() - 1, 1, true))
+                    .thenCompose(answer -> ((Answer.WillPage) answer)
+                                    .wills().stream()
+                                            .anyMatch(will -> will.claim().equals(claim))
+                            ? CompletableFuture.completedStage(true)
+                            : isDueAfterTakeover(claim));
+        }
         return meta.ask(new Query.FindDueWill(node, incarnation.getAsLong(), claim.epoch()))
                 .thenApply(answer -> !((Answer.WillPage) answer).wills().isEmpty());
     }

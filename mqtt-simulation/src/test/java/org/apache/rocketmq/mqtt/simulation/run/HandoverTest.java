@@ -121,6 +121,32 @@ final class HandoverTest {
         assertThat(outcome.findings()).isEmpty();
     }
 
+    /** If all gateways lose their leases, the will returns to the first that joins. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void aWaitingWillIsPublishedOnceInEarlierFormatsAfterALostLease(int cutOff) {
+        Profile device = new Profile("device", Profile.Protocol.MQTT5, 0, 0, 10, 20, 1, 0);
+        NetworkFault.How cut = NetworkFault.How.PARTITION;
+        List<Step> story = new ArrayList<>();
+        story.add(new ClientStep(FAULT_AT.plusSeconds(1), new Action.Leave(device, Connection.End.CLOSED, 60_000, 0)));
+        for (int index = 0; index < 3; index++) {
+            Target gateway = Target.gateway(index);
+            story.add(new NetworkFault(FAULT_AT, gateway, List.of(Target.master(0)), cut, THREE_LEASES));
+            if (index < cutOff) {
+                story.add(new NetworkFault(
+                        FAULT_AT.plusSeconds(2),
+                        gateway,
+                        List.of(Target.MEMBERS),
+                        cut,
+                        Duration.ofSeconds(12 + 4 * index)));
+            }
+        }
+
+        Outcome outcome = run(compatibleWith("9dc8cae3"), device, story.toArray(Step[]::new));
+
+        assertThat(outcome.findings()).isEmpty();
+    }
+
     @Test
     void aDisconnectThatWaitsDiscardsTheWillBeforeItsGatewayCrashes() {
         Profile device = new Profile("device", Profile.Protocol.MQTT5, 0, Profile.LASTING, 10, 20, 1, 0);
