@@ -17,6 +17,9 @@ final class WaitingCopies {
     /** Above this, the reader waits for each further copy. */
     private static final long MOST_BYTES = 4 << 20;
 
+    /** The same for MQTT topics: the first copy of each is sent again and again. */
+    private static final int MOST_TOPICS = 256;
+
     private final Map<TopicName, CompletionStage<Void>> last = new HashMap<>();
     private long bytes;
     private boolean hasFailed;
@@ -33,7 +36,7 @@ final class WaitingCopies {
 
     /** Returns false if there is no room. */
     synchronized boolean add(Message message, CompletionStage<Void> stored) {
-        if (bytes > MOST_BYTES) {
+        if (bytes > MOST_BYTES || (last.size() >= MOST_TOPICS && !last.containsKey(message.topic()))) {
             return false;
         }
         bytes += message.weight();

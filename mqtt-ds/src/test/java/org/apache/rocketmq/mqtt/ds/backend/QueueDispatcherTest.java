@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -17,6 +18,7 @@ import org.apache.rocketmq.common.sysflag.MessageSysFlag;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
@@ -132,6 +134,28 @@ final class QueueDispatcherTest {
 
         assertThat(received("t/new")).containsExactly("0", "3");
         assertThat(checkpoint).hasValue(broker.counted(5));
+    }
+
+    @Test
+    void repeatsOnlySoManyCopiesForWhichTheBrokerHasNoLightQueue() {
+        subscribe("t/+");
+        Set<TopicName> tried = new HashSet<>();
+        lightQueues.atHome = message -> false;
+        lightQueues.isRefused = message -> {
+            tried.add(message.topic());
+            return true;
+        };
+        Brokers.reachQuota(broker);
+        start();
+        IntStream.range(0, 300).forEach(i -> send("t/" + i));
+        dispatch();
+        assertThat(tried).hasSize(257);
+
+        lightQueues.isRefused = message -> false;
+        delayed.run();
+        dispatch();
+
+        assertThat(received("t/+")).hasSize(300).doesNotHaveDuplicates();
     }
 
     @ParameterizedTest
