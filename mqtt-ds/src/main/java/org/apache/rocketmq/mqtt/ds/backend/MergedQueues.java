@@ -56,9 +56,9 @@ final class MergedQueues {
         return queues.stream().mapToLong(PulledQueue::offset).toArray();
     }
 
-    /** Whether each queue could be read. */
-    boolean isFullyAnswered() {
-        return queues.stream().allMatch(PulledQueue::isAnswered);
+    /** Whether each queue could be read, and no message waits. */
+    boolean isIdle() {
+        return queues.stream().allMatch(queue -> queue.isAnswered() && queue.first() == Long.MAX_VALUE);
     }
 
     boolean hasLostMessages() {

@@ -116,6 +116,9 @@ final class MergingReader {
         List<Pulled> batch = reading.take();
         if (batch.isEmpty()) {
             moveTo(at, reading.offsets());
+            if (reading.isIdle()) {
+                forgetFailures();
+            }
         } else {
             handle(at, batch, reading.offsets());
         }
@@ -124,8 +127,6 @@ final class MergingReader {
                 if (reading.equals(merged) && !isOutdated(at)) {
                     throwIfFailed(fault);
                     change.run();
-                    failures = reading.isFullyAnswered() ? 0 : failures;
-                    warned &= failures > 0;
                 }
             }));
         }
@@ -224,6 +225,7 @@ final class MergingReader {
         prepared.whenComplete((ready, fault) -> inTurn(() -> {
             isBusy = false;
             throwIfFailed(fault);
+            forgetFailures();
             if (!isOutdated(at)) {
                 handlePrepared(at, batch, behind);
             }
@@ -298,6 +300,11 @@ final class MergingReader {
         return cause instanceof GatewayException known
                 ? known.category() != Category.RETRY && known.category() != Category.UNWANTED
                 : cause instanceof Exception;
+    }
+
+    private void forgetFailures() {
+        failures = 0;
+        warned = false;
     }
 
     /** The messages that wait are pulled again. */

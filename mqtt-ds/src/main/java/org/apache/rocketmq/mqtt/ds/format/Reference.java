@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An internal message that adds stored messages of its broker to light queues, in their order: a burst of devices' messages
- * (ADR 022), or messages of backend services from one consume queue (ADR 004).
+ * (ADR 022), or messages of backend services from one RocketMQ topic (ADR 004).
  *
  * <p>Subscribers see message number {@code n} at the log position of the reference plus {@code n}. No other message has
  * this position, because every message takes more than {@value #MOST} bytes of the log.

@@ -50,6 +50,7 @@ final class MergingReaderTest {
     private final List<String> handled = new ArrayList<>();
     private final Map<String, RuntimeException> faults = new HashMap<>();
     private final Map<String, CompletableFuture<Void>> waits = new HashMap<>();
+    private CompletionStage<Void> prepared = CompletableFuture.completedStage(null);
 
     @Test
     void countsAndSkipsAMessageThatCannotBeHandled() {
@@ -217,6 +218,22 @@ final class MergingReaderTest {
     }
 
     @Test
+    void pausesLongerWhileTheMessagesThatItPullsCannotBePrepared() {
+        prepared = CompletableFuture.failedStage(new GatewayException(Category.RETRY, "no metadata"));
+        started();
+        store("a");
+        IntStream.range(0, 10).forEach(time -> delayed.run());
+        assertThat(warnings.isDue(broker))
+                .as("it has warned at its longest pause")
+                .isFalse();
+
+        prepared = CompletableFuture.completedStage(null);
+        delayed.run();
+
+        assertThat(handled).containsExactly("a");
+    }
+
+    @Test
     void fetchesEarlierMessagesOfQueuesWhosePullsAreStillHeld() {
         startThree();
         addUnnoticed(2, "a");
@@ -356,6 +373,11 @@ final class MergingReaderTest {
         @Override
         public String name() {
             return "h";
+        }
+
+        @Override
+        public CompletionStage<Void> prepare(List<MessageExt> pulled) {
+            return prepared;
         }
 
         @Override
