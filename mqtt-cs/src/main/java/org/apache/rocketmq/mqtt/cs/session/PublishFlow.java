@@ -86,6 +86,9 @@ final class PublishFlow {
 
     private final PublishPermit permit;
 
+    /** Whether a message was left for the client to send again. */
+    private boolean hasDropped;
+
     private long keys;
     private UnfinishedSends unfinished = UnfinishedSends.NONE;
 
@@ -271,12 +274,21 @@ final class PublishFlow {
      * that it has published nothing. After a pause of this process, the packets may be much older than they seem.
      */
     private boolean hasJustLeft(Qos qos) {
+        return (qos == Qos.AT_MOST_ONCE || permit.endsSession()) && isAwaited();
+    }
+
+    private boolean isAwaited() {
         Long at = leftAt;
         long patience = settings.takeoverTimeout().toNanos();
-        return (qos == Qos.AT_MOST_ONCE || permit.endsSession())
-                && at != null
-                && pauses.now() - at < patience
-                && !pauses.pausedSince(at - patience);
+        return at != null && pauses.now() - at < patience && !pauses.pausedSince(at - patience);
+    }
+
+    /**
+     * The next connection may ask for a new session, and then does not send the message again. One of QoS 1 goes on like
+     * those that the store has already, unless it would overtake one that comes again [MQTT-4.6.0-5].
+     */
+    private boolean outlastsTakeover(Qos qos) {
+        return qos == Qos.AT_LEAST_ONCE && isAwaited() && !hasDropped && !awaitsAnyPubRec() && !permit.isWithdrawn();
     }
 
     /**
@@ -473,7 +485,8 @@ final class PublishFlow {
     /** @param ack null at QoS 0 */
     private void storeAndAcknowledge(
             Publish publish, @Nullable PendingAck ack, Function<Message, CompletionStage<Void>> append) {
-        if (ack != null && permit.refuses()) {
+        if (ack != null && permit.refuses() && !outlastsTakeover(publish.qos())) {
+            hasDropped = true;
             return; // the connection is closing, and the client will send the message again
         }
         Message message = publish.message(connection.client().id());

@@ -155,6 +155,10 @@ final class PublishPermit {
         return lastMessages;
     }
 
+    boolean isWithdrawn() {
+        return isWithdrawn;
+    }
+
     boolean refuses() {
         return isWithdrawn || (ended && !endsSession);
     }

@@ -418,6 +418,18 @@ final class PacketOrderTest {
     }
 
     @Test
+    void waitingMessagesOfQos1BeforeADisconnectAreStoredIfTheClientReturnsWithANewSession() {
+        TestClient device = gateway.connect(device(PERSISTENT));
+        fakes.writes.shut();
+        device.send(subscribe(1, "a", 1), publish("b", "first", 1, 2), publish("b", "once", 2, 3));
+        device.send(publish("b", "would overtake", 1, 4), disconnect());
+        gateway.open().send(device(CLEAN));
+        open(fakes.writes);
+
+        assertThat(stored()).containsExactly("first");
+    }
+
+    @Test
     void aRetainedMessageBeforeTheDisconnectOfACleanSessionIsKeptIfTheClientReturnsAtOnce() {
         TestClient device = gateway.connect(device(CLEAN));
         fakes.routeAdds.shut();
