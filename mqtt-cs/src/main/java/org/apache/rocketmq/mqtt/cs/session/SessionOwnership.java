@@ -484,7 +484,13 @@ public final class SessionOwnership {
     private CompletionStage<Void> endWithWill(Claim held, List<SessionChange> last) {
         CompletionStage<Void> delayed =
                 drainedWill == null ? CompletableFuture.completedStage(null) : drainedWill.stored;
-        return untilDone(last, some -> delayed.thenCompose(done -> sessions.end(held, some)))
+        // After the end of the lease, only a release can store the changes. It would discard the will before the end.
+        return untilDone(
+                        last,
+                        some -> delayed.thenCompose(done -> sessions.end(held, some))
+                                .thenCompose(due -> some.size() < last.size()
+                                        ? release(held, last).thenApply(stored -> due)
+                                        : CompletableFuture.completedStage(due)))
                 .thenCompose(due -> due.map(owned -> node.wills()
                                 .publishEnded(
                                         holder == null ? owned : new DueWill(owned.claim(), owned.will(), holder),

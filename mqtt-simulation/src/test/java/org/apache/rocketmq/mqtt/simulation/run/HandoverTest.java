@@ -48,6 +48,19 @@ final class HandoverTest {
     }
 
     @Test
+    void aConnectionWithAWillStoresItsProgressAfterTheEndOfTheLease() {
+        Profile device = new Profile("device", Profile.Protocol.MQTT5, 0, Profile.LASTING, 10, 20, 1, 0);
+        Duration cut = Duration.ofSeconds(12);
+
+        Outcome outcome = run(
+                device,
+                new NetworkFault(FAULT_AT, Target.gateway(0), List.of(Target.MEMBERS), NetworkFault.How.PARTITION, cut),
+                new ClientStep(FAULT_AT.plusSeconds(3), new Action.Leave(device, Connection.End.CLOSED, 15_000, 1)));
+
+        assertThat(outcome.findings()).isEmpty();
+    }
+
+    @Test
     void aCleanSessionEndsWithTheLeaseOfItsGateway() {
         Outcome outcome = run(
                 Profile.of("reader", Profile.Protocol.MQTT5, 0, 0),
