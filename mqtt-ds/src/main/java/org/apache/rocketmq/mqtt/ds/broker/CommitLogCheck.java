@@ -166,6 +166,7 @@ final class CommitLogCheck {
                 calls.admin().masterOf(broker),
                 nameServer,
                 known,
+                broker.doubts.mastersSince(known.term()),
                 isMarkComplete,
                 calls.host().millis());
         if (bootMillis == 0) {
@@ -186,6 +187,9 @@ final class CommitLogCheck {
     private CompletionStage<Verdict> handle(Result change, Map<String, String> info) {
         if (isOutdated()) {
             return CompletableFuture.completedStage(Verdict.OUTDATED);
+        }
+        if (change.author() != null) {
+            broker.doubts.sawMaster(known.term(), change.author());
         }
         long end = RuntimeInfo.logEnd(info);
         boolean wasContinued = isContinued(change.term());

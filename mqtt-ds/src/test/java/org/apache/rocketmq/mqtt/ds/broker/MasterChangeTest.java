@@ -15,13 +15,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
 import org.apache.rocketmq.common.message.MessageAccessor;
 import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.message.MessageQueue;
 import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
@@ -42,6 +45,7 @@ import org.apache.rocketmq.remoting.protocol.header.SearchOffsetResponseHeader;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A broker whose log ended at 9,000 gets another master, whose log has passed that mark. */
@@ -59,6 +63,23 @@ final class MasterChangeTest {
     private final InMemoryMetadata metadata = new InMemoryMetadata(new InMemoryRoutes());
     private final ScriptedServer server = new ScriptedServer();
     private final List<Cluster> gateways = new ArrayList<>();
+    private volatile boolean isMetadataAway;
+    private final Bookmarks bookmarks = new Bookmarks() {
+        @Override
+        public CompletionStage<Map<String, Long>> load(String prefix) {
+            return isMetadataAway ? CompletableFuture.failedStage(new TimeoutException()) : metadata.load(prefix);
+        }
+
+        @Override
+        public CompletionStage<Void> save(String duty, Map<String, Long> changed) {
+            return metadata.save(duty, changed);
+        }
+
+        @Override
+        public CompletionStage<Boolean> saveIf(Map<String, Long> expected, Map<String, Long> changed) {
+            return metadata.saveIf(expected, changed);
+        }
+    };
 
     @AfterEach
     void close() {
@@ -242,6 +263,34 @@ final class MasterChangeTest {
         queue(messages, BOOT + 1);
 
         assertNewFrom(7_000, checked(gateway));
+    }
+
+    /** The third master has either copied the log of the second, or has kept that of the first. */
+    @ParameterizedTest
+    @CsvSource({"2, 7000", "1, 8000"})
+    void findsTheMessagesOfAMasterThatFailedBeforeTheMetadataHadIt(int portAt7000, long newFrom) throws Exception {
+        firstMaster("");
+        Cluster gateway = gateway();
+        newMaster("brokerIP1=127.0.0.1\nlistenPort=2", RUNNING, END);
+        queue(List.of(message(BOOT + 1, 6_900, 1), message(BOOT + 2, 7_000, 2)), BOOT + 2);
+        isMetadataAway = true;
+        broker(gateway).wasAway();
+        await().pollDelay(Duration.ZERO).atMost(20, SECONDS).until(() -> {
+            done(gateway.commitLogs().refreshMark(broker(gateway)));
+            return !broker(gateway)
+                    .doubts
+                    .mastersSince(broker(gateway).logState().term())
+                    .isEmpty();
+        });
+
+        queue(
+                List.of(message(BOOT + 1, 6_900, 1), message(BOOT + 2, 7_000, portAt7000), message(2 * BOOT, 8_000, 1)),
+                2 * BOOT);
+        server.reports(runtimeInfo(END, 2 * BOOT, JUST_STARTED, END - 8_000), "brokerIP1=127.0.0.1\nlistenPort=1");
+        broker(gateway).wasAway();
+        isMetadataAway = false;
+
+        assertNewFrom(newFrom, checked(gateway));
     }
 
     /** RocketMQ keeps the store host when it stores a delayed message in its topic. */
@@ -616,7 +665,7 @@ final class MasterChangeTest {
 
     private Cluster gateway() throws Exception {
         Cluster cluster =
-                new Cluster(List.of(server.address()), TestSettings.OPEN, metadata, scheduler, new CountingMeters());
+                new Cluster(List.of(server.address()), TestSettings.OPEN, bookmarks, scheduler, new CountingMeters());
         gateways.add(cluster);
         done(cluster.start(600_000));
         await().atMost(20, SECONDS)

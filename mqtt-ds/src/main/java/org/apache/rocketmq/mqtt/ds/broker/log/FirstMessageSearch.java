@@ -35,7 +35,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the first message in a commit log that the present master has stored itself: since its start, and with its address, which the copies from a former master lack. Brokers search by time only within a queue, so
+ * Finds the first message in a commit log that a master has stored itself: since its start, and with its address, which the copies from a former master lack. Brokers search by time only within a queue, so
  * this asks for each topic, and for each queue with such messages. One request runs at a time and owns the state.
  */
 final class FirstMessageSearch {
@@ -50,19 +50,12 @@ final class FirstMessageSearch {
     private final CompletableFuture<Long> result = new CompletableFuture<>();
     private long first;
 
-    /**
-     * @param sinceMillis by the broker's clock
-     * @param storeHost null for any
-     * @param afterMarkMillis replaces the store host for messages that a broker has stored a second time
-     * @param end of the log; the result if there is no such message
-     */
-    FirstMessageSearch(
-            MasterCalls broker, long sinceMillis, @Nullable SocketAddress storeHost, long afterMarkMillis, long end) {
-        this.afterMarkMillis = afterMarkMillis;
-        this.storeHost = storeHost;
-
+    /** @param end of the log; the result if there is no such message */
+    FirstMessageSearch(MasterCalls broker, MasterChange.Author author, long end) {
         this.broker = broker;
-        this.sinceMillis = sinceMillis;
+        this.sinceMillis = author.bootMillis();
+        this.storeHost = author.storeHost();
+        this.afterMarkMillis = author.afterMarkMillis();
         this.first = end;
     }
 

@@ -1,16 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker.log;
 
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 /** Why the commit log of a broker must be checked before its offsets are used. Any thread raises a doubt, and only the owner of the log checks ends one. */
 public final class LogDoubts {
     private static final long CONFIRMED = -1;
+    private static final int MAX_UNSTORED_MASTERS = 8;
 
     private final AtomicInteger absences = new AtomicInteger();
     private volatile long endAtReturn = CONFIRMED;
     private volatile int checkedAbsences;
     private volatile boolean isSilent;
+    private volatile Successors unstored = Successors.NONE;
+
+    private record Successors(MasterTerm known, List<MasterChange.Author> masters) {
+        static final Successors NONE = new Successors(MasterTerm.UNKNOWN, List.of());
+    }
 
     /** The next answer may come from another process. */
     public void wasAway() {
@@ -33,6 +41,22 @@ public final class LogDoubts {
         }
         checkedAbsences = absencesBefore;
         isSilent = false;
+        unstored = Successors.NONE;
+    }
+
+    /** A master has followed the known one. It may fail before the metadata has it. */
+    public void sawMaster(MasterTerm known, MasterChange.Author next) {
+        List<MasterChange.Author> seen = mastersSince(known);
+        if (seen.size() < MAX_UNSTORED_MASTERS
+                && seen.stream().noneMatch(each -> each.bootMillis() == next.bootMillis())) {
+            unstored = new Successors(
+                    known, Stream.concat(seen.stream(), Stream.of(next)).toList());
+        }
+    }
+
+    public List<MasterChange.Author> mastersSince(MasterTerm known) {
+        Successors seen = unstored;
+        return seen.known().equals(known) ? seen.masters() : List.of();
     }
 
     public boolean mayHaveOtherMaster() {

@@ -23,25 +23,64 @@ import org.jspecify.annotations.Nullable;
  * may differ. The end of the log does not show that: other producers may have written beyond the mark. See ADR 003.
  *
  * @param known the state before the master was asked
+ * @param unstored masters that have followed the known one, but that the metadata lacks
  * @param isMarkComplete false if sessions may have read beyond the mark: on another gateway, or before a crash
  * @param nowMillis when the runtime info had arrived, by the gateway's clock
  */
 public record MasterChange(
-        MasterCalls broker, NameServerCalls nameServer, CommitLogState known, boolean isMarkComplete, long nowMillis) {
+        MasterCalls broker,
+        NameServerCalls nameServer,
+        CommitLogState known,
+        List<Author> unstored,
+        boolean isMarkComplete,
+        long nowMillis) {
 
     /** The uptime is rounded to seconds, and the clocks of two masters differ a little. No failover is faster. */
     private static final long CLOCK_MARGIN_MILLIS = 2_000;
 
-    /** @param newFrom the offset at which a log generation starts; empty if the new master has all known messages */
-    public record Result(MasterTerm term, OptionalLong newFrom) {}
+    /**
+     * What tells the messages that a master has stored itself from those that it has copied.
+     *
+     * @param bootMillis by the master's clock
+     * @param storeHost null for any
+     * @param afterMarkMillis replaces the store host for messages that a broker has stored a second time
+     */
+    public record Author(long bootMillis, @Nullable SocketAddress storeHost, long afterMarkMillis) {}
+
+    /**
+     * @param newFrom the offset at which a log generation starts; empty if the new master has all known messages
+     * @param author null unless the master is new, and only its messages show where its log differs
+     */
+    public record Result(
+            MasterTerm term, OptionalLong newFrom, @Nullable Author author) {
+        public Result(MasterTerm term, OptionalLong newFrom) {
+            this(term, newFrom, null);
+        }
+    }
 
     public CompletionStage<Result> find(Map<String, String> settings, Map<String, String> runtimeInfo) {
         CompletionStage<List<EpochEntry>> epochs =
                 isOn(settings, "enableControllerMode") ? broker.epochs() : CompletableFuture.completedStage(List.of());
         return epochs.thenCompose(all -> {
             MasterTerm term = new MasterTerm(RuntimeInfo.bootMillis(runtimeInfo), MasterTerm.latestEpoch(all));
-            return newFrom(term, all, settings, runtimeInfo).thenApply(offset -> new Result(term, offset));
+            CompletionStage<OptionalLong> from = newFrom(term, all, settings, runtimeInfo);
+            if (!known.term().isKnown() || term.equals(known.term()) || term.epoch() > 0 || usesDLedger(settings)) {
+                return from.thenApply(offset -> new Result(term, offset));
+            }
+            for (Author former : unstored) {
+                if (former.bootMillis() != term.bootMillis()) {
+                    from = from.thenCompose(offset -> orFirstOf(former, offset, RuntimeInfo.logEnd(runtimeInfo)));
+                }
+            }
+            return from.thenApply(offset -> new Result(term, offset, author(settings, runtimeInfo)));
         });
+    }
+
+    /** The present master may have copied the log of one in between, which differs from an earlier offset on. */
+    private CompletionStage<OptionalLong> orFirstOf(Author former, OptionalLong newFrom, long end) {
+        return new FirstMessageSearch(broker, former, end)
+                .run(nameServer, OptionalLong.empty())
+                .thenApply(first -> first < newFrom.orElse(end) ? OptionalLong.of(first) : newFrom);
     }
 
     private CompletionStage<OptionalLong> newFrom(
@@ -63,9 +102,8 @@ public record MasterChange(
                         && (term.epoch() == 0 || term.epoch() >= before.epoch()))) {
             return CompletableFuture.completedStage(OptionalLong.empty());
         }
-        boolean usesDLedger = isOn(settings, "enableDLegerCommitLog");
-        long uptimeAtMark = RuntimeInfo.uptimeMillis(runtimeInfo, nowMillis) - (nowMillis - known.markedMillis());
-        boolean ranAtMark = uptimeAtMark > 0;
+        boolean usesDLedger = usesDLedger(settings);
+        boolean ranAtMark = uptimeAtMark(runtimeInfo) > 0;
         if (ranAtMark && term.epoch() > 0 && term.epoch() < before.epoch()) {
             throw new GatewayException(
                     Category.RETRY, broker + " is in epoch " + term.epoch() + " (expected: " + before.epoch() + ")");
@@ -85,9 +123,7 @@ public record MasterChange(
             }
         }
         long indexedTo = usesDLedger ? end : end - RuntimeInfo.notIndexedBytes(runtimeInfo);
-        long afterMarkMillis = term.bootMillis() + (ranAtMark ? uptimeAtMark + CLOCK_MARGIN_MILLIS : 0);
-        FirstMessageSearch search =
-                new FirstMessageSearch(broker, term.bootMillis(), storeHost(settings, ranAtMark), afterMarkMillis, end);
+        FirstMessageSearch search = new FirstMessageSearch(broker, author(settings, runtimeInfo), end);
         // A restart that has lost no known message must not depend on the name server.
         boolean mayEstimate = isCounted && known.positionOf(counted) >= known.mark();
         return search.run(nameServer, mayEstimate ? OptionalLong.of(counted) : OptionalLong.empty())
@@ -97,6 +133,17 @@ public record MasterChange(
                     }
                     return isCounted ? OptionalLong.of(first) : ifCut(first);
                 });
+    }
+
+    private long uptimeAtMark(Map<String, String> runtimeInfo) {
+        return RuntimeInfo.uptimeMillis(runtimeInfo, nowMillis) - (nowMillis - known.markedMillis());
+    }
+
+    private Author author(Map<String, String> settings, Map<String, String> runtimeInfo) {
+        long boot = RuntimeInfo.bootMillis(runtimeInfo);
+        long uptime = uptimeAtMark(runtimeInfo);
+        return new Author(
+                boot, storeHost(settings, uptime > 0), uptime > 0 ? boot + uptime + CLOCK_MARGIN_MILLIS : boot);
     }
 
     /**
@@ -117,6 +164,10 @@ public record MasterChange(
         boolean mayBeCut =
                 known.positionOf(firstNewOffset) < known.mark() || (!isMarkComplete && known.hasSpareGenerations());
         return mayBeCut ? OptionalLong.of(firstNewOffset) : OptionalLong.empty();
+    }
+
+    private static boolean usesDLedger(Map<String, String> settings) {
+        return isOn(settings, "enableDLegerCommitLog");
     }
 
     private static boolean isOn(Map<String, String> settings, String name) {
