@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * The servers of one broker, as the name server last listed them. Immutable. The address of the master is kept while it
  * is not listed, and empty if never known. {@code hasMaster} is also true if it answers without being listed.
  *
- * @param masterListedNanos when the master was last listed, plus the time since then without a name server
+ * @param masterListedNanos the latest list with the master, or the first without it, plus the time since then without a
+ *     name server
  * @param askedNanos when the latest request for the list has ended
  */
 public record BrokerServers(
@@ -29,11 +30,12 @@ public record BrokerServers(
                 .filter(server -> !server.isMaster())
                 .sorted(Comparator.comparing(Replica::id))
                 .toList();
+        boolean hasJustLeft = hasMaster && !masterAnswers && masterListedNanos == askedNanos;
         return new BrokerServers(
                 master,
                 isMasterListed || masterAnswers,
                 listed,
-                isMasterListed ? nowNanos : masterListedNanos,
+                isMasterListed || hasJustLeft ? nowNanos : masterListedNanos,
                 nowNanos);
     }
 
