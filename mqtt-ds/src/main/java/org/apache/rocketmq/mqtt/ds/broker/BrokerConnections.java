@@ -215,8 +215,17 @@ final class BrokerConnections {
                 message.getStoreHost() != null && message.getStoreHost().equals(pulls.resolved(server.address()));
         CompletionStage<?> check = server.isMaster()
                 ? checkIfCopied(broker, isOwn)
-                : requireCopy(broker, server, message, isOwn || isOfNextMaster(broker, server, message));
+                : requireCopy(
+                        broker,
+                        server,
+                        message,
+                        isOwn || isOfNextMaster(broker, server, message) || mayBeLost(broker.logState(), message));
         return check.thenRun(() -> requireGeneration(broker, generation));
+    }
+
+    /** Until a slave follows a master that has restarted, it shows lost messages at the offsets of new ones. */
+    private static boolean mayBeLost(CommitLogState log, MessageExt message) {
+        return log.generation() > 0 && message.getStoreTimestamp() < log.term().bootMillis();
     }
 
     /** The new master writes at the offsets of lost messages. The former one shows these as its slave, and so do the others. */

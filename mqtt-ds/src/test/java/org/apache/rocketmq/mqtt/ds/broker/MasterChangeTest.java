@@ -468,6 +468,25 @@ final class MasterChangeTest {
     }
 
     @Test
+    void usesNoMessageOfASlaveThatTheRestartedMasterHasLost() throws Exception {
+        firstMaster(CONTROLLER);
+        Cluster gateway = gateway();
+        newMaster(CONTROLLER, JUST_STARTED, END);
+        epochs(0, 7_000);
+        checked(gateway).listed(Map.of(1L, server.address().replace("127.0.0.1", "localhost")), false);
+
+        for (byte[] kept : List.of(message(BOOT - 1, 6_900, 1), message(BOOT, 7_000, 1))) {
+            shows(kept, RequestCode.PULL_MESSAGE);
+            assertThat(done(gateway.calls().pullLatest(queueAt(gateway), 0, 1, 0))
+                            .messages())
+                    .hasSize(1);
+        }
+
+        shows(message(BOOT - 1, 7_000, 1), RequestCode.PULL_MESSAGE);
+        assertFails(gateway.calls().pullLatest(queueAt(gateway), 0, 1, 0), "of another master");
+    }
+
+    @Test
     void usesNoMessageThatTheFormerMasterShowsAsASlave() throws Exception {
         firstMaster("");
         Cluster gateway = gateway();
