@@ -690,6 +690,8 @@ final class MasterChangeTest {
         await().atMost(20, SECONDS)
                 .pollDelay(Duration.ZERO)
                 .until(() -> broker(cluster).isKnown());
+        // The start has asked for the epochs. This follows that request, which must not see the next master.
+        done(cluster.calls().admin().epochs(broker(cluster)));
         return cluster;
     }
 
