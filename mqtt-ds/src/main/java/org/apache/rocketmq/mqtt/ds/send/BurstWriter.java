@@ -326,10 +326,17 @@ final class BurstWriter {
     }
 
     private CompletionStage<Void> copy(Publication publication, Stored original, boolean mayBeStored) {
-        copies.increment();
+        return store(publication, original, prepareCopy(publication, mayBeStored));
+    }
+
+    private Publication.Send prepareCopy(Publication publication, boolean mayBeStored) {
         Once once = publication.deduplication();
-        Publication.Send copy = senders.prepareCopyOfBurst(
+        return senders.prepareCopyOfBurst(
                 publication, once == null ? null : new Once(once.key(), mayBeStored, once.permit()));
+    }
+
+    private CompletionStage<Void> store(Publication publication, Stored original, Publication.Send copy) {
+        copies.increment();
         return senders.store(publication, copy)
                 .thenAccept(stored -> storedReferences.add(publication, original, stored));
     }
@@ -342,17 +349,20 @@ final class BurstWriter {
         if (!stored.wasFound() || publication.original().queues().isEmpty()) {
             return CompletableFuture.completedStage(null);
         }
+        Publication.Send copy = prepareCopy(publication, true);
+        senders.searchEarly(copy); // beside the search for the reference, because the next message waits for both
         return senders.context()
                 .calls()
                 .messageAt(stored.broker(), stored.position())
                 .thenCompose(found -> {
                     String id = found.map(Reference::idIn).orElse(null);
-                    return id == null
-                            ? CompletableFuture.completedStage(null)
-                            : findReference(id, stored)
-                                    .thenCompose(reference -> reference.isEmpty()
-                                            ? copy(publication, stored, true)
-                                            : addWhereReferenceLacks(publication, stored, reference.get()));
+                    if (id == null) {
+                        return CompletableFuture.completedStage(null);
+                    }
+                    return findReference(id, stored)
+                            .thenCompose(reference -> reference.isEmpty()
+                                    ? store(publication, stored, copy)
+                                    : addWhereReferenceLacks(publication, stored, reference.get()));
                 });
     }
 
