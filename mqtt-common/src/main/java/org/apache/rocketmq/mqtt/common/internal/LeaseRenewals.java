@@ -9,8 +9,7 @@ public interface LeaseRenewals {
 
     /**
      * Whether the lease may have ended while this process was suspended, and the metadata was not asked since. If it does
-     * not answer, the node is like any other without metadata, whose clients continue (ADR 014). The listeners run when
-     * this turns false. Cheap.
+     * not answer, the clients continue (ADR 014). The listeners run when this turns false. Cheap.
      */
     default boolean isLeaseUnchecked() {
         return false;

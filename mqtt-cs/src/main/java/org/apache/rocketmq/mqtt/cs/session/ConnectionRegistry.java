@@ -199,7 +199,7 @@ public final class ConnectionRegistry {
         return slot;
     }
 
-    /** Removes a connection whose permit is closed. */
+    /** Removes a connection. To be called after {@link PublishPermit#close}. */
     void remove(ConnectionSlot slot) {
         ClientId client = slot.claim.client();
         CompletionStage<Void> last = slot.permit.lastMessages();

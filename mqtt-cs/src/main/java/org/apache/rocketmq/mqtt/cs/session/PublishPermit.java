@@ -10,8 +10,9 @@ import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 /**
  * The right of one connection to store messages, and the owner of those that are unfinished at its end. It ends with the
  * connection, or when a message of its client could not be stored. The store refuses all messages of QoS 2 that it has not
- * begun to send by then: the client sends them again on its next connection, and only that one stores them. A client
- * whose session ends sends nothing again, so its messages go on. The connection's event loop counts the messages and
+ * begun to send by then: the client sends them again on its next connection, and only that one stores them. If the
+ * session ends too, the store goes on, because the client sends nothing again.
+ * The connection's event loop counts the messages and
  * closes the permit; the rest is safe for any thread.
  */
 final class PublishPermit {

@@ -82,7 +82,7 @@ final class MergedQueues {
         return started;
     }
 
-    /** The queues whose ends the broker does not tell are pulled instead. */
+    /** If the answer lacks the end of a queue, that queue is pulled. */
     private CompletionStage<Runnable> askForEnds(long seen) {
         isAskingForEnds = true;
         QueueAddress any = queues.get(0).address;

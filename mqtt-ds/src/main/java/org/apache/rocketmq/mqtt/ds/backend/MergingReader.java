@@ -187,8 +187,8 @@ final class MergingReader {
     }
 
     /**
-     * If the broker lost messages from before the checkpoint, the offsets there have new ones, which must be read. So
-     * must the messages whose copies it may have lost.
+     * If the broker lost messages from before the checkpoint, new messages have their offsets, so the reader goes back.
+     * It also goes back if the broker may have lost a copy.
      */
     private CompletionStage<Found> findOffset(int queue) {
         ConsumeQueue source = sources.get(queue);

@@ -40,7 +40,7 @@ final class RecentBatches {
         batches.removeIf(batch -> IntStream.range(0, offsets.length).allMatch(i -> batch.offsets()[i] >= offsets[i]));
     }
 
-    /** The first offset of a queue whose copy may be at a lost log position; the highest number if there is none. */
+    /** Where a queue must be read again because copies may be lost; {@link Long#MAX_VALUE} if none are. */
     long firstWithLostCopy(int queue, LongPredicate isLost) {
         return batches.stream()
                 .filter(batch -> isLost.test(batch.copiesBefore() - 1))

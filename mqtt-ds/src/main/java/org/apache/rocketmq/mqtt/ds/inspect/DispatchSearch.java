@@ -35,7 +35,7 @@ record DispatchSearch(Cluster cluster, String dispatchTopic, Broker broker, Mess
 
     private static final Logger LOG = LoggerFactory.getLogger(DispatchSearch.class);
 
-    /** Messages of other queues whose keys are tried, for each reader. */
+    /** The search for a reference tries the keys of so many messages of other queues, for each reader. */
     private static final int MOST_NEIGHBOURS = 128;
 
     /** The original if no light queue has the message, or a broker that may know does not answer. */

@@ -181,7 +181,7 @@ final class PullMonitor {
             return -1;
         }
         long inMillis = Math.max(1, overdueIn(nowNanos));
-        // The planned check may be that of an earlier pull, whose limit was doubled.
+        // An earlier pull with a doubled limit may have planned a check that is too late for this one.
         if (checkPlanned && (checkNanos - nowNanos) / 1_000_000 < inMillis + FIRST_LIMIT_MILLIS) {
             return -1;
         }
