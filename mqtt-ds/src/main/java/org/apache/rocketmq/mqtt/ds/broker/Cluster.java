@@ -29,6 +29,7 @@ import org.apache.rocketmq.mqtt.common.runtime.Scheduler.RepeatingTask;
 import org.apache.rocketmq.mqtt.ds.broker.health.BrokerFactsCalls;
 import org.apache.rocketmq.mqtt.ds.broker.queue.LightQueueCensus;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;
+import org.apache.rocketmq.mqtt.ds.broker.remoting.RequestCounters;
 import org.apache.rocketmq.mqtt.ds.broker.topology.ClusterChoice;
 import org.apache.rocketmq.mqtt.ds.broker.topology.NameServerCalls;
 import org.apache.rocketmq.mqtt.ds.capability.Finding;
@@ -104,10 +105,18 @@ public final class Cluster implements AutoCloseable {
             Meters meters) {
         this.nameServers = List.copyOf(nameServers);
         this.scheduler = scheduler;
+        RequestCounters requests = new RequestCounters(meters);
         sends = new AsyncRemotingClient(
-                host, network, nameServers, access.credentials(), loops, IDLE_MILLIS, this::sendConnectionClosed);
+                host,
+                network,
+                nameServers,
+                access.credentials(),
+                loops,
+                IDLE_MILLIS,
+                this::sendConnectionClosed,
+                requests);
         pulls = new AsyncRemotingClient(
-                host, network, nameServers, access.credentials(), loops, IDLE_MILLIS, this::connectionClosed);
+                host, network, nameServers, access.credentials(), loops, IDLE_MILLIS, this::connectionClosed, requests);
         names = new AsyncRemotingClient(host, network, nameServers, access.credentials(), address -> {});
         nameServer = new NameServerCalls(names);
         unavailable = new UnavailableBrokers(scheduler, this::probe, meters);

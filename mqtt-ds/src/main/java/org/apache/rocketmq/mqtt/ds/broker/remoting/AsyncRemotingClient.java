@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.apache.rocketmq.acl.common.AclClientRPCHook;
 import org.apache.rocketmq.acl.common.SessionCredentials;
 import org.apache.rocketmq.common.MQVersion;
@@ -67,6 +68,7 @@ public final class AsyncRemotingClient implements AutoCloseable {
     private final List<String> nameServers;
     private final AtomicInteger nameServer; // index of the one that is asked
     private final Consumer<String> closed;
+    private final IntConsumer requested;
     private final @Nullable RPCHook signer;
     private final EventLoopGroup thread;
     private final ServerLink.Shared shared;
@@ -77,11 +79,12 @@ public final class AsyncRemotingClient implements AutoCloseable {
     /** A client that has only its own thread. */
     public AsyncRemotingClient(
             Host host, Network network, List<String> nameServers, Credentials access, Consumer<String> closed) {
-        this(host, network, nameServers, access, new EventLoops(), IDLE_MILLIS, closed);
+        this(host, network, nameServers, access, new EventLoops(), IDLE_MILLIS, closed, code -> {});
     }
 
     /**
      * @param closed gets a server's address when its connections have ended, before others are opened
+     * @param requested gets the code of each request
      * @throws GatewayException FATAL, if a file for TLS cannot be read
      */
     public AsyncRemotingClient(
@@ -91,10 +94,12 @@ public final class AsyncRemotingClient implements AutoCloseable {
             Credentials access,
             EventLoops loops,
             long idleMillis,
-            Consumer<String> closed) {
+            Consumer<String> closed,
+            IntConsumer requested) {
         this.nameServers = List.copyOf(nameServers);
         this.nameServer = new AtomicInteger(host.random().nextInt(Math.max(1, nameServers.size())));
         this.closed = closed;
+        this.requested = requested;
         this.host = host;
         this.accessDenial = new AccessDenial(new LogThrottle(host::nanos));
         this.signer = access.accessKey().isEmpty()
@@ -241,6 +246,7 @@ public final class AsyncRemotingClient implements AutoCloseable {
 
     private RemotingCommand request(
             String address, int code, @Nullable CommandCustomHeader header, byte @Nullable [] body) {
+        requested.accept(code);
         RemotingCommand request = RemotingCommand.createRequestCommand(code, header);
         // Without the version, a name server treats the requests as those of a client of version 3.0.
         request.setVersion(MQVersion.CURRENT_VERSION);

@@ -8,8 +8,10 @@ import static org.awaitility.Awaitility.await;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
+import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
 import org.apache.rocketmq.mqtt.ds.internal.Network;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +72,29 @@ final class AsyncRemotingClientTest {
                 .withThrowableThat()
                 .withMessageContaining("this gateway stops");
         assertThat(server.connections()).isZero();
+    }
+
+    @Test
+    void countsRequestsByTheirKind() {
+        CountingMeters meters = new CountingMeters();
+        try (AsyncRemotingClient counted = new AsyncRemotingClient(
+                Host.system(),
+                Network.system(),
+                List.of(),
+                TestSettings.OPEN.credentials(),
+                new EventLoops(),
+                AsyncRemotingClient.IDLE_MILLIS,
+                closed::add,
+                new RequestCounters(meters))) {
+            for (int code : List.of(
+                    ANSWERED, RequestCode.SEND_MESSAGE_V2, RequestCode.SEND_BATCH_MESSAGE, RequestCode.PULL_MESSAGE)) {
+                var unused = counted.call(server.address(), code, null);
+            }
+        }
+
+        assertThat(meters.count("mqtt_broker_requests", "kind", "send")).isEqualTo(2);
+        assertThat(meters.count("mqtt_broker_requests", "kind", "pull")).isOne();
+        assertThat(meters.count("mqtt_broker_requests", "kind", "other")).isPositive();
     }
 
     private boolean answers(@Nullable String address, int code) {

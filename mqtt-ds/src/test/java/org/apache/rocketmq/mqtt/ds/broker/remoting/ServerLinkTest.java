@@ -52,7 +52,8 @@ final class ServerLinkTest {
                 TestSettings.OPEN.credentials(),
                 loops,
                 idleMillis,
-                closed::add);
+                closed::add,
+                code -> {});
     }
 
     @AfterEach
