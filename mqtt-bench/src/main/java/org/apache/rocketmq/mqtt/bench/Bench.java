@@ -25,6 +25,7 @@ import org.apache.rocketmq.mqtt.bench.load.Options;
 import org.apache.rocketmq.mqtt.bench.load.ReplayTest;
 import org.apache.rocketmq.mqtt.bench.load.Report;
 import org.apache.rocketmq.mqtt.bench.load.Scenario;
+import org.apache.rocketmq.mqtt.bench.load.ServiceTest;
 import org.apache.rocketmq.mqtt.bench.load.SharedTest;
 import org.apache.rocketmq.mqtt.bench.load.SteadyTest;
 import org.apache.rocketmq.mqtt.bench.load.StoredTest;
@@ -55,6 +56,7 @@ public final class Bench {
         scenarios.put("compare", new CompareTest(false));
         scenarios.put("transports", new CompareTest(true));
         scenarios.put("shared", new SharedTest());
+        scenarios.put("service", new ServiceTest());
         scenarios.put("amqp", new AmqpTest());
         scenarios.put("drain", new StoredTest(false));
         scenarios.put("retained", new StoredTest(true));

@@ -332,13 +332,20 @@ public final class DeliveryChecker {
 
     /** Second arrivals at any QoS. Also at QoS 1, a server without faults has no reason for one. */
     synchronized long repeats() {
-        return paths().mapToLong(path -> path.counts.getOrDefault("duplicated", 0L))
-                .sum();
+        return total("duplicated");
     }
 
     synchronized long outOfOrder() {
-        return paths().mapToLong(path -> path.counts.getOrDefault("out_of_order", 0L))
-                .sum();
+        return total("out_of_order");
+    }
+
+    /** Messages that arrived after a later one, as {@link Reordering} allowed. */
+    synchronized long reordered() {
+        return total("reordered");
+    }
+
+    private long total(String column) {
+        return paths().mapToLong(path -> path.counts.getOrDefault(column, 0L)).sum();
     }
 
     /** Tells what went wrong, and where, for each flow that a receiver has not got exactly once, at any QoS. */

@@ -28,7 +28,7 @@ final class DeliveryWindow implements ClientObserver {
         this(clients, publishers, subscribersOfEach, inFlight, 1);
     }
 
-    private DeliveryWindow(LoadClients clients, int publishers, int subscribersOfEach, int inFlight, int topicsEach) {
+    DeliveryWindow(LoadClients clients, int publishers, int subscribersOfEach, int inFlight, int topicsEach) {
         this.topicsEach = topicsEach;
         this.clients = clients;
         this.event = subscribersOfEach == 0 ? "acknowledged" : "delivered";

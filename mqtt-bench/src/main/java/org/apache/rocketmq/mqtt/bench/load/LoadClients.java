@@ -35,14 +35,20 @@ public final class LoadClients implements AutoCloseable {
     private static final int SETUP_SECONDS = 60;
     private static final int CONNECTING_AT_A_TIME = 64;
     private static final int QUIET_SECONDS = 3;
+    private static final int NEW_QUEUES_AT_A_TIME = 200;
 
     /**
      * What the clients have in common.
      *
      * @param clean whether publishers have clean sessions
      * @param retain whether messages are retained
+     * @param fleet if not empty, the client ids are the same in each run with this name, and sessions end with the run
      */
-    public record Settings(int payloadBytes, boolean clean, boolean retain) {}
+    public record Settings(int payloadBytes, boolean clean, boolean retain, String fleet) {
+        public Settings(int payloadBytes, boolean clean, boolean retain) {
+            this(payloadBytes, clean, retain, "");
+        }
+    }
 
     /** Makes the clients. */
     public interface Factory {
@@ -72,6 +78,15 @@ public final class LoadClients implements AutoCloseable {
     }
 
     public LoadClients(Topology topology, Settings settings, Factory factory, DeliveryChecker checker) {
+        this(topology, settings, factory, factory, checker);
+    }
+
+    LoadClients(
+            Topology topology,
+            Settings settings,
+            Factory ofSubscribers,
+            Factory ofPublishers,
+            DeliveryChecker checker) {
         this.topology = topology;
         this.settings = settings;
         this.checker = checker;
@@ -80,10 +95,10 @@ public final class LoadClients implements AutoCloseable {
                 topology.topics().stream().filter(Topology.Topic::isSent).count();
         for (int i = 0; i < topology.subscribers().size(); i++) {
             Topology.Subscriber subscriber = topology.subscribers().get(i);
-            subscribers.add(new Member(factory, i, i, "s" + i, subscriber.clean(), subscriber.filters()));
+            subscribers.add(new Member(ofSubscribers, i, i, "s" + i, subscriber.clean(), subscriber.filters()));
         }
         for (int i = 0; i < topology.publishers(); i++) {
-            publishers.add(new Member(factory, i, i + 1, "p" + i, settings.clean(), List.of()));
+            publishers.add(new Member(ofPublishers, i, i + 1, "p" + i, settings.clean(), List.of()));
         }
     }
 
@@ -140,7 +155,29 @@ public final class LoadClients implements AutoCloseable {
     }
 
     public String clientId(String name) {
-        return "bench-" + Integer.toHexString(run) + "-" + name;
+        return clientId(settings.fleet().isEmpty() ? Integer.toHexString(run) : settings.fleet(), name);
+    }
+
+    private static String clientId(String fleet, String name) {
+        return "bench-" + fleet + "-" + name;
+    }
+
+    static String subscriberId(String fleet, int index) {
+        return clientId(fleet, "s" + index);
+    }
+
+    /**
+     * Sends one message to each topic, a few at a time, and waits for them: a broker creates queues much more slowly than it
+     * stores messages.
+     */
+    void createQueues() {
+        for (int flow = 1; flow <= sendingTopics; flow++) {
+            send(flow - 1, System.nanoTime());
+            boolean waits = flow % NEW_QUEUES_AT_A_TIME == 0 || flow == sendingTopics;
+            if (waits && !Pacer.await(SETUP_SECONDS, checker::progress, () -> areAllSent() && areAllDelivered())) {
+                throw new IllegalStateException("the first messages do not arrive");
+            }
+        }
     }
 
     /**
@@ -223,7 +260,20 @@ public final class LoadClients implements AutoCloseable {
 
     /** Waits until everything was acknowledged and delivered. */
     public void awaitDelivered(int quietSeconds, Report report) {
-        await(quietSeconds, () -> checker.unacknowledged() == 0 && checker.undelivered(0) == 0, report);
+        await(quietSeconds, this::areAllDelivered, report);
+    }
+
+    private boolean areAllDelivered() {
+        return checker.unacknowledged() == 0 && checker.undelivered(0) == 0;
+    }
+
+    /** Waits until the threads of the clients have taken the messages of {@link #send}, or take no further one. */
+    void awaitSent(int quietSeconds) {
+        boolean unused = Pacer.await(quietSeconds, published::sum, this::areAllSent);
+    }
+
+    private boolean areAllSent() {
+        return offered.sum() <= published.sum();
     }
 
     /** Gives up when nothing has moved for so many seconds. */
@@ -248,8 +298,7 @@ public final class LoadClients implements AutoCloseable {
 
     /** Adds counts and faults, for a server that has no reason to close connections or to refuse messages. */
     public void describe(Report report) {
-        // an event loop may still have to send the last messages
-        boolean unused = Pacer.await(1, () -> offered.sum() <= published.sum());
+        awaitSent(1);
         describeAfterFaults(report);
         report.faultIf(disconnections.sum(), "connections lost");
         report.faultIf(withdrawals.sum(), "messages refused");
@@ -268,6 +317,19 @@ public final class LoadClients implements AutoCloseable {
     public void close() {
         disconnect(publishers);
         disconnect(subscribers);
+        if (!settings.fleet().isEmpty()) {
+            endSessions();
+        }
+    }
+
+    /** Stored sessions would get the messages of the next run. A clean start discards them [MQTT-3.1.2-6]. */
+    private void endSessions() {
+        List<Member> successors = Stream.concat(subscribers.stream(), publishers.stream())
+                .filter(member -> !member.clean)
+                .map(member -> member.withCleanSession.get())
+                .toList();
+        connect(successors);
+        disconnect(successors);
     }
 
     /** Passes to the checkers what one client reports. Told by a thread of the client. */
@@ -277,6 +339,7 @@ public final class LoadClients implements AutoCloseable {
         private final List<Filter> filters;
         private final SessionChecker session;
         private final SessionClient client;
+        private final Supplier<Member> withCleanSession;
         private volatile @Nullable Receiver receiver;
         private volatile Supplier<@Nullable Publish> source = () -> null;
         private volatile String failure = "no answer";
@@ -288,6 +351,7 @@ public final class LoadClients implements AutoCloseable {
             this.clean = clean;
             this.filters = filters;
             this.session = new SessionChecker(name, clean);
+            this.withCleanSession = () -> new Member(factory, index, node, name, true, List.of());
             if (!clean) {
                 receiver = receiver(name, true);
             }

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.bench.load;
 
-import java.util.function.Function;
-import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.bench.mqtt.MqttServers;
 
 /**
@@ -22,20 +20,32 @@ public record LoadTest(String name) implements Scenario {
             }
         } else {
             int window = name.equals("throughput") ? options.number("inflight") : LoadClients.UNLIMITED;
+            boolean persistent = options.has("persistent") && options.on("persistent");
+            boolean isFleet =
+                    persistent || (options.has("name") && !options.get("name").isEmpty());
+            String fleet = isFleet ? options.fleetName() : "";
+            Topology topology =
+                    topology(options, isFleet ? options.get("first") + "/" + fleet : options.topicPrefix(name));
             try (MqttServers servers = options.servers();
-                    LoadClients clients =
-                            LoadClients.open(options, topology(options), LoadClients.factory(servers, window))) {
+                    LoadClients clients = new LoadClients(
+                                    persistent ? topology.persistent() : topology,
+                                    new LoadClients.Settings(options.number("size"), !persistent, false, fleet),
+                                    LoadClients.factory(servers, window))
+                            .open()) {
+                if (isFleet) {
+                    clients.createQueues();
+                }
                 run(options, clients, figures, report);
             }
         }
     }
 
-    private Topology topology(Options options) {
-        String prefix = options.topicPrefix(name);
+    private Topology topology(Options options, String prefix) {
         int qos = options.number("qos");
         if (name.equals("fanout")) {
             int subscribers = options.number("subs");
-            return Topology.of(prefix, 1, 1, subscribers, options.on("wildcard"), qos, options.subscribeQos());
+            return Topology.fanOut(
+                    prefix, options.number("pubs"), subscribers, options.on("wildcard"), qos, options.subscribeQos());
         }
         if (name.equals("throughput")) {
             int pairs = options.number("pairs");
@@ -60,56 +70,17 @@ public record LoadTest(String name) implements Scenario {
         return Topology.pairs(prefix, options.number("pairs"), qos, options.subscribeQos());
     }
 
-    private record Counts(long sent, long acknowledged, long received) {
-
-        static Counts of(Timings.Phase... phases) {
-            return new Counts(
-                    sum(phases, Timings.Phase::sendLag),
-                    sum(phases, Timings.Phase::acknowledged),
-                    sum(phases, Timings.Phase::endToEnd));
-        }
-
-        private static long sum(Timings.Phase[] phases, Function<Timings.Phase, Latencies> kind) {
-            return Stream.of(phases).map(kind).mapToLong(Latencies::count).sum();
-        }
-
-        Counts minus(Counts earlier) {
-            return new Counts(sent - earlier.sent, acknowledged - earlier.acknowledged, received - earlier.received);
-        }
-    }
-
     private boolean isClosedLoop(Options options) {
         return name.equals("throughput") || (name.equals("raw") && options.number("inflight") > 0);
     }
 
     private void run(Options options, LoadClients clients, ServerFigures figures, Report report) throws Exception {
-        figures.begin();
-        long start = System.nanoTime();
-        long from = start + options.nanos("warmup");
-        long end = from + options.nanos("seconds");
-        Timings.Phase before = clients.timings().begin(start);
-        Timings.Phase phase = clients.timings().begin(from);
-        Counts counts;
+        TimedLoad load = new TimedLoad(options, clients, figures, report);
         if (isClosedLoop(options)) {
-            DeliveryWindow.of(options, clients, name.equals("throughput") ? options.number("topics") : 1)
-                    .publishUntil(end);
-            // By their time, not by that of the message: at a slow server, one window of messages outlasts the test.
-            Pacer.parkUntil(from);
-            Counts atFirst = Counts.of(before, phase);
-            Pacer.parkUntil(end);
-            counts = Counts.of(before, phase).minus(atFirst);
-            clients.awaitDelivered(options.number("drain"), report);
+            load.within(DeliveryWindow.of(options, clients, name.equals("throughput") ? options.number("topics") : 1));
         } else {
-            Pacer.run(options.number("rate"), start, end, clients::send);
-            clients.awaitDelivered(options.number("drain"), report);
-            counts = Counts.of(phase);
+            load.atRate(1);
         }
-        double seconds = (end - from) / 1e9;
-        report.put("rate", "sent_per_second", counts.sent() / seconds);
-        report.put("rate", "acknowledged_per_second", counts.acknowledged() / seconds);
-        report.put("rate", "received_per_second", counts.received() / seconds);
-        phase.describe(report);
         clients.describe(report);
-        figures.end(report, clients.published());
     }
 }

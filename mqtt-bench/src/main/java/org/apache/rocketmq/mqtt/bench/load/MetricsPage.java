@@ -53,6 +53,19 @@ public record MetricsPage(Map<String, Double> values, Set<String> gauges) {
         return new MetricsPage(values, gauges);
     }
 
+    /** The sums of the values of two servers. */
+    MetricsPage plus(MetricsPage other) {
+        Map<String, Double> sums = new TreeMap<>(values);
+        other.values.forEach((name, value) -> sums.merge(name, value, Double::sum));
+        Set<String> allGauges = new HashSet<>(gauges);
+        allGauges.addAll(other.gauges);
+        return new MetricsPage(sums, allGauges);
+    }
+
+    boolean has(String name) {
+        return values.keySet().stream().anyMatch(key -> key.startsWith(name));
+    }
+
     /** The sum of all values of a name that have a label; 0 if there are none. */
     public double sum(String name, String label) {
         return values.entrySet().stream()

@@ -117,6 +117,20 @@ public final class Options {
         return given.getOrDefault(name, Objects.requireNonNull(known.get(name), name).preset);
     }
 
+    /** Whether the scenario has this argument. */
+    public boolean has(String name) {
+        return known.containsKey(name);
+    }
+
+    public boolean hasDefaultValue(String name) {
+        return get(name).equals(Objects.requireNonNull(known.get(name)).preset);
+    }
+
+    /** The values of an argument that are separated by commas; none if it is empty. */
+    public List<String> list(String name) {
+        return get(name).isEmpty() ? List.of() : List.of(get(name).split(",", -1));
+    }
+
     public boolean on(String name) {
         return get(name).equals(FLAG);
     }
@@ -195,7 +209,16 @@ public final class Options {
 
     /** A prefix of topics that no other run uses. */
     public static String newPrefix(String begin) {
-        return begin + "/" + Long.toString(System.currentTimeMillis(), Character.MAX_RADIX);
+        return begin + "/" + newName();
+    }
+
+    /** The given name, or one that no other run uses. */
+    String fleetName() {
+        return get("name").isEmpty() ? newName() : get("name");
+    }
+
+    private static String newName() {
+        return Long.toString(System.currentTimeMillis(), Character.MAX_RADIX);
     }
 
     public String help() {

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalDouble;
 import org.apache.rocketmq.remoting.protocol.RemotingSerializable;
 
 /** What one run found: figures by section, tables, and the faults that make its exit code 1. */
@@ -61,16 +62,22 @@ public final class Report {
 
     /** @param row first cell of the row of a table; empty for a section, which has no rows */
     public double number(String tableOrSection, String row, String name) {
+        return find(tableOrSection, row, name)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        scenario + " has no figure " + String.join("/", tableOrSection, row, name)));
+    }
+
+    /** Like {@link #number}, for a figure that may be missing. */
+    public OptionalDouble find(String tableOrSection, String row, String name) {
         Map<String, Object> values = row.isEmpty()
                 ? sections.getOrDefault(tableOrSection, Map.of())
                 : tables.getOrDefault(tableOrSection, List.of()).stream()
                         .filter(one -> row.equals(one.values().iterator().next()))
                         .findFirst()
                         .orElse(Map.of());
-        if (values.get(name) instanceof Number number) {
-            return number.doubleValue();
-        }
-        throw new IllegalArgumentException(scenario + " has no figure " + String.join("/", tableOrSection, row, name));
+        return values.get(name) instanceof Number number
+                ? OptionalDouble.of(number.doubleValue())
+                : OptionalDouble.empty();
     }
 
     public boolean ok() {

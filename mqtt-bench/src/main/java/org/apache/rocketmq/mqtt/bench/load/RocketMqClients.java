@@ -50,18 +50,14 @@ public final class RocketMqClients implements AutoCloseable {
     }
 
     /** Makes the topic if it is missing, waits until messages of each queue arrive, and makes the clients. */
-    @SuppressWarnings("deprecation") // the alternative to createTopic is in rocketmq-tools, which needs many libraries
     public LoadClients open() throws Exception {
         producer.setNamesrvAddr(options.get("namesrv"));
         producer.setInstanceName("bench-send-" + System.nanoTime());
         producer.setRetryTimesWhenSendAsyncFailed(0);
         producer.setRetryTimesWhenSendFailed(0);
         producer.start();
-        if (queues().size() < pairs) {
-            producer.createTopic(options.get("cluster"), topic, pairs, Map.of());
-        }
-        boolean made = Pacer.await(SETUP_SECONDS, () -> queues().size() >= pairs);
-        List<MessageQueue> queues = made ? queues().subList(0, pairs) : List.of();
+        List<MessageQueue> queues =
+                createTopic(producer, options.get("cluster"), topic, pairs).subList(0, pairs);
         consumer.setNamesrvAddr(options.get("namesrv"));
         consumer.setInstanceName("bench-push-" + System.nanoTime());
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_LAST_OFFSET);
@@ -71,8 +67,8 @@ public final class RocketMqClients implements AutoCloseable {
             return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
         });
         consumer.start();
-        for (int tries = 0; !made || ready.size() < pairs; tries++) {
-            if (!made || tries == SETUP_SECONDS * 5) {
+        for (int tries = 0; ready.size() < pairs; tries++) {
+            if (tries == SETUP_SECONDS * 5) {
                 throw new IllegalStateException("topic " + topic + " does not work after " + SETUP_SECONDS + " s");
             }
             for (MessageQueue queue : queues) {
@@ -94,7 +90,20 @@ public final class RocketMqClients implements AutoCloseable {
                 .open();
     }
 
-    private List<MessageQueue> queues() {
+    /** Returns the queues of a topic, which is made or enlarged if it has fewer than {@code count}. */
+    @SuppressWarnings("deprecation") // the alternative to createTopic is in rocketmq-tools, which needs many libraries
+    static List<MessageQueue> createTopic(DefaultMQProducer producer, String cluster, String topic, int count)
+            throws MQClientException {
+        if (queues(producer, topic).size() < count) {
+            producer.createTopic(cluster, topic, count, Map.of());
+        }
+        if (!Pacer.await(SETUP_SECONDS, () -> queues(producer, topic).size() >= count)) {
+            throw new IllegalStateException("topic " + topic + " does not work after " + SETUP_SECONDS + " s");
+        }
+        return queues(producer, topic);
+    }
+
+    private static List<MessageQueue> queues(DefaultMQProducer producer, String topic) {
         try {
             return producer.fetchPublishMessageQueues(topic);
         } catch (MQClientException noRoute) {

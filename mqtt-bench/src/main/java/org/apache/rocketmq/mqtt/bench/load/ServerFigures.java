@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
@@ -26,12 +27,18 @@ public final class ServerFigures {
         }
     }
 
-    private final @Nullable URI metrics;
+    private final List<URI> metrics;
     private final Pattern filter;
+    private final List<Long> pids;
+    private final List<Long> brokerPids;
+
+    /** The process whose memory is read; 0 if none is known. */
     private final long pid;
+
     private MetricsPage pageBefore = MetricsPage.EMPTY;
     private long nanosBefore;
-    private Duration cpuBefore = Duration.ZERO;
+    private long cpuNanosBefore;
+    private long brokerCpuNanosBefore;
     private double residentBefore;
 
     /**
@@ -39,59 +46,91 @@ public final class ServerFigures {
      * @param pid of its process on this machine, 0 if it is not known
      */
     public ServerFigures(@Nullable URI metrics, Pattern filter, long pid) {
+        this(metrics == null ? List.of() : List.of(metrics), filter, pid == 0 ? List.of() : List.of(pid), List.of());
+    }
+
+    private ServerFigures(List<URI> metrics, Pattern filter, List<Long> pids, List<Long> brokerPids) {
         this.metrics = metrics;
         this.filter = filter;
-        this.pid = pid;
+        this.pids = pids;
+        this.brokerPids = brokerPids;
+        this.pid = pids.isEmpty() ? 0 : pids.get(0);
     }
 
     public static ServerFigures of(Options options) throws UsageException {
-        String url = options.get("metrics-url");
-        String pid = options.get("pid");
         try {
             return new ServerFigures(
-                    url.isEmpty() ? null : URI.create(url),
+                    options.list("metrics-url").stream().map(URI::create).toList(),
                     Pattern.compile(options.get("metrics-filter")),
-                    pid.isEmpty() ? 0 : Long.parseLong(pid));
-        } catch (NumberFormatException e) {
-            throw new UsageException("--pid: " + pid + " (expected: a number)");
+                    pids(options, "pid"),
+                    options.has("broker-pid") ? pids(options, "broker-pid") : List.of());
         } catch (PatternSyntaxException e) {
             throw new UsageException("--metrics-filter: " + e.getDescription() + " (expected: a regular expression)");
         } catch (IllegalArgumentException e) {
-            throw new UsageException("--metrics-url: " + url + " (expected: http://host:port/path)");
+            throw new UsageException(
+                    "--metrics-url: " + options.get("metrics-url") + " (expected: http://host:port/path)");
         }
     }
 
-    /** @throws IOException if the page cannot be read */
+    private static List<Long> pids(Options options, String name) throws UsageException {
+        try {
+            return options.list(name).stream()
+                    .map(Long::valueOf)
+                    .filter(id -> id != 0)
+                    .toList();
+        } catch (NumberFormatException e) {
+            throw new UsageException("--" + name + ": " + options.get(name) + " (expected: a number)");
+        }
+    }
+
+    /** @throws IOException if a page cannot be read */
     public MetricsPage page() throws IOException {
-        return metrics == null ? MetricsPage.EMPTY : MetricsPage.read(metrics);
+        MetricsPage sum = MetricsPage.EMPTY;
+        for (URI one : metrics) {
+            sum = sum.plus(MetricsPage.read(one));
+        }
+        return sum;
     }
 
     public void begin() throws IOException {
         pageBefore = page();
         nanosBefore = System.nanoTime();
-        cpuBefore = cpu();
+        cpuNanosBefore = cpuNanos(pids);
+        brokerCpuNanosBefore = cpuNanos(brokerPids);
         residentBefore = residentMb();
     }
 
     /** @param messages what processor time and the growth of the counters are divided by */
     public void end(Report report, long messages) throws IOException {
-        if (pid != 0) {
-            double cpuNanos = (double) cpu().minus(cpuBefore).toNanos();
+        double cpuNanos = (double) (cpuNanos(pids) - cpuNanosBefore);
+        double brokerCpuNanos = (double) (cpuNanos(brokerPids) - brokerCpuNanosBefore);
+        double toMicrosEach = 1000.0 * Math.max(1, messages);
+        if (!pids.isEmpty()) {
             report.put("server", "cpu_percent_of_one_core", cpuNanos * 100 / (System.nanoTime() - nanosBefore));
-            report.put("server", "cpu_per_message_us", cpuNanos / 1000 / Math.max(1, messages));
+            report.put("server", "cpu_per_message_us", cpuNanos / toMicrosEach);
             report.put("server", "resident_mb_before", residentBefore);
             report.put("server", "resident_mb_after", residentMb());
         }
-        page().grownSince(pageBefore, filter).forEach((name, grown) -> {
+        if (!brokerPids.isEmpty()) {
+            report.put("server", "broker_cpu_per_message_us", brokerCpuNanos / toMicrosEach);
+        }
+        if (!pids.isEmpty() || !brokerPids.isEmpty()) {
+            report.put("server", "total_cpu_per_message_us", (cpuNanos + brokerCpuNanos) / toMicrosEach);
+        }
+        MetricsPage page = page();
+        new RequestCounts(pageBefore, page).describe(report, messages);
+        page.grownSince(pageBefore, filter).forEach((name, grown) -> {
             double each = grown / Math.max(1, messages);
             report.row("counters", "counter", name, "grown_by", grown, "per_message", each);
         });
     }
 
-    private Duration cpu() {
-        return ProcessHandle.of(pid)
-                .flatMap(process -> process.info().totalCpuDuration())
-                .orElse(Duration.ZERO);
+    private static long cpuNanos(List<Long> processes) {
+        return processes.stream()
+                .flatMap(id -> ProcessHandle.of(id).stream())
+                .flatMap(process -> process.info().totalCpuDuration().stream())
+                .mapToLong(Duration::toNanos)
+                .sum();
     }
 
     private double residentMb() throws IOException {

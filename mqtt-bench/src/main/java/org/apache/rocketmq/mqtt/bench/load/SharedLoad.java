@@ -160,6 +160,7 @@ final class SharedLoad implements AutoCloseable {
             }
             Stamp stamp = Stamp.read(payload);
             if (receiver.arrived(stamp.flow(), stamp.sequence(), deliveredQos, dup)) {
+                publishers.timings().record(stamp.dueNanos(), Timings.Phase::endToEnd);
                 delivered.increment();
                 window.message(name, "delivered", stamp);
             } else {

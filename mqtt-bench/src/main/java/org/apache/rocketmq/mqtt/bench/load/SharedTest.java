@@ -2,10 +2,14 @@
 package org.apache.rocketmq.mqtt.bench.load;
 
 import java.util.regex.Pattern;
+import org.apache.rocketmq.mqtt.bench.load.Options.UsageException;
 import org.apache.rocketmq.mqtt.bench.mqtt.MqttServers;
 import org.apache.rocketmq.mqtt.bench.mqtt.Transport;
 
-/** The highest rate at which the members of one group get messages together, and that of one plain subscriber. */
+/**
+ * The highest rate at which the members of one group get messages together, and that of one plain subscriber. With a
+ * fixed rate, the latency of the group.
+ */
 public final class SharedTest implements Scenario {
     private static final ServerFigures NO_FIGURES = new ServerFigures(null, Pattern.compile(""), 0);
 
@@ -13,10 +17,14 @@ public final class SharedTest implements Scenario {
     public void run(Options options, Report report) throws Exception {
         ServerFigures figures = ServerFigures.of(options);
         int members = options.number("members");
+        boolean hasRate = options.number("rate") > 0;
+        if (hasRate && options.number("backlog") > 0) {
+            throw new UsageException("--rate: not with --backlog");
+        }
         String ports = options.get(options.get("ports").isEmpty() ? "port" : "ports");
         try (MqttServers servers = options.servers(ports, Transport.TCP)) {
-            if (members == 0) {
-                measure(options, servers, 0, figures, report);
+            if (members == 0 || hasRate) {
+                measure(options, servers, members, figures, report);
             } else {
                 double plain = measure(options, servers, 0, NO_FIGURES, report);
                 double group = measure(options, servers, members, figures, report);
@@ -31,10 +39,15 @@ public final class SharedTest implements Scenario {
         try (SharedLoad load = new SharedLoad(options, servers, members)) {
             load.connectMembers();
             load.publishers().connectPublishers();
-            figures.begin();
-            boolean live = options.number("backlog") == 0;
-            double perSecond = live ? live(options, load, report) : backlog(options, load, report);
-            figures.end(report, load.publishers().published());
+            double perSecond;
+            if (options.number("rate") > 0) {
+                perSecond = new TimedLoad(options, load.publishers(), figures, report).atRate(1);
+            } else {
+                figures.begin();
+                boolean live = options.number("backlog") == 0;
+                perSecond = live ? live(options, load, report) : backlog(options, load, report);
+                figures.end(report, load.publishers().published());
+            }
             load.describe(perSecond, report);
             return perSecond;
         }

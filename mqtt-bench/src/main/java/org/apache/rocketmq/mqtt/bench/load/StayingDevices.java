@@ -53,6 +53,11 @@ public final class StayingDevices implements AutoCloseable {
         Step() {
             this(new Pauses(), new Pauses(), new Pauses());
         }
+
+        /** Of all clients. */
+        public long longestMillis() {
+            return Math.max(ofBusy.longestMillis(), Math.max(ofOthers.longestMillis(), ofMembers.longestMillis()));
+        }
     }
 
     /** @param publisher number of a device */
@@ -201,6 +206,11 @@ public final class StayingDevices implements AutoCloseable {
         return checker.disconnects();
     }
 
+    /** So far, at any QoS. */
+    public long repeats() {
+        return checker.deliveries.repeats();
+    }
+
     /** Of ten messages, five go to busy devices, four to the others and one to a group. Any thread may call it. */
     public void send(long index, long dueNanos) {
         long odd = index / 2;
@@ -208,6 +218,18 @@ public final class StayingDevices implements AutoCloseable {
                 ? pick(ofBusy, index / 2)
                 : odd % 5 == 4 ? pick(ofGroups, odd / 5) : pick(ofOthers, odd - odd / 5);
         send(flow, dueNanos);
+    }
+
+    /** All devices and groups take turns. Any thread may call it. */
+    public void sendEvenly(long index, long dueNanos) {
+        long turn = index % (ofBusy.size() + ofGroups.size() + ofOthers.size());
+        for (List<Flow> flows : List.of(ofBusy, ofGroups, ofOthers)) {
+            if (turn < flows.size()) {
+                send(flows.get((int) turn), dueNanos);
+                return;
+            }
+            turn -= flows.size();
+        }
     }
 
     private void send(Flow flow, long dueNanos) {

@@ -2,7 +2,9 @@
 package org.apache.rocketmq.mqtt.bench.load;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
@@ -60,6 +62,31 @@ public record Topology(List<Topic> topics, List<Subscriber> subscribers) {
                         .mapToObj(i -> wildcard ? all : exact(topics, i % topicCount, filterQos))
                         .map(filter -> new Subscriber(true, List.of(filter)))
                         .toList());
+    }
+
+    /**
+     * Each publisher has one topic, and each subscriber gets all of them.
+     *
+     * @param wildcard whether it has one filter, and not one for each topic
+     */
+    static Topology fanOut(String prefix, int publishers, int subscribers, boolean wildcard, int qos, int filterQos) {
+        List<Topic> topics = of(prefix, publishers, publishers, 0, false, qos, filterQos).topics;
+        List<Filter> filters = wildcard
+                ? List.of(wildcard(topics, prefix + "/+", filterQos, topic -> true))
+                : IntStream.range(0, publishers)
+                        .mapToObj(flow -> exact(topics, flow, filterQos))
+                        .toList();
+        return new Topology(topics, Collections.nCopies(subscribers, new Subscriber(true, filters)));
+    }
+
+    /** The same with other names of the topics, by their flows. The filters stay. */
+    Topology renamed(IntFunction<String> names) {
+        return new Topology(
+                IntStream.range(0, topics.size())
+                        .mapToObj(
+                                flow -> new Topic(names.apply(flow), topics.get(flow).publisher, topics.get(flow).qos))
+                        .toList(),
+                subscribers);
     }
 
     /**

@@ -41,7 +41,8 @@ record GatewayChanges(FrontCluster cluster, MqttServers front, Options options, 
             devices.connect();
             devices.limitReceivers(options.number("receivers"));
             devices.createQueues();
-            try (Pacer load = new Pacer(options.number("rate"), devices::send)) {
+            try (Pacer load =
+                    new Pacer(options.number("rate"), options.on("even") ? devices::sendEvenly : devices::send)) {
                 Pacer.sleep(options.number("warmup"));
                 devices.awaitCaughtUp(CATCH_UP_SECONDS);
                 measure(part, new Change("no change", () -> {}), devices);
@@ -79,9 +80,10 @@ record GatewayChanges(FrontCluster cluster, MqttServers front, Options options, 
         row.put("of_1_s_or_more", cluster.slowMoves() - slowMoves);
         row.put("shares", cluster.shares().stream().map(String::valueOf).collect(Collectors.joining("/")));
         row.put("disconnects_so_far", devices.disconnects());
+        row.put("repeats_so_far", devices.repeats());
+        row.put("longest_pause_ms", step.longestMillis());
         report.row("steps", row);
-        System.err.println(
-                row + ", longest pause of a busy device: " + step.ofBusy().longestMillis() + " ms");
+        System.err.println(row);
         row(
                 "pauses",
                 Report.map("pauses", name, "of", "busy devices"),

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.bench.mqtt.MqttServers;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.Listener;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the scenarios {@code devices}, {@code idle} and {@code wills} against a gateway with fake stores. */
+/** Runs the scenarios of large fleets against a gateway with fake stores. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class LargeFleetTest {
     private final MqttServer gateway = new MqttServer(
@@ -108,6 +109,46 @@ final class LargeFleetTest {
 
         assertThat(report.faults()).isEmpty();
         assertThat(report.number("latency", "end to end", "count")).isBetween(1.0, 3.0);
+    }
+
+    @Test
+    void aPersistentFleetLeavesNoSessionForItsNextRun() throws Exception {
+        for (int i = 0; i < 2; i++) {
+            String arguments = "--pairs 3 --persistent --name again --warmup 0 --seconds 1 --rate 1 --drain 60";
+            Report report = run("latency", new LoadTest("latency"), arguments);
+
+            assertThat(report.faults()).isEmpty();
+            assertThat(report.number("qos", "1 to 1", "delivered")).isEqualTo(3 + 1);
+            assertThat(report.number("latency", "end to end", "count")).isOne();
+        }
+    }
+
+    @Test
+    void eachSubscriberOfAFanOutGetsAllTopics() throws Exception {
+        Report report =
+                run("fanout", new LoadTest("fanout"), "--pubs 2 --subs 3 --warmup 0 --seconds 1 --rate 2 --drain 60");
+
+        assertThat(report.faults()).isEmpty();
+        assertThat(report.number("latency", "end to end", "count")).isEqualTo(6);
+    }
+
+    @Test
+    void anEvenLoadReachesEachDevice() throws Exception {
+        Options options = Options.of("latency")
+                .parse(List.of("--port", "" + gateway.address().getPort()));
+        try (MqttServers servers = options.servers();
+                StayingDevices devices = new StayingDevices(servers, 200, 60, List.of(1))) {
+            devices.connect();
+            StayingDevices.Step step = devices.beginStep();
+            IntStream.range(0, 200 + 2).forEach(index -> devices.sendEvenly(index, System.nanoTime())); // two groups
+
+            assertThat(Pacer.await(
+                            60,
+                            () -> step.ofOthers().columns().get("clients").equals(150L)
+                                    && step.ofBusy().columns().get("clients").equals(50L)))
+                    .isTrue();
+            assertThat(devices.repeats()).isZero();
+        }
     }
 
     @Test
