@@ -14,6 +14,8 @@ mqtt-bench/target/servers. Nothing else uses them. mosquitto and RabbitMQ take p
 RocketMQ opens some ports on all addresses of the host; docs/benchmarks.md shows how to hide them.
 
   --short                five rounds in about ten minutes, without the RocketMQ SDK and Moquette
+  --only WORK,...        for example commands-stored, or the groups fleet, service and suite
+  --scale PERCENT        of the clients and rates of these groups
   --rocketmq BROKER,...  the version (5.5.0) or lib/ of a release, which runs with its default settings;
                          or embedded, the tuned broker of the distribution
   --baseline FOLDER      also measure this distribution of the gateway, for example an earlier release

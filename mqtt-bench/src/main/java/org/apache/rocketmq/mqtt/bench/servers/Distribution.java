@@ -9,16 +9,28 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.bench.faults.FreePorts;
 import org.apache.rocketmq.mqtt.bench.servers.Launcher.Endpoint;
 
 /** Starts gateways with the script of a built distribution. Belongs to the thread of the scenario. */
 final class Distribution {
+    private static final String HOST = "127.0.0.1";
+
+    private final Path folder;
     private final String script;
+    private final Map<String, String> settings;
     private final List<Path> archives = new ArrayList<>();
 
     Distribution(Path folder) {
-        script = folder.resolve("bin/mqtt.sh").toString();
+        this(folder, Map.of());
+    }
+
+    /** @param settings further environment variables of the gateways */
+    Distribution(Path folder, Map<String, String> settings) {
+        this.folder = folder;
+        this.script = folder.resolve("bin/mqtt.sh").toString();
+        this.settings = settings;
     }
 
     /**
@@ -41,12 +53,61 @@ final class Distribution {
         return true;
     }
 
-    /** A gateway beside an unmodified broker. */
-    Launcher beside(RocketMqRelease rocketMq) {
+    /** Gateways beside an unmodified broker. Several share a separate metadata member. */
+    Launcher beside(RocketMqRelease rocketMq, int gateways) {
         return processes -> {
-            String names = "127.0.0.1:" + rocketMq.start(processes).port();
-            return start(processes, List.of(), Map.of("MQTT_NAMESRV_ADDR", names), FreePorts.find(3));
+            String names = HOST + ":" + rocketMq.start(processes).port();
+            Map<String, String> broker = Map.of("MQTT_NAMESRV_ADDR", names);
+            Endpoint endpoint = gateways == 1
+                    ? start(processes, "gateway", List.of(), broker, FreePorts.find(3))
+                    : startCluster(processes, broker, gateways);
+            return endpoint.with("namesrv", names);
         };
+    }
+
+    private Endpoint startCluster(Processes processes, Map<String, String> broker, int count) throws IOException {
+        Map<String, String> variables = new HashMap<>(broker);
+        variables.put("MQTT_META_ADDR", startMember(processes));
+        variables.put("MQTT_CLUSTER_SECRET", "of-this-run-only");
+        variables.put("MQTT_PEER_BIND_ADDRESS", HOST);
+        List<Endpoint> gateways = new ArrayList<>();
+        List<Long> pids = new ArrayList<>();
+        for (int number = 1; number <= count; number++) {
+            String name = "gateway-" + number;
+            List<Integer> ports = FreePorts.find(4);
+            variables.put("MQTT_NODE_NAME", name);
+            variables.put("MQTT_CS_RPC_PORT", ports.get(3).toString());
+            variables.put("MQTT_PEER_ADDRESS", HOST + ":" + ports.get(3));
+            Endpoint gateway = start(processes, name, List.of(), variables, ports);
+            gateways.add(gateway);
+            pids.addAll(gateway.pids());
+        }
+        pids.add(Processes.pidIn(processes.homeOf("meta").resolve("run/meta.pid")));
+        Endpoint all =
+                new Endpoint(gateways.get(0).port(), pids, gateways.get(0).arguments());
+        for (String name : List.of("port", "metrics-url")) {
+            all = all.with(
+                    name,
+                    gateways.stream().map(one -> one.arguments().get(name)).collect(Collectors.joining(",")));
+        }
+        return all;
+    }
+
+    /** Starts the only metadata member of a cluster, and returns its address. */
+    String startMember(Processes processes) throws IOException {
+        List<Integer> ports = FreePorts.find(2);
+        String address = HOST + ":" + ports.get(0);
+        Map<String, String> variables = Map.of(
+                "MQTT_SELF_ADDRESS",
+                address,
+                "MQTT_MEMBERS_ADDRESS",
+                address,
+                "MQTT_META_JAVA_OPTS",
+                "-Xms128m -Xmx512m" + Processes.NO_ARCHIVE,
+                "MQTT_META_EXPORTER_PORT",
+                ports.get(1).toString());
+        processes.startScript("meta", "meta", folder.resolve("bin/meta.sh"), variables);
+        return address;
     }
 
     /** A gateway with its embedded broker. */
@@ -65,28 +126,34 @@ final class Distribution {
         Map<String, String> broker = Map.of(
                 "MQTT_EMBEDDED_NAMESRV_PORT", ports.get(3).toString(),
                 "MQTT_EMBEDDED_BROKER_PORT", ports.get(4).toString());
-        return start(processes, List.of("--embedded"), broker, ports);
+        return start(processes, "gateway", List.of("--embedded"), broker, ports)
+                .with("namesrv", HOST + ":" + ports.get(3));
     }
 
     /** @param ports the first three are for MQTT, HTTP and AMQP */
-    private Endpoint start(Processes processes, List<String> options, Map<String, String> broker, List<Integer> ports)
+    private Endpoint start(
+            Processes processes, String name, List<String> options, Map<String, String> own, List<Integer> ports)
             throws IOException {
-        Path run = Files.createDirectory(processes.home().resolve("run"));
+        Path home = processes.homeOf(name);
+        Path run = Files.createDirectory(home.resolve("run"));
         for (Path archive : archives) {
             Files.createSymbolicLink(run.resolve(archive.getFileName()), archive);
         }
-        Map<String, String> variables = new HashMap<>(broker);
-        variables.put("MQTT_HOME", processes.home().toString());
+        Map<String, String> variables = new HashMap<>(own);
+        variables.put("MQTT_HOME", home.toString());
         variables.put("MQTT_AUTH", "anonymous");
         variables.put("MQTT_OPEN_TOPICS", "*"); // the load program creates topics
-        variables.put("MQTT_BIND_ADDRESS", "127.0.0.1");
+        variables.put("MQTT_BIND_ADDRESS", HOST);
         variables.put("MQTT_MQTT_PORT", ports.get(0).toString());
         variables.put("MQTT_EXPORTER_PORT", ports.get(1).toString());
         variables.put("MQTT_AMQP_PORT", ports.get(2).toString()); // an earlier release ignores it
         variables.put("MQTT_MAX_PENDING_CONNECTS_PER_ADDRESS", "0"); // all clients have the same address
+        variables.putAll(settings);
         List<String> command = new ArrayList<>(List.of(script, "start", "--foreground"));
         command.addAll(options);
-        processes.start("gateway", command, variables, () -> Files.exists(run.resolve("gateway.ready")));
-        return new Endpoint(ports.get(0), Processes.pidIn(run.resolve("gateway.pid")), ports.get(2));
+        processes.start(name, command, variables, () -> Files.exists(run.resolve("gateway.ready")));
+        return new Endpoint(ports.get(0), Processes.pidIn(run.resolve("gateway.pid")))
+                .with("amqp-port", ports.get(2).toString())
+                .with("metrics-url", "http://" + HOST + ":" + ports.get(1) + "/metrics");
     }
 }

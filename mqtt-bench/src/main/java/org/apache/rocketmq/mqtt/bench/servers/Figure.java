@@ -1,18 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.bench.servers;
 
+import java.util.List;
 import org.apache.rocketmq.mqtt.bench.load.Report;
 
 /** A figure that is compared, and where the report of a scenario has it. */
 enum Figure {
     MEDIAN("median", "latency", "end to end", "p50_us"),
+    P90("90th percentile", "latency", "end to end", "p90_us"),
     P99("99th percentile", "latency", "end to end", "p99_us"),
     PROCESSOR_TIME("processor time for a message, without RocketMQ", "server", "", "cpu_per_message_us"),
     CONNACK_MEDIAN("CONNACK, median", "latency", "connack", "p50_us"),
     CONNACK_P99("CONNACK, 99th percentile", "latency", "connack", "p99_us"),
     DELIVERED("delivered", "rate", "", "received_per_second"),
     ACKNOWLEDGED("acknowledged", "rate", "", "acknowledged_per_second"),
-    FETCHED("delivered", "phases", "drained", "messages_per_second");
+    FETCHED("delivered", "phases", "drained", "messages_per_second"),
+    OUT_OF_ORDER("out of order", "order", "", "out_of_order"),
+    TOTAL_TIME("processor time for a message, with RocketMQ", "server", "", "total_cpu_per_message_us"),
+    BROKER_TIME("processor time for a message, of RocketMQ", "server", "", "broker_cpu_per_message_us"),
+    SENDS("sends", Figure.REQUESTS, "", "sends"),
+    PULLS("pulls", Figure.REQUESTS, "", "pulls"),
+    OTHER_REQUESTS("other requests to brokers", Figure.REQUESTS, "", "other_requests"),
+    SESSION_WRITES("session writes", Figure.REQUESTS, "", "session_writes"),
+    OTHER_CHANGES("other changes of the metadata", Figure.REQUESTS, "", "other_metadata_changes");
+
+    /** What a message costs. All work has these figures, as far as its server gives them. */
+    static final List<Figure> COSTS =
+            List.of(PROCESSOR_TIME, BROKER_TIME, SENDS, PULLS, OTHER_REQUESTS, SESSION_WRITES, OTHER_CHANGES);
+
+    private static final String REQUESTS = "requests_per_message";
 
     private final String title;
     private final String table;
@@ -30,9 +46,13 @@ enum Figure {
         return title;
     }
 
-    /** In microseconds, or per second. */
+    /** In microseconds, per second, per message, or a count. */
     double in(Report report) {
         return report.number(table, row, column);
+    }
+
+    boolean isIn(Report report) {
+        return report.find(table, row, column).isPresent();
     }
 
     /** Whether a lower value is better. */
@@ -40,15 +60,18 @@ enum Figure {
         return column.endsWith("_us");
     }
 
-    /** Whether it means the same for all servers. The gateway's processor time lacks that of its broker. */
+    /** Whether it tells the speed of all servers alike. The gateway's processor time lacks that of its broker. */
     boolean isComparable() {
-        return this != PROCESSOR_TIME;
+        return this != OUT_OF_ORDER && !COSTS.contains(this);
     }
 
     /** For example "1.5 ms (0.90–1.6)" or "4,200/s (4,000–4,300)". */
     String text(Spread spread) {
-        if (this == PROCESSOR_TIME) {
+        if (table.equals("server")) {
             return spread.text(1, " µs");
+        }
+        if (table.equals(REQUESTS) || this == OUT_OF_ORDER) {
+            return spread.text(1, "");
         }
         return isTime() ? spread.text(1000, " ms") : spread.text(1, "/s");
     }

@@ -58,7 +58,7 @@ public final class FleetServers implements AutoCloseable {
             Launcher.Endpoint endpoint = new OtherServers(processes.home(), folders)
                     .launcher(Server.MOSQUITTO)
                     .start(processes);
-            add("mosquitto", endpoint.port(), null, endpoint.pid());
+            add("mosquitto", endpoint.port(), null, endpoint.pids().get(0));
         } catch (OtherServers.MissingException e) {
             throw new UsageException("--server: " + e.getMessage());
         }
@@ -81,7 +81,7 @@ public final class FleetServers implements AutoCloseable {
         variables.put("MQTT_JAVA_OPTS", "-Xmx" + heap + " -XX:MaxHeapFreeRatio=100" + Processes.NO_ARCHIVE);
         int gateways = options.number("gateways");
         if (gateways > 1) {
-            variables.put("MQTT_META_ADDR", startMember(scripts));
+            variables.put("MQTT_META_ADDR", new Distribution(options.folder("distribution")).startMember(processes));
             variables.put("MQTT_CLUSTER_SECRET", "of-this-run-only");
             variables.put("MQTT_PEER_BIND_ADDRESS", HOST);
         }
@@ -99,23 +99,6 @@ public final class FleetServers implements AutoCloseable {
             URI metrics = URI.create("http://" + HOST + ":" + ports.get(1) + "/metrics");
             add(name, ports.get(0), metrics, Processes.pidIn(processes.home().resolve(name + "/run/gateway.pid")));
         }
-    }
-
-    /** @return its address */
-    private String startMember(Path scripts) throws IOException {
-        List<Integer> ports = FreePorts.find(2);
-        String address = HOST + ":" + ports.get(0);
-        Map<String, String> variables = Map.of(
-                "MQTT_SELF_ADDRESS",
-                address,
-                "MQTT_MEMBERS_ADDRESS",
-                address,
-                "MQTT_META_JAVA_OPTS",
-                "-Xms128m -Xmx512m" + Processes.NO_ARCHIVE,
-                "MQTT_META_EXPORTER_PORT",
-                ports.get(1).toString());
-        processes.startScript("meta", "meta", scripts.resolve("meta.sh"), variables);
-        return address;
     }
 
     private void add(String name, int port, @Nullable URI metrics, long pid) {

@@ -2,7 +2,9 @@
 package org.apache.rocketmq.mqtt.bench.servers;
 
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Starts one kind of server without data, on free ports of 127.0.0.1. */
 @FunctionalInterface
@@ -15,28 +17,27 @@ interface Launcher {
      * A server that runs.
      *
      * @param port for MQTT, or of the name server
-     * @param pid of the process that speaks MQTT; 0 for a name server
-     * @param amqpPort 0 if it has none
+     * @param pids of the processes that do the work of an MQTT server, without RocketMQ; none for a name server
+     * @param arguments by which the clients of a scenario find it, by their names
      */
-    record Endpoint(int port, long pid, int amqpPort) {
+    record Endpoint(int port, List<Long> pids, Map<String, String> arguments) {
 
         Endpoint(int port, long pid) {
-            this(port, pid, 0);
+            this(port, List.of(pid), Map.of("port", "" + port));
         }
 
         static Endpoint ofNameServer(int port) {
-            return new Endpoint(port, 0);
+            return new Endpoint(port, List.of(), Map.of("namesrv", "127.0.0.1:" + port));
+        }
+
+        Endpoint with(String name, String value) {
+            Map<String, String> all = new HashMap<>(arguments);
+            all.put(name, value);
+            return new Endpoint(port, pids, all);
         }
 
         boolean speaksMqtt() {
-            return pid != 0;
-        }
-
-        /** By which the clients of a scenario find it. */
-        List<String> clientArguments() {
-            return speaksMqtt()
-                    ? List.of("--port", "" + port, "--pid", "" + pid)
-                    : List.of("--namesrv", "127.0.0.1:" + port);
+            return !pids.isEmpty();
         }
     }
 }

@@ -18,9 +18,11 @@ final class Lineup {
     private final Map<Column, Launcher> launchers = new LinkedHashMap<>();
     private final Map<Path, Distribution> distributions = new LinkedHashMap<>();
     private final List<String> leftOut = new ArrayList<>();
+    private final Map<String, String> gatewayVariables;
 
     /** @throws UsageException also if a server is named that is not installed */
     Lineup(Options options, OtherServers others) throws IOException, UsageException {
+        gatewayVariables = gatewayVariables(options);
         List<String> ids = Stream.of(Server.values()).map(Server::id).toList();
         List<String> named = options.choices("servers", ids);
         boolean hasBaseline = options.givenFolder("baseline").isPresent();
@@ -45,8 +47,12 @@ final class Lineup {
     private void addWithEachBroker(Server server, Options options) throws IOException, UsageException {
         Path current = options.folder("distribution");
         Path folder = server == Server.BASELINE ? options.folder("baseline") : current;
+        int gateways = options.number("gateways");
         for (String broker : options.get("rocketmq").split(",", -1)) {
             if (broker.equals(Column.EMBEDDED)) {
+                if (gateways > 1) {
+                    throw new UsageException("--gateways: " + gateways + " (expected with the embedded broker: 1)");
+                }
                 Distribution gateway = distribution(folder);
                 add(
                         new Column(server, broker),
@@ -60,13 +66,25 @@ final class Lineup {
                         new Column(server, release.version()),
                         server == Server.ROCKETMQ
                                 ? release
-                                : distribution(folder).beside(release));
+                                : distribution(folder).beside(release, gateways));
             }
         }
     }
 
     private Distribution distribution(Path folder) {
-        return distributions.computeIfAbsent(folder, Distribution::new);
+        return distributions.computeIfAbsent(folder, unused -> new Distribution(folder, gatewayVariables));
+    }
+
+    private static Map<String, String> gatewayVariables(Options options) throws UsageException {
+        Map<String, String> variables = new LinkedHashMap<>();
+        for (String setting : options.list("gateway-env")) {
+            if (!setting.matches("MQTT_\\w+=.*")) {
+                throw new UsageException("--gateway-env: " + setting + " (expected: MQTT_NAME=VALUE)");
+            }
+            String[] nameAndValue = setting.split("=", 2);
+            variables.put(nameAndValue[0], nameAndValue[1]);
+        }
+        return variables;
     }
 
     private void addIfInstalled(Server server, OtherServers others, boolean isNamed) throws UsageException {

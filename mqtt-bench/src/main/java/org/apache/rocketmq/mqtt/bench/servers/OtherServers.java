@@ -128,6 +128,7 @@ record OtherServers(Path libraries, List<Path> programs) {
                 List.of(program),
                 variables,
                 () -> processes.hasPrinted("rabbitmq", "completed with") && Processes.accepts(port));
-        return new Endpoint(port, Processes.pidIn(pid), ports.get(3));
+        return new Endpoint(port, Processes.pidIn(pid))
+                .with("amqp-port", ports.get(3).toString());
     }
 }

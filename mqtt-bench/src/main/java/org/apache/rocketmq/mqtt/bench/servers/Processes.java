@@ -78,13 +78,19 @@ final class Processes implements AutoCloseable {
         return process.pid();
     }
 
-    /** Starts a script of a distribution with a home folder of this name. Its logs stay when the processes end. */
-    long startScript(String name, String role, Path script, Map<String, String> variables) throws IOException {
+    /** The home folder of one process, which is made if it is missing. Its logs stay when the processes end. */
+    Path homeOf(String name) throws IOException {
         Path own = home.resolve(name);
         if (Files.notExists(own)) {
             Files.createSymbolicLink(
                     Files.createDirectory(own).resolve("logs"), Files.createDirectory(logs().resolve(name)));
         }
+        return own;
+    }
+
+    /** Starts a script of a distribution with the home folder of this name. */
+    long startScript(String name, String role, Path script, Map<String, String> variables) throws IOException {
+        Path own = homeOf(name);
         Path ready = own.resolve("run/" + role + ".ready");
         Files.deleteIfExists(ready);
         Map<String, String> all = new HashMap<>(variables);

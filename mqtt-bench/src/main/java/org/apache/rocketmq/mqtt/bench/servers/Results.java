@@ -15,11 +15,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.bench.load.Options.UsageException;
 import org.apache.rocketmq.mqtt.common.file.AtomicFile;
 
 /** All measurements of one folder. Its file has a line for each, and grows with each run. */
 final class Results {
     private static final String FILE = "measurements.csv";
+    private static final String SETUP_FILE = "setup.txt";
 
     /** How long a server has worked before a measurement. */
     enum State {
@@ -70,6 +72,7 @@ final class Results {
 
     private final Path folder;
     private final List<Measurement> all = new ArrayList<>();
+    private String setup;
 
     /** Reads the measurements of earlier runs. */
     Results(Path folder) throws IOException {
@@ -78,6 +81,21 @@ final class Results {
         if (Files.exists(file)) {
             Files.readAllLines(file).forEach(line -> all.add(Measurement.parse(line)));
         }
+        Path ofSetup = folder.resolve(SETUP_FILE);
+        setup = Files.exists(ofSetup) ? Files.readString(ofSetup).strip() : "";
+    }
+
+    /**
+     * @param options those that change the work or the gateways of all measurements
+     * @throws UsageException if the folder has measurements with others
+     */
+    void useSetup(String options) throws UsageException {
+        if (!all.isEmpty() && !options.equals(setup)) {
+            throw new UsageException(
+                    folder + " has measurements with " + (setup.isEmpty() ? "the default scale and gateways" : setup)
+                            + " (expected: the same, or a new folder)");
+        }
+        setup = options;
     }
 
     void add(Measurement measurement) {
@@ -88,7 +106,9 @@ final class Results {
     void save() throws IOException {
         String lines = all.stream().map(one -> one.line() + "\n").collect(Collectors.joining());
         AtomicFile.write(folder.resolve(FILE), lines.getBytes(StandardCharsets.UTF_8)); // contains all earlier runs
-        Files.writeString(folder.resolve("table.md"), Table.of(this));
+        Files.writeString(folder.resolve(SETUP_FILE), setup + "\n");
+        String heading = setup.isEmpty() ? "" : "With `" + setup + "`:\n\n";
+        Files.writeString(folder.resolve("table.md"), heading + Table.of(this) + CostTable.of(this));
         Files.writeString(folder.resolve("chart.svg"), Chart.of(this));
     }
 

@@ -3,6 +3,8 @@ package org.apache.rocketmq.mqtt.bench.servers;
 
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.bench.load.Options;
 import org.apache.rocketmq.mqtt.bench.load.Report;
 import org.apache.rocketmq.mqtt.bench.load.Scenario;
@@ -17,7 +19,12 @@ public record ServersTest(Map<String, Scenario> scenarios) implements Scenario {
     @Override
     public void run(Options options, Report report) throws Exception {
         Plan plan = Plan.of(options);
-        Turns turns = new Turns(scenarios, new Results(options.folder("results")), report);
+        Results results = new Results(options.folder("results"));
+        results.useSetup(Stream.of("scale", "gateways", "gateway-env")
+                .filter(name -> !options.hasDefaultValue(name))
+                .map(name -> "--" + name + " " + options.get(name))
+                .collect(Collectors.joining(" ")));
+        Turns turns = new Turns(scenarios, results, report, options.number("scale"));
         Path work = options.folder("work");
         OtherServers others = new OtherServers(
                 Path.of(options.get("libraries")).toAbsolutePath(),

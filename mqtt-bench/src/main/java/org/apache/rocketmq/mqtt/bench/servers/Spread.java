@@ -31,6 +31,9 @@ record Spread(double lowest, double median, double highest) {
 
     /** With two digits that count, for example "0.39", "5.7" and "12,000". */
     static String rounded(double value) {
+        if (value == 0) {
+            return "0";
+        }
         BigDecimal number = BigDecimal.valueOf(value).round(DIGITS);
         int decimals = number.scale() + DIGITS.getPrecision() - number.precision();
         return String.format(Locale.ROOT, "%,." + Math.max(0, decimals) + "f", number);

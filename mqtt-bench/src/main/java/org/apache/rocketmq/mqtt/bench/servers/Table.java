@@ -10,7 +10,7 @@ import org.apache.rocketmq.mqtt.bench.servers.Results.Row;
 
 /** Writes the figures of each server in Markdown, and the ratios of this gateway to other servers. */
 final class Table {
-    private static final String NOT_MEASURED = "–";
+    static final String NOT_MEASURED = "–";
 
     /** Like the gateway, these keep the messages of absent clients on disk. */
     private static final List<Column> RIVALS = List.of(new Column(Server.HIVEMQ), new Column(Server.RABBITMQ));
@@ -37,6 +37,10 @@ final class Table {
             if (!Collections.disjoint(columns, RIVALS)) {
                 fields.add(new Field(name + " ÷ the better of HiveMQ CE and RabbitMQ", row -> toRivals(row, gateway)));
             }
+            Column sdk = new Column(Server.ROCKETMQ, gateway.broker());
+            if (columns.contains(sdk)) {
+                fields.add(new Field(name + " ÷ RocketMQ SDK", row -> toSdk(row, gateway, sdk)));
+            }
             Column baseline = new Column(Server.BASELINE, gateway.broker());
             if (columns.contains(baseline)) {
                 fields.add(new Field(
@@ -52,7 +56,9 @@ final class Table {
                 .append("|")
                 .append("---|".repeat(table.fields.size()))
                 .append('\n');
-        results.rows().forEach(row -> text.append(table.line(field -> field.cell.apply(row))));
+        results.rows().stream()
+                .filter(row -> row.workload().figures().contains(row.figure()))
+                .forEach(row -> text.append(table.line(field -> field.cell.apply(row))));
         return text.toString();
     }
 
@@ -77,6 +83,12 @@ final class Table {
         return results.best(row, RIVALS)
                 .flatMap(rival -> ratio(row, gateway, rival).map(ratio -> ratio + " of " + rival.title()))
                 .orElse(NOT_MEASURED);
+    }
+
+    /** The processor time of the SDK is part of the load program's, and is not measured. */
+    private String toSdk(Row row, Column gateway, Column sdk) {
+        boolean isComparable = row.figure().isComparable() && row.figure() != Figure.TOTAL_TIME;
+        return isComparable ? ratio(row, gateway, sdk).orElse(NOT_MEASURED) : NOT_MEASURED;
     }
 
     private Optional<String> ratio(Row row, Column gateway, Column other) {

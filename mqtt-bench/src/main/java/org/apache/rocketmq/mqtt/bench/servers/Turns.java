@@ -3,10 +3,12 @@ package org.apache.rocketmq.mqtt.bench.servers;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.apache.rocketmq.mqtt.bench.load.Options;
 import org.apache.rocketmq.mqtt.bench.load.Report;
 import org.apache.rocketmq.mqtt.bench.load.Scenario;
@@ -19,8 +21,9 @@ import org.apache.rocketmq.mqtt.bench.servers.Results.State;
  *
  * @param scenarios what the clients do, by name
  * @param report of the whole comparison; only faults of this gateway and RocketMQ fail it
+ * @param scalePercent of the usual numbers of clients and rates
  */
-record Turns(Map<String, Scenario> scenarios, Results results, Report report) {
+record Turns(Map<String, Scenario> scenarios, Results results, Report report, int scalePercent) {
 
     /**
      * Does the work. The times apply unless its length is a number of messages or clients.
@@ -29,17 +32,19 @@ record Turns(Map<String, Scenario> scenarios, Results results, Report report) {
      */
     Report run(Workload workload, RunningServer server, int leadSeconds, int seconds) throws Exception {
         Column column = server.column();
-        List<String> arguments = new ArrayList<>(workload.arguments(column.server(), leadSeconds, seconds));
+        List<String> arguments =
+                new ArrayList<>(workload.arguments(column.server(), leadSeconds, seconds, scalePercent));
         String scenario = arguments.remove(0);
-        arguments.addAll(server.endpoint().clientArguments());
-        if (workload.usesAmqp()) {
-            arguments.addAll(List.of("--amqp-port", "" + server.endpoint().amqpPort()));
-        }
+        Options options = Options.of(scenario);
+        server.arguments().forEach((name, value) -> {
+            if (options.has(name)) {
+                arguments.addAll(List.of("--" + name, value));
+            }
+        });
         Report found = new Report(scenario);
         long start = System.nanoTime();
         try {
-            Objects.requireNonNull(scenarios.get(scenario))
-                    .run(Options.of(scenario).parse(arguments), found);
+            Objects.requireNonNull(scenarios.get(scenario)).run(options.parse(arguments), found);
         } catch (IllegalStateException | IOException e) {
             found.fault(e.toString()); // for example, clients cannot connect, or the server has ended
         }
@@ -57,16 +62,23 @@ record Turns(Map<String, Scenario> scenarios, Results results, Report report) {
                 report.note("figures left out: " + turn + ": " + fault);
             }
         }
+        if (column.server() == Server.GATEWAY && Figure.OUT_OF_ORDER.isIn(found)) {
+            // The turn keeps its figures, since an earlier release does not promise this order.
+            report.faultIf((long) Figure.OUT_OF_ORDER.in(found), "commands out of order: " + turn);
+        }
         return found;
     }
 
     /** @param found by {@link #run}; after a fault, its figures mean nothing */
     void record(long round, Workload workload, RunningServer server, State state, Report found) {
-        for (Figure figure : workload.figures()) {
-            if (figure != Figure.PROCESSOR_TIME || server.endpoint().speaksMqtt()) {
-                double value = found.ok() ? figure.in(found) : Measurement.FAILED;
-                results.add(new Measurement(round, server.column(), new Row(workload, figure, state), value));
-            }
+        Set<Figure> figures = EnumSet.copyOf(workload.figures());
+        if (!server.endpoint().speaksMqtt()) {
+            figures.remove(Figure.PROCESSOR_TIME);
+        }
+        Figure.COSTS.stream().filter(figure -> found.ok() && figure.isIn(found)).forEach(figures::add);
+        for (Figure figure : figures) {
+            double value = found.ok() ? figure.in(found) : Measurement.FAILED;
+            results.add(new Measurement(round, server.column(), new Row(workload, figure, state), value));
         }
     }
 }

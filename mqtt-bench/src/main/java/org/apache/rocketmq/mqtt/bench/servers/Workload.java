@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.bench.servers;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** Work that all servers do, with the figures that are compared. */
 enum Workload {
@@ -58,19 +59,129 @@ enum Workload {
     CONNECT(
             "10,000 clients connect and subscribe, 2,000/s",
             "connections --n 10000 --rate 2000 --hold 0 --sub devices/%d",
-            "(has no MQTT connections)",
+            Workload.NO_DEVICES,
             Figure.CONNACK_MEDIAN,
             Figure.CONNACK_P99),
     SMALL_CONNECT(
             "2,000 clients connect and subscribe, 2,000/s",
             "connections --n 2000 --rate 2000 --hold 0 --sub devices/%d",
-            "(has no MQTT connections)",
+            Workload.NO_DEVICES,
             Figure.CONNACK_MEDIAN,
             Figure.CONNACK_P99),
     AMQP1("100 publishers, 1 durable AMQP queue", "amqp --queues 1", Workload.NO_AMQP, Figure.DELIVERED),
-    AMQP10("100 publishers, 10 durable AMQP queues", "amqp --queues 10", Workload.NO_AMQP, Figure.DELIVERED);
+    AMQP10("100 publishers, 10 durable AMQP queues", "amqp --queues 10", Workload.NO_AMQP, Figure.DELIVERED),
+
+    COMMANDS_STORED(
+            "commands-stored: 3,000 persistent pairs, 1,000 messages/s",
+            "latency --pairs 3000* --rate 1000* --persistent --name fleet",
+            Workload.NO_DEVICES,
+            Figure.MEDIAN,
+            Figure.P99,
+            Figure.TOTAL_TIME),
+    COMMANDS_STORED_MAX(
+            "commands-stored-max: 2,000 persistent pairs, 1 message in flight each",
+            "throughput --pairs 2000* --inflight 1 --persistent --name fleet",
+            Workload.NO_DEVICES,
+            Figure.DELIVERED,
+            Figure.TOTAL_TIME),
+    TELEMETRY(
+            "telemetry: 5,000 publishers, 5,000 messages/s, 1 wildcard subscriber",
+            "fanin --pubs 5000* --rate 5000*",
+            Workload.NO_DEVICES,
+            Figure.MEDIAN,
+            Figure.P99,
+            Figure.TOTAL_TIME),
+    QOS2_STORED(
+            "qos2-stored: 500 persistent pairs, 500 messages/s with QoS 2",
+            "latency --pairs 500* --rate 500* --qos 2 --persistent --name fleet",
+            Workload.NO_DEVICES,
+            Figure.MEDIAN,
+            Figure.P99,
+            Figure.TOTAL_TIME),
+
+    SERVICE_TOPIC(
+            "service-topic: 1,000 commands/s to the topics of 1,000 devices",
+            "service --to topic --devices 1000* --rate 1000*" + Workload.SERVICE_OPTIONS,
+            "service --to consumer --devices 1000* --rate 1000*" + Workload.SERVICE_OPTIONS,
+            Figure.MEDIAN,
+            Figure.P99,
+            Figure.OUT_OF_ORDER,
+            Figure.TOTAL_TIME),
+    SERVICE_P2P(
+            "service-p2p: 1,000 commands/s to the client ids of 1,000 devices",
+            "service --to p2p --devices 1000* --rate 1000*" + Workload.SERVICE_OPTIONS,
+            "service --to consumer --devices 1000* --rate 1000*" + Workload.SERVICE_OPTIONS,
+            Figure.MEDIAN,
+            Figure.P99,
+            Figure.OUT_OF_ORDER,
+            Figure.TOTAL_TIME),
+    SERVICE_ORDER(
+            "service-order: 1,000 commands/s, 3 in a row to each topic",
+            "service --to topic --devices 1000* --rate 1000* --in-a-row 3" + Workload.SERVICE_OPTIONS,
+            "service --to consumer --devices 1000* --rate 1000* --in-a-row 3" + Workload.SERVICE_OPTIONS,
+            Figure.MEDIAN,
+            Figure.P99,
+            Figure.OUT_OF_ORDER,
+            Figure.TOTAL_TIME),
+    SERVICE_TOPIC_MAX(
+            "service-topic-max: 16 threads send to the topics of 1,000 devices",
+            "service --to topic --devices 1000* --senders 16 --inflight 64" + Workload.SERVICE_OPTIONS,
+            "service --to consumer --devices 1000* --senders 16 --inflight 64" + Workload.SERVICE_OPTIONS,
+            Figure.DELIVERED,
+            Figure.OUT_OF_ORDER,
+            Figure.TOTAL_TIME),
+    SERVICE_P2P_MAX(
+            "service-p2p-max: 16 threads send to the client ids of 1,000 devices",
+            "service --to p2p --devices 1000* --senders 16 --inflight 64" + Workload.SERVICE_OPTIONS,
+            "service --to consumer --devices 1000* --senders 16 --inflight 64" + Workload.SERVICE_OPTIONS,
+            Figure.DELIVERED,
+            Figure.OUT_OF_ORDER,
+            Figure.TOTAL_TIME),
+
+    // The scenarios of EMQ's Open MQTT Benchmark Suite (https://github.com/emqx/mqttbs), at sizes for two cores.
+    SUITE_FANIN(
+            "suite-fanin: 2,500 publishers, 2,500 messages/s, a group of 25",
+            "shared --pubs 2500* --members 25* --rate 2500* --mqtt 5 --size 24",
+            Workload.NO_DEVICES,
+            Figure.MEDIAN,
+            Figure.P90,
+            Figure.P99,
+            Figure.TOTAL_TIME),
+    SUITE_FANOUT(
+            "suite-fanout: 5 publishers, 25 messages/s, 1,000 subscribers",
+            "fanout --pubs 5 --subs 1000* --rate 25 --size 24",
+            Workload.NO_DEVICES,
+            Figure.MEDIAN,
+            Figure.P90,
+            Figure.P99,
+            Figure.TOTAL_TIME),
+    SUITE_P2P(
+            "suite-p2p: 2,500 pairs, 2,500 messages/s",
+            "latency --pairs 2500* --rate 2500* --size 24 --name fleet",
+            Workload.NO_DEVICES,
+            Figure.MEDIAN,
+            Figure.P90,
+            Figure.P99,
+            Figure.TOTAL_TIME),
+    SUITE_CONNECTIONS(
+            "suite-connections: 10,000 clients connect, 1,000/s, and stay",
+            "connections --n 10000* --rate 1000* --hold 5 --keep-alive 300",
+            Workload.NO_DEVICES,
+            Figure.CONNACK_MEDIAN,
+            Figure.CONNACK_P99);
+
+    /** Names for several kinds of work. */
+    static final List<String> GROUPS = List.of("fleet", "service", "suite");
 
     private static final String NO_AMQP = "(runs without AMQP)";
+    private static final String NO_DEVICES = "(has no MQTT connections)";
+    private static final String SERVICE_OPTIONS = " --name fleet --any-order";
+
+    /** Marks the numbers of a command that --scale changes. */
+    private static final String SCALED = "*";
+
+    /** After thousands of clients have connected, a server needs a moment for its steady state. */
+    private static final int GROUP_LEAD_SECONDS = 2;
 
     private final String title;
     private final String mqtt;
@@ -88,7 +199,17 @@ enum Workload {
 
     /** For example "fanout". A smaller form has the id of the full one. */
     String id() {
-        return name().replace("SMALL_", "").toLowerCase(Locale.ROOT);
+        return name().replace("SMALL_", "").replace('_', '-').toLowerCase(Locale.ROOT);
+    }
+
+    /** One of {@link #GROUPS}, or empty. */
+    String group() {
+        return switch (this) {
+            case COMMANDS_STORED, COMMANDS_STORED_MAX, TELEMETRY, QOS2_STORED -> "fleet";
+            case SERVICE_TOPIC, SERVICE_P2P, SERVICE_ORDER, SERVICE_TOPIC_MAX, SERVICE_P2P_MAX -> "service";
+            case SUITE_FANIN, SUITE_FANOUT, SUITE_P2P, SUITE_CONNECTIONS -> "suite";
+            default -> "";
+        };
     }
 
     /** The form of this work that takes a few seconds. */
@@ -113,17 +234,38 @@ enum Workload {
         if (usesAmqp() && server != Server.GATEWAY && server != Server.RABBITMQ) {
             return NO_AMQP;
         }
+        if (mqtt.startsWith("service") && !server.usesRocketMq()) {
+            return "(runs without RocketMQ)";
+        }
+        if (server == Server.RABBITMQ && this == QOS2_STORED) {
+            return "(has no QoS 2)";
+        }
+        if (server == Server.RABBITMQ && this == SUITE_FANIN) {
+            return "(has no shared subscriptions)";
+        }
         return server == Server.ROCKETMQ ? sdk : mqtt;
     }
 
-    /** The words of the command, with these times unless its length is a number of messages or clients. */
-    List<String> arguments(Server server, int leadSeconds, int seconds) {
+    /**
+     * The words of the command, with these times unless its length is a number of messages or clients.
+     *
+     * @param scalePercent of the clients and rates of the work in {@link #GROUPS}
+     */
+    List<String> arguments(Server server, int leadSeconds, int seconds, int scalePercent) {
         boolean isCounted = mqtt.startsWith("drain") || mqtt.startsWith("connections");
-        String times = isCounted ? "" : " --warmup " + leadSeconds + " --seconds " + seconds;
-        return List.of((command(server) + times).split(" ", -1));
+        int lead = group().isEmpty() ? leadSeconds : Math.max(leadSeconds, GROUP_LEAD_SECONDS);
+        String times = isCounted ? "" : " --warmup " + lead + " --seconds " + seconds;
+        return Stream.of((command(server) + times).split(" ", -1))
+                .map(word -> word.endsWith(SCALED) ? scaled(word, scalePercent) : word)
+                .toList();
     }
 
-    boolean usesAmqp() {
+    private static String scaled(String marked, int percent) {
+        long number = Long.parseLong(marked.replace(SCALED, ""));
+        return Long.toString(Math.max(1, number * percent / 100));
+    }
+
+    private boolean usesAmqp() {
         return mqtt.startsWith("amqp");
     }
 

@@ -89,6 +89,10 @@ class LineupTest {
         assertThatThrownBy(() -> lineup("--servers", "baseline")).hasMessage("--baseline:  (expected: a folder)");
         assertThatThrownBy(() -> lineup("--rocketmq", folder.toString()))
                 .hasMessageEndingWith("(expected: a folder with rocketmq-broker-VERSION.jar)");
+        assertThatThrownBy(() -> lineup("--rocketmq", "embedded", "--gateways", "2"))
+                .hasMessage("--gateways: 2 (expected with the embedded broker: 1)");
+        assertThatThrownBy(() -> lineup("--gateway-env", "maxConn=1"))
+                .hasMessage("--gateway-env: maxConn=1 (expected: MQTT_NAME=VALUE)");
         assertThatThrownBy(() -> lineup("--rocketmq", "5.5.0,5.5.0"))
                 .hasMessage("--rocketmq: 5.5.0 twice (expected: each release once)");
     }

@@ -33,12 +33,31 @@ class PlanTest {
     }
 
     @Test
+    void aGroupStandsForItsWorkAndHasLongerTurns() throws UsageException {
+        Plan plan = plan("--short", "--only", "fleet,streams");
+        assertThat(plan.workloads())
+                .extracting(Workload::id)
+                .containsExactly("streams", "commands-stored", "commands-stored-max", "telemetry", "qos2-stored");
+        assertThat(plan.seconds()).isEqualTo(5);
+        assertThat(plan("--short", "--only", "suite", "--seconds", "1").seconds())
+                .isOne();
+    }
+
+    @Test
+    void scalesClientsAndRatesToAtLeastOne() {
+        assertThat(String.join(" ", Workload.SUITE_FANIN.arguments(Server.GATEWAY, 1, 5, 1)))
+                .isEqualTo("shared --pubs 25 --members 1 --rate 25 --mqtt 5 --size 24 --warmup 2 --seconds 5");
+        assertThat(String.join(" ", Workload.PAIRS.arguments(Server.GATEWAY, 1, 5, 1)))
+                .isEqualTo("latency --pairs 10 --rate 1000 --warmup 1 --seconds 5");
+    }
+
+    @Test
     void everyWorkloadCanBeChosenAndHasAValidCommand() throws UsageException {
         for (Workload workload : Workload.values()) {
             assertThat(plan("--short", "--only", workload.id()).workloads()).containsExactly(workload.smaller());
             assertThat(Options.of("servers").help()).contains(workload.id());
             for (Server server : Server.values()) {
-                List<String> words = workload.arguments(server, 1, 2);
+                List<String> words = workload.arguments(server, 1, 2, 100);
                 if (workload.suits(server)) {
                     assertThatCode(() -> Options.of(words.get(0)).parse(words.subList(1, words.size())))
                             .doesNotThrowAnyException();

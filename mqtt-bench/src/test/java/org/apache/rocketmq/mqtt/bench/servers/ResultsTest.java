@@ -2,9 +2,11 @@
 package org.apache.rocketmq.mqtt.bench.servers;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -103,7 +105,42 @@ class ResultsTest {
         measure(FANOUT, RABBITMQ, FAILED, FAILED);
         assertThat(Table.of(results))
                 .endsWith("| 300/s (300–300) | (needs 500 consumer groups) | 100/s (100–100), 1 failed | failed"
-                        + " | 3.0 (3.0–3.0) of HiveMQ CE |\n");
+                        + " | 3.0 (3.0–3.0) of HiveMQ CE | – |\n");
+    }
+
+    @Test
+    void comparesAServicesLatencyWithThatOfAConsumerBesideTheSameBroker() {
+        Row latency = new Row(Workload.SERVICE_TOPIC, Figure.P99, State.RUNNING);
+        measure(latency, GATEWAY, 3_000);
+        measure(latency, new Column(Server.ROCKETMQ, "5.5.0"), 2_000);
+        measure(latency, new Column(Server.ROCKETMQ, "4.9.7"), 1_000);
+        assertThat(Table.of(results))
+                .contains("| this gateway ÷ RocketMQ SDK |\n")
+                .endsWith("| 1.5 (1.5–1.5) |\n");
+    }
+
+    @Test
+    void listsTheCostsOfGatewaysInATableOfTheirOwn() {
+        Row time = new Row(Workload.TELEMETRY, Figure.PROCESSOR_TIME, State.RUNNING);
+        measure(time, HIVEMQ, 500);
+        assertThat(CostTable.of(results)).isEmpty();
+        measure(time, GATEWAY, 100, 300, 200);
+        measure(new Row(Workload.TELEMETRY, Figure.PULLS, State.RUNNING), GATEWAY, 0, 0.05, 0.1);
+        assertThat(CostTable.of(results).lines().skip(3))
+                .containsExactly(
+                        "| telemetry | this gateway, broker 5.5.0 | 200 µs (100–300) | – | – | 0.050 (0–0.10) | – | – | – |");
+        assertThat(Table.of(results)).doesNotContain("telemetry");
+    }
+
+    @Test
+    void doesNotMixMeasurementsOfDifferentSetups() throws Exception {
+        results.useSetup("--scale 10");
+        measure(PAIRS, GATEWAY, 1_500);
+        results.save();
+        assertThat(folder.resolve("table.md")).content(StandardCharsets.UTF_8).startsWith("With `--scale 10`:");
+        new Results(folder).useSetup("--scale 10");
+        assertThatThrownBy(() -> new Results(folder).useSetup(""))
+                .hasMessageEndingWith("has measurements with --scale 10 (expected: the same, or a new folder)");
     }
 
     @Test
