@@ -45,6 +45,7 @@ final class BatchWriter implements SessionWriter {
     /** Whether a commit or a flush has found another write in progress. */
     private boolean isDue;
 
+    private boolean isScheduled;
     private boolean writing;
     private boolean waitingForRetry;
     private boolean closed;
@@ -63,7 +64,7 @@ final class BatchWriter implements SessionWriter {
         this.retryMillis = timer.settings.retryMin().toMillis();
         unwritten.forEach(next::addInherited);
         if (!unwritten.isEmpty()) {
-            timer.schedule(this);
+            schedule();
         }
     }
 
@@ -78,7 +79,7 @@ final class BatchWriter implements SessionWriter {
             used.remove(unsubscribed.queue());
         }
         next.add(change);
-        timer.schedule(this);
+        schedule();
     }
 
     @Override
@@ -89,13 +90,13 @@ final class BatchWriter implements SessionWriter {
     @Override
     public void retainedProgressed(QueueName name, RetainedPosition position, boolean isFirst) {
         next.addRetained(name, position, isFirst);
-        timer.schedule(this);
+        schedule();
     }
 
     @Override
     public void retainedEnded(QueueName name) {
         next.endRetained(name);
-        timer.schedule(this);
+        schedule();
     }
 
     @Override
@@ -106,7 +107,7 @@ final class BatchWriter implements SessionWriter {
             isDue = true;
             PortCall.execute(timer.loop, this::writeNow);
         }
-        timer.schedule(this);
+        schedule();
     }
 
     /**
@@ -120,8 +121,16 @@ final class BatchWriter implements SessionWriter {
         used.clear();
     }
 
+    private void schedule() {
+        if (!isScheduled) {
+            isScheduled = true;
+            timer.schedule(this);
+        }
+    }
+
     /** Writes all that a crash must not undo. */
     void commit() {
+        isScheduled = false;
         addSentAhead();
         writeNow();
     }
@@ -178,7 +187,7 @@ final class BatchWriter implements SessionWriter {
         List<SessionChange> changes = current.changes();
         PortCall.call(
                 owner,
-                () -> timer.write(claim, changes),
+                () -> timer.store.writeTaken(claim, changes),
                 refused -> {
                     notTaken.addAll(refused);
                     written();

@@ -2,42 +2,48 @@
 package org.apache.rocketmq.mqtt.cs.persist;
 
 import io.netty.util.concurrent.EventExecutor;
-import java.util.LinkedHashSet;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
+import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
-import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.SessionOwner;
 
 /**
- * Writes the changes of the persistent sessions of one event loop, all sessions together, once per commit interval. The
- * timer runs only while a session has something to write. Event loop only.
+ * Writes the changes of the persistent sessions of one event loop, at most one commit interval after the first change of
+ * each. The writes are spread evenly over the interval, so that they hold up neither the event loop nor a write of QoS 2.
+ * The timer runs only while a session has something to write. Event loop only.
  */
 public final class CommitTimer implements Runnable {
 
-    /** A broadcast changes thousands of sessions at once. A write of QoS 2 waits for one step of them, not for all. */
-    private static final int MIN_STEP = 100;
+    private static final int TICKS_PER_INTERVAL = 20;
 
-    private static final int MAX_STEPS = 10;
+    /** So many sessions write together, also if most are not due yet, because each log entry costs a sync of the disk. */
+    static final int MIN_STEP = 32;
 
     final SessionStore store;
     final EventExecutor loop;
     final ConnectSettings settings;
-    private final Set<BatchWriter> waiting = new LinkedHashSet<>();
-    private final Set<BatchWriter> due = new LinkedHashSet<>();
-    private CompletionStage<?> lastWrite = CompletableFuture.completedStage(null);
+    private final long tickNanos;
+
+    /** The oldest first. */
+    private final ArrayDeque<Tick> waiting = new ArrayDeque<>();
+
+    private boolean isRunning;
+
+    /** The sessions that had their first change during one tick. */
+    private record Tick(long dueAtNanos, Queue<BatchWriter> writers) {}
 
     public CommitTimer(SessionStore store, EventExecutor loop, ConnectSettings settings) {
         this.store = store;
         this.loop = loop;
         this.settings = settings;
+        this.tickNanos = settings.commitInterval().toNanos() / TICKS_PER_INTERVAL;
     }
 
     /**
@@ -51,34 +57,62 @@ public final class CommitTimer implements Runnable {
         return new BatchWriter(this, claim, owner, unwritten, onRefused);
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // the task is never cancelled
+    /** Commits the writer once. */
     void schedule(BatchWriter writer) {
         assert loop.inEventLoop();
-        if (waiting.add(writer) && waiting.size() == 1 && !loop.isShuttingDown()) {
-            loop.schedule(this, settings.commitInterval().toNanos(), TimeUnit.NANOSECONDS);
+        long dueAt = loop.ticker().nanoTime() + settings.commitInterval().toNanos();
+        if (waiting.isEmpty() || dueAt - waiting.getLast().dueAtNanos >= tickNanos) {
+            waiting.add(new Tick(dueAt, new ArrayDeque<>()));
+        }
+        waiting.getLast().writers.add(writer);
+        if (!isRunning) {
+            runAfter(tickNanos);
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the task is never cancelled
+    private void runAfter(long nanos) {
+        isRunning = true;
+        if (!loop.isShuttingDown()) {
+            loop.schedule(this, nanos, TimeUnit.NANOSECONDS);
         }
     }
 
     @Override
     public void run() {
-        due.addAll(waiting);
-        waiting.clear();
-        writeInSteps(Math.max(MIN_STEP, due.size() / MAX_STEPS));
-    }
-
-    private void writeInSteps(int step) {
-        List<BatchWriter> next = due.stream().limit(step).toList();
-        next.forEach(due::remove);
-        next.forEach(BatchWriter::commit);
-        if (!due.isEmpty()) {
-            CompletionStage<?> unused =
-                    lastWrite.whenComplete((done, fault) -> PortCall.execute(loop, () -> writeInSteps(step)));
+        long now = loop.ticker().nanoTime();
+        List<BatchWriter> step = takeStep(now);
+        isRunning = false;
+        if (!waiting.isEmpty()) {
+            runAfter(Math.min(tickNanos, waiting.element().dueAtNanos - now));
         }
+        step.forEach(BatchWriter::commit);
     }
 
-    CompletionStage<Set<Integer>> write(Claim claim, List<SessionChange> changes) {
-        CompletionStage<Set<Integer>> written = store.writeTaken(claim, changes);
-        lastWrite = written;
-        return written;
+    private List<BatchWriter> takeStep(long now) {
+        long size = evenStep(now);
+        if (size < MIN_STEP && waiting.element().dueAtNanos - now > 0) {
+            return List.of();
+        }
+        List<BatchWriter> step = new ArrayList<>();
+        while (!waiting.isEmpty() && step.size() < Math.max(size, MIN_STEP)) {
+            Queue<BatchWriter> oldest = waiting.element().writers;
+            step.add(oldest.remove());
+            if (oldest.isEmpty()) {
+                waiting.remove();
+            }
+        }
+        return step;
+    }
+
+    /** How many sessions must write at each tick from now on, so that none is late. */
+    private long evenStep(long now) {
+        long sessions = 0;
+        long step = 0;
+        for (Tick tick : waiting) {
+            sessions += tick.writers.size();
+            step = Math.max(step, sessions / (1 + Math.max(0, tick.dueAtNanos - now) / tickNanos));
+        }
+        return step;
     }
 }

@@ -19,9 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.cs.Bytes;
@@ -109,30 +107,6 @@ final class MetadataOutageTest {
         subscriber.drop();
         TestClient again = persistent("s");
         assertThat(again.received()).containsExactly("CONNACK 0 present");
-    }
-
-    @Test
-    void theProgressAfterABroadcastIsWrittenInSteps() {
-        List<TestClient> fleet =
-                IntStream.range(0, 250).mapToObj(i -> persistent("s" + i)).toList();
-        for (TestClient device : fleet) {
-            assertThat(device.received()).containsExactly("CONNACK 0");
-            device.subscribe("a", 1);
-        }
-        gateway.pass(Duration.ofSeconds(2));
-        fakes.writes.shut();
-        gateway.store("a", "m", 1);
-        gateway.pass(Duration.ofSeconds(1));
-
-        List<Integer> steps = new ArrayList<>();
-        while (fakes.writes.size() > 0) {
-            steps.add(fakes.writes.size());
-            fakes.writes.open();
-            fakes.writes.shut();
-            gateway.run();
-        }
-        fakes.writes.open();
-        assertThat(steps).containsExactly(100, 100, 50);
     }
 
     @Test
