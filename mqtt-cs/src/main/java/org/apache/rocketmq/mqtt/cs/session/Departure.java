@@ -258,6 +258,7 @@ final class Departure extends ChannelInboundHandlerAdapter {
         List<SessionChange> changes = new ArrayList<>();
         unstored.forEach(each -> changes.add(each.parked(node.ports().queues())));
         changes.addAll(delivery().stop());
+        changes.addAll(session.publishes.cancelReservation());
         Payload ticket = ticket(unstored).encode();
         if (ticket.size() > Ticket.MAX_BYTES) {
             fail("its ticket has " + ticket.size() + " bytes (expected: at most " + Ticket.MAX_BYTES + ")");

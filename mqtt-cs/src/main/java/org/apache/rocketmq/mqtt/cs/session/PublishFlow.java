@@ -53,11 +53,13 @@ import org.jspecify.annotations.Nullable;
  * <p>A message of QoS 2 is stored once, however often the client sends it before PUBREL [MQTT-4.3.3-2]. A persistent
  * session records the packet id, and the key under which the message is stored, before the message; and the PUBREL
  * before its answer. So the message is stored once even if the gateway crashes in between, and the client continues at
- * another one.
+ * another one. The write of a PUBREL also reserves the next packet id with a key, so that its message need not wait.
  *
  * <p>Event loop only; ends with the session.
  */
 final class PublishFlow {
+
+    private static final int LAST_PACKET_ID = 65_535;
 
     private final ClientConnection connection;
     private final SessionWriter writer;
@@ -90,6 +92,16 @@ final class PublishFlow {
     private boolean hasDropped;
 
     private long keys;
+
+    /** Of the last new message of QoS 2; -1 before the first. */
+    private int lastPacketId = -1;
+
+    /** The packet id that the next message of QoS 2 will probably have; 0 if the ids follow no known rule. */
+    private int expectedPacketId;
+
+    /** Null unless the expected packet id is recorded ahead of its message. */
+    private @Nullable Reservation reservation;
+
     private UnfinishedSends unfinished = UnfinishedSends.NONE;
 
     /** Null until a persistent session publishes at QoS 2. */
@@ -108,6 +120,9 @@ final class PublishFlow {
     /** Null until the client publishes. */
     @Nullable
     PublishRate rate;
+
+    /** After a crash it counts as a message that may be stored, so a message with this packet id is searched for. */
+    private record Reservation(int packetId, String key, CompletionStage<Void> recorded) {}
 
     /** @param onFinished called whenever the store has finished a message */
     PublishFlow(
@@ -392,17 +407,17 @@ final class PublishFlow {
             return;
         }
         unreleased.set(packetId);
-        String key = earlierKey != null ? earlierKey : origin.claim().epoch() + "-" + keys++; // epochs are unique
+        Reservation reserved = isNew ? takeReservation(packetId) : null;
+        String key = earlierKey != null ? earlierKey : reserved != null ? reserved.key : newKey();
         StoreAttempt attempt = permit.attempt(key, !isNew, pauses.now(), () -> hasJustLeft(Qos.EXACTLY_ONCE));
         PendingAck ack = pubRecs.add(packetId);
         if (writer.isStored()) {
-            if (isNew) {
-                writer.add(new SessionChange.Received(packetId, key));
-            } else {
+            if (!isNew) {
                 records().awaitEarlier(this::awaitUnfinished);
             }
             CompletionStage<Void> recorded = isNew
-                    ? writer.flush().exceptionallyCompose(this::notRecorded)
+                    ? (reserved != null ? reserved.recorded : record(packetId, key))
+                            .exceptionallyCompose(this::notRecorded)
                     : CompletableFuture.completedStage(null);
             storeAndAcknowledge(
                     publish,
@@ -423,6 +438,48 @@ final class PublishFlow {
                     message -> inOrder(() -> store.store(
                             message, origin, attempt, null, connection.client().person())));
         }
+    }
+
+    private String newKey() {
+        return origin.claim().epoch() + "-" + keys++; // epochs are unique
+    }
+
+    private CompletionStage<Void> record(int packetId, String key) {
+        writer.add(new SessionChange.Received(packetId, key));
+        return writer.flush();
+    }
+
+    /** Returns the reservation of a new message, if it has one. Clients count their packet ids up, or repeat one. */
+    private @Nullable Reservation takeReservation(int packetId) {
+        int stride = packetId - lastPacketId;
+        expectedPacketId = (stride == 0 || stride == 1) && packetId + stride <= LAST_PACKET_ID ? packetId + stride : 0;
+        lastPacketId = packetId;
+        Reservation taken = reservation;
+        if (taken != null && taken.packetId == packetId) {
+            reservation = null;
+            return taken;
+        }
+        cancelReservation().forEach(writer::add);
+        return null;
+    }
+
+    /** None is made while packet ids of earlier connections are left, so crashes leave at most one that is never used. */
+    private void reserve() {
+        if (writer.isStored()
+                && reservation == null
+                && expectedPacketId != 0
+                && !unreleased.get(expectedPacketId)
+                && earlierUnreleased.isEmpty()) {
+            String key = newKey();
+            reservation = new Reservation(expectedPacketId, key, record(expectedPacketId, key));
+        }
+    }
+
+    /** Returns the change that frees a reserved packet id. No message was stored with its key. */
+    List<SessionChange> cancelReservation() {
+        Reservation unused = reservation;
+        reservation = null;
+        return unused == null ? List.of() : List.of(new SessionChange.Forgotten(unused.packetId));
     }
 
     /**
@@ -453,6 +510,9 @@ final class PublishFlow {
         Ack answer =
                 new Ack(PacketType.PUBCOMP, packetId, isKnown ? ReasonCode.SUCCESS : ReasonCode.PACKET_ID_NOT_FOUND);
         forget(packetId, () -> connection.send(answer));
+        if (isKnown) {
+            reserve();
+        }
     }
 
     /** A message without its PUBREC may not be stored, and comes again: its packet id must stay known. */

@@ -417,6 +417,7 @@ final class Session {
     }
 
     private void release(DisconnectReason reason, @Nullable Long newExpirySeconds) {
+        publishes.cancelReservation().forEach(writer::add);
         List<SessionChange> unwritten = delivery.withOffsets(delivery.withUnwantedCopies(writer.close()));
         try {
             closeParts();

@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.session;
+
+import static org.apache.rocketmq.mqtt.cs.Bytes.pubRel;
+import static org.apache.rocketmq.mqtt.cs.Bytes.publish;
+import static org.apache.rocketmq.mqtt.cs.Bytes.publishAgain;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Set;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.cs.Bytes;
+import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.FakePorts;
+import org.apache.rocketmq.mqtt.cs.MoveRequest;
+import org.apache.rocketmq.mqtt.cs.TestClient;
+import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The write of a PUBREL reserves the packet id of the client's next message of QoS 2. */
+final class ReservedPacketIdTest {
+
+    private static final byte[] CONNECT = Bytes.connect("MQTT", 4, 0, 0, Bytes.text("device"));
+
+    private final FakePorts fakes = new FakePorts();
+    private final TestGateway old = new TestGateway(fakes, ConnectSettings.builder());
+    private final TestGateway next =
+            new TestGateway(fakes, fakes.ports(fakes.cluster.join("next")), ConnectSettings.builder());
+    private TestClient device = old.openAtFront();
+
+    @AfterEach
+    void releasesAllResources() {
+        old.abandon();
+        next.close();
+        old.close();
+    }
+
+    private void connectAndComplete(int... packetIds) {
+        device.send(CONNECT);
+        for (int packetId : packetIds) {
+            device.send(publish("a", "early", 2, packetId));
+            device.send(pubRel(packetId));
+        }
+        device.ignore();
+    }
+
+    /** Neither the metadata nor the next gateway gets the last changes. */
+    private void crash() {
+        fakes.cluster.kill("here");
+        fakes.metadata.nodeDied();
+        device = next.open();
+    }
+
+    private List<String> stored() {
+        return fakes.store.appended().stream()
+                .map(message -> message.payload().utf8())
+                .filter(payload -> !payload.equals("early"))
+                .toList();
+    }
+
+    private Set<Integer> recordedIds() {
+        return fakes.metadata.state(new ClientId("device")).received().keySet();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aMessageNeedsOneWriteAndNoneBeforeItIsStored(int stride) {
+        connectAndComplete(5, 5 + stride);
+        int writes = fakes.metadata.writes();
+        int packetId = 5 + 2 * stride;
+
+        device.send(publish("a", "m", 2, packetId));
+
+        assertThat(device.received()).containsExactly("PUBREC " + packetId);
+        assertThat(stored()).containsExactly("m");
+        assertThat(fakes.metadata.writes()).isEqualTo(writes);
+        device.send(pubRel(packetId));
+        assertThat(device.received()).containsExactly("PUBCOMP " + packetId);
+        assertThat(fakes.metadata.writes()).isEqualTo(writes + 1);
+    }
+
+    @Test
+    void aMessageWaitsUntilItsReservationIsRecorded() {
+        connectAndComplete(1);
+        device.send(publish("a", "early", 2, 2));
+        fakes.writes.shut();
+
+        device.send(pubRel(2), publish("a", "m", 2, 3));
+
+        assertThat(stored()).isEmpty();
+        fakes.writes.open();
+        old.run();
+        assertThat(stored()).containsExactly("m");
+    }
+
+    @Test
+    void anotherPacketIdIsRecordedFirstAndReplacesTheReservation() {
+        connectAndComplete(1, 2);
+        fakes.writes.shut();
+
+        device.send(publish("a", "m", 2, 9));
+
+        assertThat(stored()).isEmpty();
+        fakes.writes.open();
+        old.run();
+        assertThat(stored()).containsExactly("m");
+        assertThat(recordedIds()).containsExactly(9);
+    }
+
+    @Test
+    void theEndOfTheConnectionLeavesNoReservation() {
+        connectAndComplete(1, 2);
+        assertThat(recordedIds()).containsExactly(3);
+
+        device.drop();
+
+        assertThat(recordedIds()).isEmpty();
+    }
+
+    @Test
+    void aMoveLeavesNoReservation() {
+        connectAndComplete(1, 2);
+
+        device.fire(MoveRequest.REQUIRED);
+        device.arriveAt(next);
+
+        assertThat(recordedIds()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aMessageIsStoredOnceThroughACrash_MQTT_4_3_3_2(boolean hasArrived) {
+        connectAndComplete(1, 2);
+        if (hasArrived) {
+            device.send(publish("a", "m", 2, 3));
+        }
+
+        crash();
+        device.send(CONNECT, publishAgain("a", "m", 2, 3));
+
+        assertThat(device.received()).containsExactly("CONNACK 0 present", "PUBREC 3");
+        assertThat(stored()).containsExactly("m");
+    }
+
+    @Test
+    void aRepeatedPacketIdHasANewKeyAfterACrash() {
+        connectAndComplete(1, 1);
+
+        crash();
+        device.send(CONNECT, publish("a", "m", 2, 1));
+
+        assertThat(stored()).containsExactly("m");
+    }
+
+    @Test
+    void noReservationJoinsOneThatACrashHasLeft() {
+        connectAndComplete(7, 8);
+
+        crash();
+        connectAndComplete(1, 2);
+
+        assertThat(recordedIds()).containsExactly(9);
+    }
+}
