@@ -24,18 +24,23 @@ import org.apache.rocketmq.mqtt.cs.Slices;
  * not wait for the client. No state; event loop only.
  */
 public record DeliveryMove(SessionDelivery delivery) {
-    /** Shared groups give the client no further messages, until {@link #stay}. */
-    public void pauseGroups() {
+    /** Shared groups give the client no further messages, and none is recorded ahead, until {@link #stay}. */
+    public void prepare() {
+        delivery.window.recordsAhead = false;
         delivery.shared.pause();
     }
 
     public void stay() {
+        delivery.window.recordsAhead = true;
         delivery.shared.proceed();
     }
 
-    /** Whether groups would give messages of this client to other members. */
-    public boolean owesGroups() {
-        return delivery.shared.wouldGiveBack();
+    /**
+     * Whether groups would give messages of this client to other members, or the next gateway would send some for the
+     * first time with DUP.
+     */
+    public boolean awaitsClient() {
+        return delivery.shared.wouldGiveBack() || delivery.window.hasRecordedAhead();
     }
 
     /** Whether the client has messages of groups that cannot move with it. */
@@ -46,6 +51,9 @@ public record DeliveryMove(SessionDelivery delivery) {
     /** Starts no further message. Those that wait for the session store are still sent. */
     public void pause() {
         delivery.sources.pause();
+        if (delivery.window.hasRecordedAhead()) {
+            delivery.window.ahead().sendAtMostOnce();
+        }
     }
 
     public void resume() {
@@ -54,7 +62,10 @@ public record DeliveryMove(SessionDelivery delivery) {
 
     /** Whether no message waits for the session store, or is on its way to the retry queue. */
     public boolean isQuiet() {
-        return !delivery.context.output.isWaiting() && !delivery.window.isSettingAside();
+        return !delivery.context.output.isWaiting()
+                && !delivery.window.isSettingAside()
+                && !(delivery.window.hasRecordedAhead()
+                        && delivery.window.ahead().hasAtMostOnce());
     }
 
     /** Ends all output, and returns what the session store lacks of the positions and of the messages in flight. */

@@ -81,6 +81,10 @@ final class Inflight {
         return Math.max(0, window - deliveries.size() - givenBack.size() + overdue.size() + unsent);
     }
 
+    int freePacketIds() {
+        return LAST_PACKET_ID - deliveries.size() - moved.size() - givenBack.size();
+    }
+
     /** Adds a message under an unused packet id [MQTT-2.3.1-1] [MQTT-2.3.1-4]. */
     Delivery add(Qos qos, Source source, long nowMillis) {
         do {

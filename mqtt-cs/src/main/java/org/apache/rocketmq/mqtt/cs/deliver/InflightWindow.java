@@ -10,6 +10,7 @@ import org.apache.rocketmq.mqtt.common.internal.RetainedReference;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Omission;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.cs.LinkActivity;
 import org.apache.rocketmq.mqtt.cs.deliver.AckTimeouts.Wait;
@@ -42,6 +43,10 @@ final class InflightWindow {
     private @Nullable Inflight inflight;
     private @Nullable AckTimeouts timeouts;
     private @Nullable RetryQueue retries;
+    private @Nullable RecordedAhead ahead;
+
+    /** False while the connection is about to move. */
+    boolean recordsAhead = true;
 
     /** Null unless an earlier connection has left messages in flight, and again when they are sent. */
     private @Nullable InflightResender resender;
@@ -60,11 +65,49 @@ final class InflightWindow {
 
     /** How many more messages of QoS 1 or 2 may be sent. */
     int room() {
-        if (resender != null && resender.isDelayed()) {
-            return 0; // [MQTT-4.6.0-1]
+        if ((resender != null && resender.isDelayed()) || hasRecordedAhead()) {
+            return 0; // [MQTT-4.6.0-1] [MQTT-4.6.0-5]
         }
         int unsent = resender != null && context.receiver.limitsResends() ? resender.unsent() : 0;
         return inflight == null ? size : inflight.room(unsent);
+    }
+
+    /** Like {@link #room}, for messages that may be {@link RecordedAhead}. */
+    int roomAhead() {
+        return inflight == null || resender != null || !recordsAhead
+                ? room()
+                : Math.min(inflight.room(releasing.size()), inflight.freePacketIds());
+    }
+
+    boolean hasRecordedAhead() {
+        return ahead != null && !ahead.isEmpty();
+    }
+
+    /** Whether the next message of a queue must wait in {@link #ahead}. */
+    boolean mustWaitAhead(Qos qos, QueueName queue) {
+        return qos == Qos.AT_MOST_ONCE ? ahead != null && ahead.hasMessagesOf(queue) : room() == 0;
+    }
+
+    RecordedAhead ahead() {
+        if (ahead == null) {
+            ahead = new RecordedAhead(context, inflight(), this::drop, onRoom);
+        }
+        return ahead;
+    }
+
+    /** Sends the messages that were recorded ahead, as far as that is possible now. */
+    void proceedAhead() {
+        if (ahead != null) {
+            ahead.proceed();
+        }
+    }
+
+    /** Messages in flight that this connection has not sent. */
+    private List<Integer> unsentIds() {
+        if (resender != null) {
+            return resender.unsentIds();
+        }
+        return ahead == null ? List.of() : ahead.packetIds();
     }
 
     /** Null unless an earlier connection has left messages in flight. */
@@ -145,7 +188,7 @@ final class InflightWindow {
     }
 
     DeliveryMemory.PacketIds memoryOfIds(Set<Integer> ofGroups) {
-        return inflight().memory(resender == null ? List.of() : resender.unsentIds(), ofGroups);
+        return inflight().memory(unsentIds(), ofGroups);
     }
 
     boolean isSettingAside() {
@@ -177,6 +220,7 @@ final class InflightWindow {
         } else if (!context.writer.isStored()) {
             sendPubRel.run();
         } else if (releasing.add(packetId)) { // a repeated PUBREC gets the answer to the first
+            onRoom.run(); // first, so that the next message shares the write
             context.writer.add(new SessionChange.Released(packetId));
             context.writer.flush(() -> {
                 releasing.remove(packetId);
@@ -222,6 +266,7 @@ final class InflightWindow {
         if (resender != null) {
             resender.proceed();
         }
+        proceedAhead();
     }
 
     private void completed(int packetId) {
@@ -255,7 +300,7 @@ final class InflightWindow {
 
     private void timedOut(List<Wait> late) {
         List<Wait> repeats = new ArrayList<>(0);
-        List<Integer> unsent = resender == null ? List.of() : resender.unsentIds();
+        List<Integer> unsent = unsentIds();
         for (Wait wait : late) {
             Delivery delivery = wait.delivery;
             if (groups.timedOut(delivery.packetId())
@@ -312,6 +357,9 @@ final class InflightWindow {
     void close() {
         if (resender != null) {
             resender.close();
+        }
+        if (ahead != null) {
+            ahead.close();
         }
         if (timeouts != null) {
             timeouts.close();

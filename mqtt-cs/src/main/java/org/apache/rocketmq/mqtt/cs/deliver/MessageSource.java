@@ -29,4 +29,9 @@ abstract class MessageSource {
      * @return how much of this limit was used
      */
     abstract int deliver(int max);
+
+    /** Whether its messages can be {@link RecordedAhead}. */
+    boolean recordsAhead() {
+        return false;
+    }
 }

@@ -57,7 +57,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         SKIPPED,
         /** The rules deny the message. It counts as work, because a whole fleet may pass it. */
         WITHHELD,
-        /** The message waits for its retry delay. */
+        /** The message waits for its retry delay, or for those that are {@link RecordedAhead}. */
         DELAYED,
         WINDOW_FULL
     }
@@ -227,7 +227,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             skipper.skip(subscription.unwanted(broker), merge::advanced);
             return true;
         }
-        int room = subscription.granted == Qos.AT_MOST_ONCE ? Integer.MAX_VALUE : window.room();
+        int room = subscription.granted == Qos.AT_MOST_ONCE ? Integer.MAX_VALUE : merge.room();
         if (room > 0) {
             cursor.fetch(room, context.output.writableBytes());
         }
@@ -269,8 +269,12 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             skip(next);
             return Result.SKIPPED;
         }
-        if (qos != Qos.AT_MOST_ONCE && window.room() == 0) {
+        if (qos != Qos.AT_MOST_ONCE && merge.room() == 0) {
             return Result.WINDOW_FULL;
+        }
+        boolean mustWait = window.mustWaitAhead(qos, queue());
+        if (mustWait && qos == Qos.AT_MOST_ONCE && window.ahead().holdsUp(merge, merge::ready)) {
+            return Result.DELAYED;
         }
         if (source.isEarly()) {
             context.meters.early.increment();
@@ -285,7 +289,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             overlap.sentAlready(next.commitLogOffset());
             context.writer.progressed(overlap);
         }
-        send(next, qos, subscription.optionsWith(others));
+        send(next, qos, subscription.optionsWith(others), mustWait);
         return Result.SENT;
     }
 
@@ -296,11 +300,11 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         context.writer.progressed(this);
     }
 
-    private void send(StoredMessage stored, Qos qos, List<SubscriptionOptions> options) {
+    private void send(StoredMessage stored, Qos qos, List<SubscriptionOptions> options, boolean mustWait) {
         Delivery.Queued source = new Delivery.Queued(queue(), broker, stored.offset(), stored.commitLogOffset());
         int packetId = window.add(qos, source);
         context.writer.progressed(this);
-        context.output.write(new OutgoingMessage(
+        OutgoingMessage message = new OutgoingMessage(
                 stored.message(),
                 qos,
                 packetId,
@@ -309,7 +313,12 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
                 stored.storedAtMillis(),
                 Expiry.whileConnected(stored),
                 false,
-                subscription.hasOtherReaders()));
+                subscription.hasOtherReaders());
+        if (mustWait) {
+            window.ahead().add(message);
+        } else {
+            context.output.write(message);
+        }
     }
 
     /** Does not wait for their turn: the next connection would not know that the client has acknowledged them. */

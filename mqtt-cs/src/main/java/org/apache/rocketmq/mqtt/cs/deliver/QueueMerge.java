@@ -96,6 +96,16 @@ final class QueueMerge extends MessageSource {
         sources.ready(this);
     }
 
+    @Override
+    boolean recordsAhead() {
+        return true;
+    }
+
+    /** See {@link SourceScheduler#room}. */
+    int room() {
+        return sources.room();
+    }
+
     /** A queue has skipped messages, so the others do not wait for it in vain. */
     void advanced() {
         hasAdvanced = true;
@@ -131,7 +141,7 @@ final class QueueMerge extends MessageSource {
                 hasAdvanced = true;
             } else if (result == QueueDelivery.Result.DELAYED) {
                 stopReason = StopReason.IDLE;
-            } else if (!isWindowFull && window.room() == 0) {
+            } else if (!isWindowFull && room() == 0) {
                 isWindowFull = true; // looks again, for messages of QoS 0
             } else if (!fetch()) {
                 stopReason = isAnyBlocked() ? StopReason.WINDOW_FULL : StopReason.IDLE;

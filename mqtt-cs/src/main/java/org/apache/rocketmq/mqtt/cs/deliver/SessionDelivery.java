@@ -299,6 +299,7 @@ public final class SessionDelivery {
     }
 
     private void windowMoved() {
+        window.proceedAhead();
         sources.windowMoved();
     }
 

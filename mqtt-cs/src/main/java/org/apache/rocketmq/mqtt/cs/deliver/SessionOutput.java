@@ -84,6 +84,12 @@ final class SessionOutput {
         unrecordedBytes += message.message().weight();
     }
 
+    /** Writes a message for the first time that is recorded already. No other may be waiting. */
+    void writeRecorded(OutgoingMessage message) {
+        count(message);
+        send(message);
+    }
+
     /** Writes a message in flight again, which is recorded already. */
     void repeat(OutgoingMessage message) {
         meters.redelivered.increment();

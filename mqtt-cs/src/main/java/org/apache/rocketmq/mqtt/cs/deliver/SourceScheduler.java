@@ -84,7 +84,7 @@ final class SourceScheduler implements SessionScheduler.Session {
         }
         int left = MESSAGES_PER_BATCH;
         while (left > 0 && output.isWritable()) {
-            MessageSource next = next(window.room() > 0);
+            MessageSource next = next(room() > 0);
             if (next == null) {
                 break;
             }
@@ -104,7 +104,21 @@ final class SourceScheduler implements SessionScheduler.Session {
         return delivered;
     }
 
+    /**
+     * The room in the window for messages of light queues. Only they can be {@link RecordedAhead}, so they must not while
+     * another source waits: it would never get a place.
+     */
+    int room() {
+        int room = window.room();
+        if (room > 0) {
+            return room;
+        }
+        int ahead = window.roomAhead();
+        return ahead > 0 && blocked.stream().allMatch(MessageSource::recordsAhead) ? ahead : 0;
+    }
+
     private void afterOutput() {
+        window.proceedAhead();
         schedule();
         onOutput.run();
     }
@@ -151,7 +165,7 @@ final class SourceScheduler implements SessionScheduler.Session {
     }
 
     private boolean hasNext() {
-        return !ready.isEmpty() || (!blocked.isEmpty() && window.room() > 0);
+        return !ready.isEmpty() || (!blocked.isEmpty() && room() > 0);
     }
 
     /** Removes and returns the next source. Ready and blocked sources alternate while the window has room. */

@@ -3,9 +3,11 @@ package org.apache.rocketmq.mqtt.cs.persist;
 
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
@@ -18,6 +20,7 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.SessionOwner;
 import org.apache.rocketmq.mqtt.cs.Slices;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,6 +53,12 @@ final class BatchWriter implements SessionWriter {
     private boolean waitingForRetry;
     private boolean closed;
     private long retryMillis;
+    private long begunAtNanos;
+
+    /** Null unless the next write waits for PUBRECs: see {@link #awaitPubRecs}. */
+    private @Nullable Future<?> pause;
+
+    private int awaitedPubRecs;
 
     BatchWriter(
             CommitTimer timer,
@@ -80,6 +89,9 @@ final class BatchWriter implements SessionWriter {
         }
         next.add(change);
         schedule();
+        if (change instanceof SessionChange.Released && pause != null && --awaitedPubRecs == 0) {
+            endPause();
+        }
     }
 
     @Override
@@ -169,8 +181,8 @@ final class BatchWriter implements SessionWriter {
     }
 
     private void writeNow() {
-        isDue = writing;
-        if (closed || writing || waitingForRetry) {
+        isDue = writing || pause != null;
+        if (closed || isDue || waitingForRetry) {
             return;
         }
         if (next.isEmpty()) {
@@ -182,6 +194,7 @@ final class BatchWriter implements SessionWriter {
             return;
         }
         writing = true;
+        begunAtNanos = timer.loop.ticker().nanoTime();
         current = next;
         next = new ChangeBatch();
         List<SessionChange> changes = current.changes();
@@ -205,10 +218,33 @@ final class BatchWriter implements SessionWriter {
         writing = false;
         retryMillis = timer.settings.retryMin().toMillis();
         if (!closed) {
+            awaitPubRecs(done.sentExactlyOnce());
             done.written();
             if (isDue) { // other changes wait for the timer, or a busy session would write without a pause
                 writeNow();
             }
+        }
+    }
+
+    /**
+     * Lets the PUBRECs of messages that are sent together share the next write. If it began with the first, the others
+     * would wait for two writes, and so would each later window. The pause is at most half as long as the last write.
+     */
+    private void awaitPubRecs(int count) {
+        long nanos = Math.min(
+                (timer.loop.ticker().nanoTime() - begunAtNanos) / 2,
+                timer.settings.retryMin().toNanos());
+        if (count > 1 && nanos > 0 && !timer.loop.isShuttingDown()) {
+            awaitedPubRecs = count;
+            pause = timer.loop.schedule(this::endPause, nanos, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private void endPause() {
+        Objects.requireNonNull(pause).cancel(false);
+        pause = null;
+        if (isDue) {
+            PortCall.execute(timer.loop, this::writeNow);
         }
     }
 

@@ -164,6 +164,19 @@ final class ChangeBatch {
         return progress.queues();
     }
 
+    /** How many messages of QoS 2 may be sent when the batch is written. */
+    int sentExactlyOnce() {
+        int count = 0;
+        for (SessionChange change : sent.values()) {
+            if (change instanceof SessionChange.Taken
+                    || (change instanceof SessionChange.Sent message
+                            && message.delivery().qos() == Qos.EXACTLY_ONCE)) {
+                count++;
+            }
+        }
+        return count;
+    }
+
     boolean hasWaiters() {
         return !waiters.isEmpty();
     }

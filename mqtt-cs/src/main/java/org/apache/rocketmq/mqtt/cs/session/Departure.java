@@ -144,7 +144,7 @@ final class Departure extends ChannelInboundHandlerAdapter {
                         .handle((done, fault) -> fault == null)
                         .toCompletableFuture();
             }
-            delivery().pauseGroups();
+            delivery().prepare();
             checkRegularly();
         }
     }
@@ -155,7 +155,7 @@ final class Departure extends ChannelInboundHandlerAdapter {
     }
 
     private boolean awaitsClient() {
-        return handler.isLoggingIn() || delivery().owesGroups() || !handler.output.isIdle();
+        return handler.isLoggingIn() || delivery().awaitsClient() || !handler.output.isIdle();
     }
 
     void requestsFinished() {
@@ -219,7 +219,7 @@ final class Departure extends ChannelInboundHandlerAdapter {
 
     private boolean mayStopReading() {
         // After that time, other members get the messages, as they do when a member is silent.
-        boolean owesNothing = !delivery().owesGroups() || isUrgent();
+        boolean owesNothing = !delivery().awaitsClient() || isUrgent();
         return owesNothing
                 && (isRequired || clusterAnswers == null || clusterAnswers.getNow(false))
                 && !handler.isLoggingIn()

@@ -1,0 +1,197 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.deliver;
+
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Omission;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.cs.memory.CachedMessage;
+
+/**
+ * Messages that have their packet ids, but wait for room in the window [MQTT5-3.3.4-9]. The write that records a PUBREC
+ * also records the message that will take its place, so that this one can be sent as soon as the PUBCOMP arrives. The
+ * session store has them as messages in flight. Messages of QoS 0 of the same queues wait between them.
+ *
+ * <p>Keeps at most one window of each kind. Event loop only; ends with the session.
+ */
+final class RecordedAhead {
+
+    private final DeliveryContext context;
+    private final Inflight inflight;
+    private final BiConsumer<Delivery, Omission> onDropped;
+    private final Runnable onEmpty;
+    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+
+    /** Their next messages have QoS 0, and are too many. */
+    private final Map<MessageSource, Runnable> heldUp = new LinkedHashMap<>(0);
+
+    private int atMostOnce;
+    private boolean isScheduled;
+    private boolean isRereading;
+
+    private static final class Waiting {
+        final OutgoingMessage head;
+        final CachedMessage content;
+        boolean mustBeRecorded;
+
+        Waiting(OutgoingMessage head, CachedMessage content) {
+            this.head = head;
+            this.content = content;
+        }
+
+        boolean isAtMostOnce() {
+            return head.qos() == Qos.AT_MOST_ONCE;
+        }
+    }
+
+    /** @param onDropped gets a message in flight that the broker has deleted meanwhile */
+    RecordedAhead(
+            DeliveryContext context, Inflight inflight, BiConsumer<Delivery, Omission> onDropped, Runnable onEmpty) {
+        this.context = context;
+        this.inflight = inflight;
+        this.onDropped = onDropped;
+        this.onEmpty = onEmpty;
+    }
+
+    /** One of QoS 1 or 2 must be in flight, and the writer must have it. */
+    void add(OutgoingMessage message) {
+        CachedMessage content = context.loop.cache.keep(message.message(), message.source());
+        Waiting next = new Waiting(message.with(content.head()), content);
+        waiting.add(next);
+        atMostOnce += next.isAtMostOnce() ? 1 : 0;
+        if (message.qos() == Qos.EXACTLY_ONCE) {
+            next.mustBeRecorded = true;
+            context.writer.flush(() -> {
+                next.mustBeRecorded = false;
+                send();
+            });
+        }
+    }
+
+    boolean isEmpty() {
+        return waiting.isEmpty();
+    }
+
+    boolean hasMessagesOf(QueueName queue) {
+        for (Waiting each : waiting) {
+            if (each.head.source() instanceof Delivery.Queued queued
+                    && queued.queue().equals(queue)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether a further message of QoS 0 must stay in its queue. Then it wakes the source when that changes. */
+    boolean holdsUp(MessageSource source, Runnable wake) {
+        boolean isFull = atMostOnce >= context.receiver.window();
+        if (isFull) {
+            heldUp.put(source, wake);
+        }
+        return isFull;
+    }
+
+    boolean hasAtMostOnce() {
+        return atMostOnce > 0;
+    }
+
+    /** Lets the messages of QoS 0 overtake the others, because they cannot move with the connection. */
+    void sendAtMostOnce() {
+        for (Waiting each : List.copyOf(waiting)) {
+            Message whole = each.isAtMostOnce() ? each.content.get() : null;
+            if (whole != null && waiting.remove(each)) {
+                atMostOnce--;
+                context.output.write(each.head.with(whole));
+                each.content.release();
+            }
+        }
+        context.output.flush();
+        wakeSources();
+    }
+
+    List<Integer> packetIds() {
+        return waiting.stream()
+                .filter(each -> !each.isAtMostOnce())
+                .map(each -> each.head.packetId())
+                .toList();
+    }
+
+    /** The window or the outlet may have room. Waits for the other packets of the read, so that they share a flush. */
+    void proceed() {
+        if (!isScheduled && maySend()) {
+            isScheduled = true;
+            context.execute(() -> {
+                isScheduled = false;
+                send();
+            });
+        }
+    }
+
+    private boolean maySend() {
+        Waiting first = waiting.peek();
+        return first != null
+                && !first.mustBeRecorded
+                && !isRereading
+                && (first.isAtMostOnce() || inflight.room(waiting.size() - atMostOnce) > 0)
+                && !context.isClosed()
+                && !context.output.isWaiting() // its messages are older
+                && !context.output.isCongested();
+    }
+
+    private void send() {
+        if (!maySend()) {
+            return;
+        }
+        do {
+            sendFirst();
+        } while (maySend());
+        context.output.flush();
+        wakeSources();
+    }
+
+    private void wakeSources() {
+        heldUp.values().forEach(Runnable::run);
+        heldUp.clear();
+        if (waiting.isEmpty()) {
+            onEmpty.run();
+        }
+    }
+
+    private void sendFirst() {
+        Waiting first = waiting.element();
+        Message whole = first.content.get();
+        if (whole == null && !first.content.isGone()) {
+            isRereading = true;
+            context.reread(first.content, () -> {
+                isRereading = false;
+                send();
+            });
+            return;
+        }
+        waiting.remove();
+        atMostOnce -= first.isAtMostOnce() ? 1 : 0;
+        Delivery delivery =
+                inflight.get(first.head.packetId()); // also null if the client has acknowledged it too early
+        if (whole == null) {
+            context.meters.gone(first.head.source()).increment();
+            if (delivery != null) {
+                onDropped.accept(delivery, Omission.NOT_REPEATED);
+            }
+        } else if (first.isAtMostOnce() || (delivery != null && !delivery.released())) {
+            context.output.writeRecorded(first.head.with(whole));
+        }
+        first.content.release();
+    }
+
+    void close() {
+        waiting.forEach(each -> each.content.release());
+        waiting.clear();
+        atMostOnce = 0;
+    }
+}
