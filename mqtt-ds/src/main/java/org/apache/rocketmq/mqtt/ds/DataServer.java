@@ -77,7 +77,6 @@ import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
 import org.apache.rocketmq.mqtt.ds.internal.LightQueueRoom;
 import org.apache.rocketmq.mqtt.ds.internal.Network;
 import org.apache.rocketmq.mqtt.ds.peer.ArrivalExchange;
-import org.apache.rocketmq.mqtt.ds.peer.NoticeQueueReaders;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Source;
 import org.apache.rocketmq.mqtt.ds.read.MissedMessageSweep;
@@ -116,7 +115,6 @@ public final class DataServer implements AutoCloseable {
     private final LmqRetryStore retries;
     private final InterestedNodes interestedNodes;
     private final ArrivalExchange arrivals;
-    private final NoticeQueueReaders noticeQueues;
     private final MissedMessageSweep sweep;
     private volatile String startProblem = ""; // why the current step of the start is not done
     private @Nullable RepeatingTask refreshing;
@@ -233,7 +231,15 @@ public final class DataServer implements AutoCloseable {
                 host::nanos,
                 meters);
         subscribedQueues = new SubscribedQueues(
-                settings.forReading(), cluster, buckets, bursts, this::startReading, scheduler, meters);
+                gateways.nodes().self(),
+                !(gateways.peers() instanceof NoPeers),
+                settings.forReading(),
+                cluster,
+                buckets,
+                bursts,
+                this::startReading,
+                scheduler,
+                meters);
         health = new BrokerHealth(cluster, topics, host::nanos, meters);
         cluster.listen(subscribedQueues);
         cluster.listen(health);
@@ -255,7 +261,6 @@ public final class DataServer implements AutoCloseable {
                 settings.deliverFromMemory(),
                 scheduler,
                 meters);
-        noticeQueues = new NoticeQueueReaders(gateways.nodes(), settings.pullHold(), cluster, arrivals, scheduler);
         store = new LmqMessageStore(
                 sending,
                 cluster,
@@ -296,8 +301,8 @@ public final class DataServer implements AutoCloseable {
     }
 
     /** A method, since the store is created after the classes that call it. */
-    private CompletionStage<Void> storeNotices(String node, Payload notices) {
-        return store.storeNotices(node, notices);
+    private CompletionStage<Void> storeNotices(String node, String broker, Payload notices) {
+        return store.storeNotices(node, broker, notices);
     }
 
     /** A service that names a light queue creates it, too. */
@@ -334,7 +339,6 @@ public final class DataServer implements AutoCloseable {
             host.await(
                     backend.prepare().thenCompose(listed -> cluster.openTopics().refresh()), START_TIMEOUT);
             refreshing = scheduler.every(3 * refreshMillis, topics::refresh);
-            noticeQueues.start(settings.refreshInterval());
             routes.listen(interestedNodes);
             arrivals.start();
             routes.listen(arrivals);
@@ -566,7 +570,7 @@ public final class DataServer implements AutoCloseable {
         }
         buckets.close();
         sweep.close();
-        noticeQueues.close();
+        subscribedQueues.close();
         if (routeRequests != null) {
             CompletionStage<Void> unused = routeRequests.end();
         }

@@ -98,7 +98,7 @@ final class ArrivalExchangeTest {
     }
 
     @Test
-    void sendsNoticesThroughRocketMqWhenTheConnectionIsDown() throws Exception {
+    void deliversFromTheFeedWhenTheConnectionIsDown() throws Exception {
         long heardByC = c.heardFromPeers();
         try (Subscriber subscriber = b.subscribe(topic + "/cut")) {
             GATEWAYS.cluster().cut(a.name, b.name);

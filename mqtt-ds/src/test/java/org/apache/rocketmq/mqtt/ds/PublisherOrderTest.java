@@ -465,26 +465,6 @@ final class PublisherOrderTest {
     }
 
     @Test
-    void aMessageNamesTheEarlierOnesThatAnotherGatewayHasNotConfirmed_MQTT_4_6_0_5() throws Exception {
-        try (Subscriber first = b.subscribe(parent + "/1")) {
-            // The notice of message 1 goes to a gateway that does not answer, so b learns of it only from message 2.
-            a.routes.removeElsewhere(new TopicFilter(parent + "/1"), "b");
-            a.routes.addElsewhere(new TopicFilter(parent + "/1"), "mute");
-            GATEWAYS.cluster().join("mute");
-            GATEWAYS.cluster().cut("a", "mute");
-            try (Subscriber second = b.subscribe(parent + "/2")) {
-                done(publish(1));
-                done(publish(2));
-
-                awaitPayloads(second, List.of("2"));
-                await().atMost(20, SECONDS).until(() -> first.payloads().equals(List.of("1")));
-            }
-        } finally {
-            GATEWAYS.cluster().kill("mute");
-        }
-    }
-
-    @Test
     void keepsTheOrderWithoutReferencesBesideAGatewayOfAnEarlierRelease() throws Exception {
         GATEWAYS.cluster().join("earlier", Set.of());
         try (Subscriber subscriber = b.subscribe(parent + "/#")) {

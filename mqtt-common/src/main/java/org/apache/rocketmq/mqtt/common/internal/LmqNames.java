@@ -38,7 +38,8 @@ public final class LmqNames {
     private static final String DIRECT = PREFIX + "%p2p%";
     private static final String RETRY = PREFIX + "%retry%";
     private static final String DEAD = PREFIX + "~d%";
-    private static final String NODE = PREFIX + "~n%";
+    /** Begins the name of each feed. */
+    public static final String NODE = PREFIX + "~n%";
 
     /** Begins the name of each bucket. */
     public static final String BUCKET = PREFIX + "~s%";
@@ -76,7 +77,7 @@ public final class LmqNames {
         return ofOwner(DEAD, client.value());
     }
 
-    /** The queue through which other gateway nodes send notices if they have no connection to this node. */
+    /** The feed of a gateway: the messages for its subscribers, and notices that other gateways could not send it. */
     public static QueueName ofNodeQueue(String node) {
         return ofOwner(NODE, node);
     }

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.Lifetimes;
 import org.apache.rocketmq.mqtt.ds.broker.SendCalls.Content;
@@ -42,6 +43,7 @@ final class Tallies {
     /** A message with a late expiry keeps readers from skipping so many entries behind it. */
     private static final int MOST_BEHIND_LATEST_EXPIRY = 256;
 
+    private static final String FIRST_FEED = ',' + LmqNames.NODE;
     private static final int BYTES_PER_QUEUE = 512;
 
     private final LoadingCache<Key, Counter> counters;
@@ -92,7 +94,10 @@ final class Tallies {
 
     private static Map<String, Lifetimes> shortLifetimesOf(Content message) {
         String names = message.properties().get(MessageProperties.DISPATCH_LIST);
-        List<String> queues = names == null ? List.of() : List.of(names.split(",", MOST_QUEUES + 1));
+        int feeds = names == null ? -1 : names.indexOf(FIRST_FEED);
+        List<String> queues = names == null
+                ? List.of()
+                : List.of((feeds < 0 ? names : names.substring(0, feeds)).split(",", MOST_QUEUES + 1));
         return queues.isEmpty() || queues.size() > MOST_QUEUES
                 ? Map.of()
                 : new MessageCodec.Encoded(message.properties(), message.body()).shortLifetimes(queues);

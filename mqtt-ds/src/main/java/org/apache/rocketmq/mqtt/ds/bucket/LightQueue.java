@@ -15,7 +15,6 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
-import org.apache.rocketmq.mqtt.ds.broker.LogPositions;
 import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
@@ -84,18 +83,19 @@ public final class LightQueue {
         return buckets.hasBegun();
     }
 
-    /** Whether a held pull would wait at the bucket, and so also end for messages of other queues. */
-    public boolean expectsBucket() {
-        View known = view;
-        return buckets.hasBegun() && (known == null || known.merged.expectsBucket());
+    /** See {@link BrokerCalls#pull}. */
+    public CompletionStage<PullResponse> pull(long offset, int max) {
+        return ask(
+                () -> report(own, offset, calls.pull(own, PullFilter.ALL, offset, max, 0)),
+                PullResponse::max,
+                merged -> merged.pull(offset, max));
     }
 
-    /** See {@link BrokerCalls#pull}. */
-    public CompletionStage<PullResponse> pull(long offset, int max, long holdMillis) {
-        return ask(
-                () -> report(own, offset, calls.pull(own, PullFilter.ALL, offset, max, holdMillis)),
-                PullResponse::max,
-                merged -> merged.pull(offset, max, holdMillis));
+    /** Shows the listener an entry that follows the first one within some time. Does nothing once there are buckets. */
+    public CompletionStage<?> awaitSecondEntry(long holdMillis) {
+        return buckets.isUnused()
+                ? report(own, 1, calls.pull(own, PullFilter.ALL, 1, 1, holdMillis))
+                : CompletableFuture.completedStage(null);
     }
 
     /** Like {@link #pull}, in another way that knows no buckets. Finds no messages once a bucket may have entries. */
@@ -106,14 +106,6 @@ public final class LightQueue {
                 response -> Math.max(offset, response.max()),
                 merged -> CompletableFuture.completedStage(
                         new PullResponse(PullResponse.Outcome.NOTHING_MATCHED, List.of(), offset, offset, offset)));
-    }
-
-    /** See {@link BrokerCalls#logPositions}. They are unknown once a bucket may have entries, too. */
-    public CompletionStage<LogPositions> logPositions(long offset, int max) {
-        return ask(
-                () -> calls.logPositions(own, offset, max),
-                known -> Math.max(offset, known.end()),
-                merged -> CompletableFuture.completedStage(LogPositions.UNKNOWN));
     }
 
     /**
@@ -200,8 +192,8 @@ public final class LightQueue {
         }
 
         @Override
-        public CompletionStage<PullResponse> pull(long offset, int max, long holdMillis) {
-            return report(queue, offset, calls.pullLatest(queue, offset, max, holdMillis));
+        public CompletionStage<PullResponse> pull(long offset, int max) {
+            return report(queue, offset, calls.pullLatest(queue, offset, max, 0));
         }
 
         @Override

@@ -56,21 +56,20 @@ final class MergedQueue implements OffsetQueue {
 
         CompletionStage<Page> read(long offset, int max) {
             if (exists || offset > 0) {
-                return pull(offset, max, 0);
+                return pull(offset, max);
             }
-            return end().thenCompose(end -> end > 0
-                    ? pull(offset, max, 0)
-                    : CompletableFuture.completedStage(new Page(this, 0, List.of(), 0, 0)));
+            return end().thenCompose(end ->
+                    end > 0 ? pull(offset, max) : CompletableFuture.completedStage(new Page(this, 0, List.of(), 0, 0)));
         }
 
-        CompletionStage<Page> pull(long offset, int max, long holdMillis) {
-            return queue.pull(offset, max, holdMillis)
+        CompletionStage<Page> pull(long offset, int max) {
+            return queue.pull(offset, max)
                     .thenApply(pulled ->
                             new Page(this, pulled.firstFrom(offset), pulled.messages(), pulled.min(), pulled.max()));
         }
 
         CompletionStage<Long> placeOf(long offset) {
-            return pull(offset, 1, 0).thenApply(page -> {
+            return pull(offset, 1).thenApply(page -> {
                 if (page.first == offset && page.entries.isEmpty()) {
                     throw new GatewayException(Category.RETRY, queue + " has no entry at offset " + offset);
                 }
@@ -103,11 +102,6 @@ final class MergedQueue implements OffsetQueue {
         this.isWanted = isWanted;
     }
 
-    /** Whether a held pull would wait at the bucket. */
-    boolean expectsBucket() {
-        return likely() == bucket;
-    }
-
     private Part likely() {
         Part known = likely;
         return known != null ? known : own.exists ? own : bucket;
@@ -138,12 +132,11 @@ final class MergedQueue implements OffsetQueue {
         splits.reached(end, 0);
     }
 
-    /** A held pull waits only for the part that had the last wanted message. */
     @Override
-    public CompletionStage<PullResponse> pull(long offset, int max, long holdMillis) {
+    public CompletionStage<PullResponse> pull(long offset, int max) {
         Split known = splits.find(offset);
         if (known != null) {
-            return new Read(offset, known, max).start(holdMillis);
+            return new Read(offset, known, max).start();
         }
         Split earlierEnds = splits.ends();
         return own.end().thenCombine(bucket.end(), Split::new).thenCompose(end -> {
@@ -151,7 +144,7 @@ final class MergedQueue implements OffsetQueue {
             return left < offset
                     ? CompletableFuture.completedStage(shortenedTo(Math.max(0, left)))
                     : bisect(offset, Math.max(0, offset - end.bucket()), Math.min(offset, end.own()))
-                            .thenCompose(from -> new Read(offset, from, max).start(holdMillis));
+                            .thenCompose(from -> new Read(offset, from, max).start());
         });
     }
 
@@ -185,14 +178,8 @@ final class MergedQueue implements OffsetQueue {
             this.max = max;
         }
 
-        CompletionStage<PullResponse> start(long holdMillis) {
-            Part first = likely();
-            return read(first).thenCompose(this::complete).thenCompose(pulled -> {
-                if (holdMillis == 0 || pulled.outcome() != Outcome.NOTHING_NEW) {
-                    return CompletableFuture.completedStage(pulled);
-                }
-                return first.pull(offsetIn(first), max, holdMillis).thenCompose(this::complete);
-            });
+        CompletionStage<PullResponse> start() {
+            return read(likely()).thenCompose(this::complete);
         }
 
         private long offsetIn(Part part) {
@@ -221,7 +208,7 @@ final class MergedQueue implements OffsetQueue {
             }
             Split kept = new Split(inOwn.first, inBucket.first);
             if (!kept.equals(from)) {
-                return new Read(requested, kept, max).start(0);
+                return new Read(requested, kept, max).start();
             }
             long last = Math.min(earlier.lastPlace(), later.isAtEnd() ? Long.MAX_VALUE : later.lastPlace());
             return CompletableFuture.completedStage(

@@ -9,7 +9,7 @@ import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch.Found;
 interface OffsetQueue {
 
     /** May create the queue. */
-    CompletionStage<PullResponse> pull(long offset, int max, long holdMillis);
+    CompletionStage<PullResponse> pull(long offset, int max);
 
     /** The offset of the first message at or after a log position; the end of the queue if there is none. */
     CompletionStage<Found> locate(long position);

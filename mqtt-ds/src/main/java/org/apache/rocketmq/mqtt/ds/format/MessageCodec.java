@@ -258,7 +258,7 @@ public final class MessageCodec {
         return attempts == null ? 0 : (int) Math.max(0, numberIn(attempts, Integer.MAX_VALUE));
     }
 
-    /** The light queues that the producer named, with those in buckets and without the buckets themselves. */
+    /** The light queues that the producer named, with those in buckets, and without buckets and feeds. */
     public static Set<String> queueNames(MessageExt stored) {
         Set<String> names = new LinkedHashSet<>();
         addQueues(stored.getProperty(MessageProperties.DISPATCH_LIST), names);
@@ -269,12 +269,41 @@ public final class MessageCodec {
     }
 
     private static void addQueues(@Nullable String list, Set<String> names) {
-        if (list != null) {
-            for (String name : list.split(",", -1)) {
-                if (!name.isEmpty() && !name.startsWith(LmqNames.BUCKET)) {
-                    names.add(name);
-                }
+        for (String name : split(list)) {
+            if (isOfSubscribers(name)) {
+                names.add(name);
             }
+        }
+    }
+
+    private static boolean isOfSubscribers(String queue) {
+        return !queue.isEmpty() && !queue.startsWith(LmqNames.BUCKET) && !LmqNames.isOfNode(queue);
+    }
+
+    /** The valid ones of the {@link #queueNames}, with the message's offset in each; -1 for those in buckets. */
+    public static Map<QueueName, Long> queueOffsets(MessageExt stored) {
+        String[] names = split(stored.getProperty(MessageProperties.DISPATCH_LIST));
+        String[] offsets = split(stored.getProperty(MessageProperties.QUEUE_OFFSETS));
+        Map<QueueName, Long> queues = new LinkedHashMap<>(4);
+        for (int i = 0; i < names.length; i++) {
+            putQueue(queues, names[i], i < offsets.length ? numberIn(offsets[i], Long.MAX_VALUE) : -1);
+        }
+        if (isInBucket(stored)) {
+            for (String name : split(stored.getProperty(MessageProperties.IN_BUCKETS))) {
+                putQueue(queues, name, -1);
+            }
+        }
+        return queues;
+    }
+
+    private static String[] split(@Nullable String list) {
+        return list == null ? new String[0] : list.split(",", -1);
+    }
+
+    private static void putQueue(Map<QueueName, Long> queues, String name, long offset) {
+        QueueName queue = isOfSubscribers(name) ? queueName(name) : null;
+        if (queue != null) {
+            queues.put(queue, offset);
         }
     }
 

@@ -78,9 +78,6 @@ public final class MessageProperties {
     /** Marks a {@link Reference}: the number of its messages. */
     static final String REFERENCE_SIZE = "mqttReferenceSize";
 
-    /** Set by a gateway while it cannot reach another one: see {@link EarlierMessage}. */
-    public static final String EARLIER = "mqttEarlier";
-
     /** Set by gateways on entries of which a light queue may get a second copy: see {@link OnceKeys}. */
     static final String ONCE = "mqttOnce";
 

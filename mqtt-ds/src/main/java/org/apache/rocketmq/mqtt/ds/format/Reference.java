@@ -136,6 +136,12 @@ public record Reference(String id, List<Target> targets, Map<String, Long> queue
         return Long.bitCount(queues.getOrDefault(queue, 0L));
     }
 
+    /** The number of the last message that belongs to a light queue; that of the last of all if none does. */
+    public int lastNumberIn(String queue) {
+        long bits = queues.getOrDefault(queue, 0L) & (-1L >>> (MOST - targets.size()));
+        return bits == 0 ? targets.size() - 1 : MOST - 1 - Long.numberOfLeadingZeros(bits);
+    }
+
     /** The numbers of the messages that belong to a light queue. */
     public List<Integer> numbersIn(String queue) {
         List<Integer> numbers = new ArrayList<>();

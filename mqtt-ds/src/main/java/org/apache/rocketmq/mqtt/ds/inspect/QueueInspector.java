@@ -142,7 +142,7 @@ public record QueueInspector(Cluster cluster, BucketUse buckets) implements Stor
 
     /** Reads on if the broker returns fewer entries than it has, as it may where two queues are merged. */
     private CompletionStage<Counted> countIn(LightQueue queue, long offset, int most, long from, long end) {
-        return queue.pull(offset, most, 0).thenCompose(pulled -> {
+        return queue.pull(offset, most).thenCompose(pulled -> {
             Counted counted = countIn(queue, pulled.messages(), from, end);
             int left = most - counted.entries();
             return queue.mayHaveEntriesOfOthers() && counted.entries() > 0 && left > 0 && pulled.next() < pulled.max()
@@ -259,7 +259,7 @@ public record QueueInspector(Cluster cluster, BucketUse buckets) implements Stor
             Collections.reverse(found); // sorting by time keeps the order of messages from the same millisecond
             return CompletableFuture.completedStage(new Recent(found, isComplete));
         }
-        return queue.pull(from, (int) (end - from), 0).thenCompose(pulled -> {
+        return queue.pull(from, (int) (end - from)).thenCompose(pulled -> {
             CompletionStage<Void> added = CompletableFuture.completedStage(null);
             for (MessageExt stored : pulled.messages()) {
                 added = added.thenCombine(QueueEntries.read(cluster.calls(), queue, stored), (done, entries) -> {

@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.peer;
 
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -14,7 +12,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -36,9 +33,9 @@ import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.directory.InterestedNodes;
-import org.apache.rocketmq.mqtt.ds.format.EarlierMessage;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.apache.rocketmq.mqtt.ds.read.MissedMessageSweep;
+import org.apache.rocketmq.mqtt.ds.read.SubscribedQueues;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,11 +50,13 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
 
     /** Bytes of a message that is sent to other gateways: 8 KB of payload, with the topic and some properties. */
     private static final int MOST_SENT = 9_000;
+    /** In one message, whose properties share 32,767 bytes. Further gateways pull it from its queues. */
+    private static final int MOST_FEEDS = 32;
 
     private final Nodes nodes;
     private final Peers peers;
     private final InterestedNodes interested;
-    private final ArrivalListener own;
+    private final SubscribedQueues own;
     private final MissedMessageSweep sweep;
     private final Cluster cluster;
     private final Function<String, PeerOutbox> newOutbox;
@@ -67,24 +66,24 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
     private final RecentNotices recent = new RecentNotices();
     private final boolean isCluster; // whether there may be other nodes
     private final boolean takesMessages;
-    private volatile Set<String> livingPeers = Set.of();
+    private final String ownFeed;
+    /** With the names of their feeds. */
+    private volatile Map<String, String> livingPeers = Map.of();
 
-    /**
-     * @param store stores notices in the light queue of another gateway
-     * @param takesMessages whether other gateways may send messages, so that they need not be read from the broker
-     */
+    /** @param takesMessages whether other gateways may send messages, so that they need not be read from the broker */
     public ArrivalExchange(
             Nodes nodes,
             Peers peers,
             InterestedNodes interested,
-            ArrivalListener own,
+            SubscribedQueues own,
             MissedMessageSweep sweep,
             Cluster cluster,
-            BiFunction<String, Payload, CompletionStage<Void>> store,
+            NoticeStore store,
             boolean takesMessages,
             Scheduler scheduler,
             Meters meters) {
         this.nodes = nodes;
+        this.ownFeed = feedOf(nodes.self());
         this.peers = peers;
         this.isCluster = !(peers instanceof NoPeers);
         this.interested = interested;
@@ -101,6 +100,7 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
     }
 
     public void start() {
+        own.onStoredNotices(notices -> receive("feed", notices));
         peers.serve(Service.ARRIVALS, (node, request) -> {
             receive(node, request);
             return CompletableFuture.completedStage(Payload.EMPTY);
@@ -126,9 +126,9 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
         livingPeers = nodes.living().stream()
                 .map(Node::name)
                 .filter(name -> !name.equals(nodes.self()))
-                .collect(Collectors.toCollection(LinkedHashSet::new));
+                .collect(Collectors.toMap(name -> name, ArrivalExchange::feedOf, (one, same) -> one));
         outboxes.entrySet().removeIf(entry -> {
-            boolean isDead = !livingPeers.contains(entry.getKey());
+            boolean isDead = !livingPeers.containsKey(entry.getKey());
             if (isDead) {
                 entry.getValue().close(); // its clients read their queues when they reconnect
             }
@@ -141,19 +141,59 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
         own.onSend(queues, done);
     }
 
+    private static String feedOf(String node) {
+        return LmqNames.ofNodeQueue(node).value();
+    }
+
+    @Override
+    public Set<String> feedsOf(Collection<QueueName> queues) {
+        if (!nodes.allSupport(Feature.FLEETS)) {
+            return Set.of();
+        }
+        Set<String> feeds = new LinkedHashSet<>(4);
+        Map<String, String> living = livingPeers;
+        for (QueueName queue : queues) {
+            if (own.isSubscribed(queue)) {
+                feeds.add(ownFeed);
+            }
+            if (!living.isEmpty()) {
+                interested.of(queue, node -> {
+                    if (living.containsKey(node) && feeds.size() < MOST_FEEDS) {
+                        feeds.add(living.get(node));
+                    }
+                });
+            }
+        }
+        return feeds;
+    }
+
     @Override
     public void onArrival(QueueName queue, Broker broker, long position, @Nullable Content content, Source source) {
         own.onArrival(queue, broker, position, content, source);
-        if (isCluster) {
-            ArrivalNotice notice = new ArrivalNotice(queue, broker.name(), position);
-            ArrivalNotice sent = content != null && content.message().weight() <= MOST_SENT
-                    ? new ArrivalNotice(queue, broker.name(), position, content.message(), content.part())
-                    : notice;
-            // Before the routes are read: a peer that subscribes in between is notified twice, never not at all.
-            recent.add(notice, cluster.host().nanos());
-            if (!livingPeers.isEmpty()) {
-                interested.of(queue, node -> send(node, sent));
-            }
+        tellPeers(queue, broker, position, content, Set.of());
+    }
+
+    @Override
+    public void onStored(QueueName queue, Broker broker, long position, @Nullable Content content, Set<String> feeds) {
+        own.onArrival(queue, broker, position, content, Source.OWN, feeds.contains(ownFeed));
+        tellPeers(queue, broker, position, content, feeds);
+    }
+
+    private void tellPeers(
+            QueueName queue, Broker broker, long position, @Nullable Content content, Set<String> feeds) {
+        if (!isCluster) {
+            return;
+        }
+        ArrivalNotice notice = new ArrivalNotice(queue, broker.name(), position);
+        ArrivalNotice sent = content != null && content.message().weight() <= MOST_SENT
+                ? new ArrivalNotice(queue, broker.name(), position, content.message(), content.part(), false)
+                : notice;
+        // Before the routes are read: a peer that subscribes in between is notified twice, never not at all.
+        recent.add(notice, cluster.host().nanos());
+        Map<String, String> living = livingPeers;
+        if (!living.isEmpty()) {
+            interested.of(
+                    queue, node -> send(node, feeds.contains(living.getOrDefault(node, "")) ? sent.inFeed() : sent));
         }
     }
 
@@ -167,7 +207,7 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
         CompletionStage<Void> all = null;
         for (String node : readers) {
             PeerOutbox outbox = outboxes.get(node);
-            CompletionStage<Void> answered = outbox == null ? null : outbox.whenAnswered();
+            CompletionStage<Void> answered = outbox == null ? null : outbox.whenKnown();
             if (answered != null) {
                 all = all == null ? answered : all.thenCombine(answered, (one, other) -> null);
             }
@@ -176,40 +216,10 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
     }
 
     @Override
-    public List<EarlierMessage> unconfirmed(Collection<QueueName> queues) {
-        Set<String> unreachable = new HashSet<>(0);
-        outboxes.forEach((node, outbox) -> {
-            if (outbox.hasDelays()) {
-                unreachable.add(node);
-            }
-        });
-        return unreachable.isEmpty() ? List.of() : latestFor(unreachable, queues);
-    }
-
-    @Override
-    public List<EarlierMessage> latestForPeers(Collection<QueueName> queues) {
-        return latestFor(outboxes.keySet(), queues);
-    }
-
-    private List<EarlierMessage> latestFor(Set<String> nodes, Collection<QueueName> queues) {
-        List<EarlierMessage> messages = new ArrayList<>();
-        for (QueueName queue : queues) {
-            Set<String> readers = new HashSet<>();
-            interested.of(queue, readers::add);
-            if (!Collections.disjoint(readers, nodes)) {
-                recent.of(queue, cluster.host().nanos()).stream()
-                        .filter(notice -> notice.position() != UNKNOWN)
-                        .forEach(notice -> messages.add(new EarlierMessage(queue, notice.broker(), notice.position())));
-            }
-        }
-        return messages;
-    }
-
-    @Override
     public boolean isReadByPeer(QueueName queue) {
         Set<String> readers = new HashSet<>();
         interested.of(queue, readers::add);
-        return !Collections.disjoint(readers, livingPeers);
+        return !Collections.disjoint(readers, livingPeers.keySet());
     }
 
     @Override
@@ -220,7 +230,7 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
     private void send(String node, ArrivalNotice notice) {
         PeerOutbox outbox = outboxes.get(node);
         if (outbox == null) {
-            if (!livingPeers.contains(node)) {
+            if (!livingPeers.containsKey(node)) {
                 return; // the routes still name a dead node
             }
             outbox = outboxes.computeIfAbsent(node, newOutbox);
@@ -254,12 +264,8 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
         }
     }
 
-    void countInvalid() {
-        invalid.increment();
-    }
-
     /** Announces the arrivals that a peer sent, over its link or through RocketMQ. */
-    void receive(String from, Payload notices) {
+    private void receive(String from, Payload notices) {
         receive(from, () -> new MessageNotices(0, ArrivalNotice.decode(notices)));
     }
 
@@ -297,7 +303,8 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
             broker.acknowledgedAt(position); // clients that connect again start behind it
         }
         Content content = notice.message() == null ? null : new Content(notice.message(), stream, notice.part());
-        own.onArrival(notice.queue(), broker, isComparable ? position : UNKNOWN, content, Source.PEER);
+        own.onArrival(
+                notice.queue(), broker, isComparable ? position : UNKNOWN, content, Source.PEER, notice.isInFeed());
     }
 
     /** Holds back notices of an unknown log generation until the broker's state was read. Thread-safe. */

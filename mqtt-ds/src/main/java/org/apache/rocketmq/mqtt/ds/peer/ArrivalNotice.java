@@ -20,15 +20,19 @@ import org.jspecify.annotations.Nullable;
  * Tells another gateway of a message in a light queue, at a log position or {@link ArrivalListener#UNKNOWN}.
  *
  * @param message null if the gateway must read the message from the broker
+ * @param isInFeed whether the message names the feed of that gateway
  */
 record ArrivalNotice(
         QueueName queue,
         String broker,
         long position,
         @Nullable Message message,
-        Part part) {
+        Part part,
+        boolean isInFeed) {
 
     private static final byte VERSION = 1;
+    /** Only for gateways that read a feed. */
+    private static final byte VERSION_WITH_FEEDS = 2;
 
     // No queue has these names, so gateways of earlier releases ignore notices with them.
 
@@ -39,7 +43,7 @@ record ArrivalNotice(
     static final QueueName SOME_FORGOTTEN = new QueueName("~forgotten");
 
     ArrivalNotice(QueueName queue, String broker, long position, @Nullable Message message) {
-        this(queue, broker, position, message, Part.WHOLE);
+        this(queue, broker, position, message, Part.WHOLE, false);
     }
 
     ArrivalNotice(QueueName queue, String broker, long position) {
@@ -52,7 +56,11 @@ record ArrivalNotice(
     }
 
     ArrivalNotice withoutMessage() {
-        return message == null ? this : new ArrivalNotice(queue, broker, position);
+        return message == null ? this : new ArrivalNotice(queue, broker, position, null, Part.WHOLE, isInFeed);
+    }
+
+    ArrivalNotice inFeed() {
+        return new ArrivalNotice(queue, broker, position, message, part, true);
     }
 
     /** Bytes of the message. */
@@ -61,7 +69,7 @@ record ArrivalNotice(
     }
 
     Key key() {
-        return new Key(queue, broker, position != ArrivalListener.UNKNOWN, message == null ? -1 : position);
+        return new Key(queue, broker, position != ArrivalListener.UNKNOWN, isInFeed, message == null ? -1 : position);
     }
 
     /** Combines two notices with the same key. */
@@ -73,7 +81,8 @@ record ArrivalNotice(
      * Notices with the same key are merged. Messages without a position may not be stored, so they stay apart. A notice
      * with a message has its position as part of the key.
      */
-    record Key(QueueName queue, String broker, boolean hasPosition, long messageAt) implements Comparable<Key> {
+    record Key(QueueName queue, String broker, boolean hasPosition, boolean isInFeed, long messageAt)
+            implements Comparable<Key> {
 
         /** Keeps hash maps fast when clients choose names with equal hash codes. */
         @Override
@@ -81,18 +90,20 @@ record ArrivalNotice(
             int byQueue = queue.compareTo(other.queue);
             int byBroker = byQueue != 0 ? byQueue : broker.compareTo(other.broker);
             int byKind = byBroker != 0 ? byBroker : Boolean.compare(hasPosition, other.hasPosition);
-            return byKind != 0 ? byKind : Long.compare(messageAt, other.messageAt);
+            int byFeed = byKind != 0 ? byKind : Boolean.compare(isInFeed, other.isInFeed);
+            return byFeed != 0 ? byFeed : Long.compare(messageAt, other.messageAt);
         }
     }
 
     /**
      * Leaves out the messages. Binary format: version (1 byte), number of brokers (2); per broker its name and number
-     * of notices (4); per notice the queue's name and the position (8). A name is its length (2 bytes) and its UTF-8
-     * bytes.
+     * of notices (4); per notice the queue's name and the position (8), and in version 2 whether it is in the feed
+     * (1). A name is its length (2 bytes) and its UTF-8 bytes.
      */
     static Payload encode(Collection<ArrivalNotice> notices) {
         Map<String, List<ArrivalNotice>> byBroker = new LinkedHashMap<>(4);
-        int length = 3;
+        boolean hasFeeds = notices.stream().anyMatch(ArrivalNotice::isInFeed);
+        int length = 3 + (hasFeeds ? notices.size() : 0);
         for (ArrivalNotice notice : notices) {
             byBroker.computeIfAbsent(notice.broker(), name -> new ArrayList<>()).add(notice);
             length += 2 + notice.queue().value().length() + Long.BYTES; // queue names are ASCII
@@ -101,13 +112,16 @@ record ArrivalNotice(
             length += 2 + bytes(broker).length + Integer.BYTES;
         }
         ByteBuffer buffer = ByteBuffer.allocate(length);
-        buffer.put(VERSION).putShort((short) byBroker.size());
+        buffer.put(hasFeeds ? VERSION_WITH_FEEDS : VERSION).putShort((short) byBroker.size());
         byBroker.forEach((broker, ofBroker) -> {
             putName(buffer, broker);
             buffer.putInt(ofBroker.size());
             ofBroker.forEach(notice -> {
                 putName(buffer, notice.queue().value());
                 buffer.putLong(notice.position());
+                if (hasFeeds) {
+                    buffer.put((byte) (notice.isInFeed() ? 1 : 0));
+                }
             });
         });
         return Payload.of(buffer.array());
@@ -118,14 +132,15 @@ record ArrivalNotice(
         ByteBuffer buffer = ByteBuffer.wrap(payload.bytes());
         try {
             byte version = buffer.get();
-            if (version != VERSION) {
-                throw new IllegalArgumentException("version: " + version + " (expected: " + VERSION + ")");
+            if (version != VERSION && version != VERSION_WITH_FEEDS) {
+                throw new IllegalArgumentException("version: " + version + " (expected: 1 or 2)");
             }
             List<ArrivalNotice> notices = new ArrayList<>();
             for (int brokers = Short.toUnsignedInt(buffer.getShort()); brokers > 0; brokers--) {
                 String broker = name(buffer);
                 for (int count = buffer.getInt(); count > 0; count--) {
-                    notices.add(new ArrivalNotice(new QueueName(name(buffer)), broker, buffer.getLong()));
+                    ArrivalNotice notice = new ArrivalNotice(new QueueName(name(buffer)), broker, buffer.getLong());
+                    notices.add(version == VERSION_WITH_FEEDS && buffer.get() != 0 ? notice.inFeed() : notice);
                 }
             }
             return notices;

@@ -36,6 +36,8 @@ record MessageNotices(long stream, List<ArrivalNotice> notices) {
     private static final byte SAME_MESSAGE = 2;
     /** The {@link Part} of a message in its burst (3 bytes), and then one of the above. Only for gateways that read references. */
     private static final byte PART = 3;
+    /** The message is in the feed; then one of the above. Only for gateways that read a feed. */
+    private static final byte IN_FEED = 4;
 
     /**
      * Binary format: version (1 byte), stream (8), number of notices (4); per notice the names of queue and broker, the
@@ -55,6 +57,9 @@ record MessageNotices(long stream, List<ArrivalNotice> notices) {
                 out.writeUTF(notice.broker());
                 out.writeLong(notice.position());
                 Message message = notice.message();
+                if (notice.isInFeed()) {
+                    out.writeByte(IN_FEED);
+                }
                 if (!notice.part().isWhole()) {
                     out.writeByte(PART);
                     out.writeByte(notice.part().number());
@@ -104,12 +109,14 @@ record MessageNotices(long stream, List<ArrivalNotice> notices) {
                 String broker = in.readUTF();
                 long position = in.readLong();
                 int kind = in.readByte();
+                boolean isInFeed = kind == IN_FEED;
+                kind = isInFeed ? in.readByte() : kind;
                 Part part = kind == PART
                         ? new Part(in.readUnsignedByte(), in.readUnsignedByte(), in.readUnsignedByte())
                         : Part.WHOLE;
                 kind = kind == PART ? in.readByte() : kind;
                 last = kind == MESSAGE ? message(in) : last;
-                notices.add(new ArrivalNotice(queue, broker, position, kind == NOTHING ? null : last, part));
+                notices.add(new ArrivalNotice(queue, broker, position, kind == NOTHING ? null : last, part, isInFeed));
             }
             return new MessageNotices(stream, notices);
         } catch (IOException e) {

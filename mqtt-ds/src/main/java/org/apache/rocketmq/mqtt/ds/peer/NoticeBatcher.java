@@ -38,11 +38,10 @@ final class NoticeBatcher {
     /** Notices that were put into requests so far. */
     private long taken;
 
-    private boolean lastFailed;
     private boolean requesting;
     private boolean closed;
 
-    /** @param fallback takes the notices of failed requests, and those above the limit */
+    /** @param fallback takes the notices of a failed request and those behind it, and those above the limit */
     NoticeBatcher(
             Function<MessageNotices, CompletionStage<?>> request, Consumer<ArrivalNotice> fallback, long firstStream) {
         this.stream = firstStream;
@@ -88,9 +87,9 @@ final class NoticeBatcher {
         }
     }
 
-    /** Completes when the notices so far are answered or have failed. Null if there are none, or the last request failed. */
+    /** Completes when the notices so far are answered, or given to the fallback. Null if there are none. */
     synchronized @Nullable CompletionStage<Void> whenAnswered() {
-        if (!requesting || lastFailed) {
+        if (!requesting) {
             return null;
         }
         long notices = taken + waiting.size();
@@ -108,17 +107,15 @@ final class NoticeBatcher {
                 .thenCompose(each -> request.apply(each).<Void>thenApply(done -> null)) // handles exceptions, too
                 .whenComplete((done, fault) -> {
                     if (fault != null) {
-                        beginStream();
                         batch.notices().forEach(fallback);
+                        takeAfterFailure().forEach(fallback);
                     }
                     @Nullable MessageNotices next;
                     List<CompletableFuture<Void>> ended = new ArrayList<>(2);
                     synchronized (this) {
-                        lastFailed = fault != null;
                         long answered = taken;
                         next = takeBatch();
-                        while (!waiters.isEmpty()
-                                && (lastFailed || next == null || waiters.getFirst().notices <= answered)) {
+                        while (!waiters.isEmpty() && (next == null || waiters.getFirst().notices <= answered)) {
                             ended.add(waiters.removeFirst().answered);
                         }
                     }
@@ -127,6 +124,15 @@ final class NoticeBatcher {
                         send(next);
                     }
                 });
+    }
+
+    private synchronized List<ArrivalNotice> takeAfterFailure() {
+        List<ArrivalNotice> all = List.copyOf(waiting.values());
+        stream++;
+        taken += all.size();
+        waiting.clear();
+        waitingBytes = 0;
+        return all;
     }
 
     /** Null if no notice waits. */

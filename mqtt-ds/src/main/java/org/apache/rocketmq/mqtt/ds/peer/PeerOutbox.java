@@ -2,13 +2,17 @@
 package org.apache.rocketmq.mqtt.ds.peer;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiFunction;
 import java.util.random.RandomGenerator;
+import org.apache.rocketmq.mqtt.common.internal.Backoff;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Peers;
@@ -16,24 +20,24 @@ import org.apache.rocketmq.mqtt.common.port.Peers.Service;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends notices to one gateway while it lives: over the link, with messages unless its version is older, or through a
- * light queue that it reads. Thread-safe.
+ * Sends notices to one gateway while it lives: over the link, with messages unless its version is older. If the link
+ * fails, the notices of messages that are not in its feed are stored there. Thread-safe.
  */
 final class PeerOutbox {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerOutbox.class);
     private static final long PAUSE_MILLIS = 500;
-    private static final long FIRST_ASK_PAUSE_MILLIS = 250;
-    private static final long LONGEST_ASK_PAUSE_MILLIS = 10_000;
+    private static final Backoff ASK_PAUSES = new Backoff(250, 10_000);
 
     private final String node;
     private final Peers peers;
-    private final BiFunction<String, Payload, CompletionStage<Void>> store;
+    private final NoticeStore store;
     private final Scheduler scheduler;
     private final SentNotices sent;
     private final NoticeBatcher link;
@@ -43,8 +47,12 @@ final class PeerOutbox {
     private volatile boolean takesMessages;
     private volatile boolean closed;
 
-    /** Whether notices have gone through the light queue since the link last answered. */
-    private volatile boolean hasDelays;
+    /** From a failed request until the gateway answers again, so that publishers do not wait for it a second time. */
+    private volatile boolean isLinkFailing;
+    /** Counts the notices of messages that are not in the gateway's feed. */
+    private final AtomicLong unfed = new AtomicLong();
+    /** So many of them are confirmed or stored. */
+    private final AtomicLong known = new AtomicLong();
 
     /** Counters for all nodes. */
     record SentNotices(Meters.Counter requests, Meters.Counter byLink, Meters.Counter byTopic, Meters.Counter dropped) {
@@ -61,7 +69,7 @@ final class PeerOutbox {
     PeerOutbox(
             String node,
             Peers peers,
-            BiFunction<String, Payload, CompletionStage<Void>> store,
+            NoticeStore store,
             Scheduler scheduler,
             SentNotices sent,
             RandomGenerator random) {
@@ -77,56 +85,70 @@ final class PeerOutbox {
                     hasDropped.set(true);
                 },
                 random.nextLong());
-        this.link = new NoticeBatcher(this::sendOverLink, this::sendThroughQueue, random.nextLong());
+        this.link = new NoticeBatcher(this::sendOverLink, this::sendThroughFeed, random.nextLong());
         linked();
     }
 
     /** The gateway may have another version than before: asks whether it takes messages. */
     void linked() {
         takesMessages = false;
-        ask(links.incrementAndGet(), FIRST_ASK_PAUSE_MILLIS);
+        isLinkFailing = false;
+        ask(Service.MESSAGES, Payload.EMPTY, () -> takesMessages = true, links.incrementAndGet(), 0);
     }
 
-    /** Repeats the question: the gateway may still be starting. */
-    private void ask(long ofLink, long pauseMillis) {
+    /** Repeats a question until it is answered, or there is another link. The gateway may still be starting. */
+    private void ask(Service service, Payload request, Runnable onAnswer, long ofLink, int failures) {
         if (closed || links.get() != ofLink) {
             return;
         }
-        CompletionStage<Payload> unused = peers.ask(node, Service.MESSAGES, Payload.EMPTY)
-                .whenComplete((answer, fault) -> {
-                    if (fault == null) {
-                        takesMessages = true;
-                    } else {
-                        long next = Math.min(2 * pauseMillis, LONGEST_ASK_PAUSE_MILLIS);
-                        scheduler.after(pauseMillis, () -> ask(ofLink, next));
-                    }
-                });
+        CompletionStage<Payload> unused = peers.ask(node, service, request).whenComplete((answer, fault) -> {
+            if (fault == null) {
+                onAnswer.run();
+            } else {
+                scheduler.after(
+                        ASK_PAUSES.pauseMillis(failures), () -> ask(service, request, onAnswer, ofLink, failures + 1));
+            }
+        });
     }
 
     void offer(ArrivalNotice notice) {
-        if (peers.isLinked(node)) {
+        if (peers.isLinked(node) && !isLinkFailing) {
             link.offer(takesMessages ? notice : notice.withoutMessage());
         } else {
             link.beginStream();
-            sendThroughQueue(notice);
+            sendThroughFeed(notice);
+        }
+        if (!notice.isInFeed()) {
+            unfed.incrementAndGet();
         }
     }
 
-    /** See {@link NoticeBatcher#whenAnswered}. Notices that go through RocketMQ are not waited for. */
+    /** See {@link ArrivalListener#whenKnownToPeers}. */
     @Nullable
-    CompletionStage<Void> whenAnswered() {
-        return link.whenAnswered();
-    }
-
-    /** Whether the latest notices may not have reached the gateway, although no publisher waits for them. */
-    boolean hasDelays() {
-        return hasDelays;
+    CompletionStage<Void> whenKnown() {
+        long notices = unfed.get();
+        if (notices == known.get()) {
+            return null;
+        }
+        CompletionStage<Void> answered = link.whenAnswered();
+        CompletionStage<Void> stored = answered == null
+                ? topic.whenAnswered()
+                : answered.thenCompose(done ->
+                        Objects.requireNonNullElse(topic.whenAnswered(), CompletableFuture.completedStage(null)));
+        if (stored == null) {
+            known.accumulateAndGet(notices, Math::max);
+            return null;
+        }
+        return stored.thenRun(() -> known.accumulateAndGet(notices, Math::max));
     }
 
     /** Takes longer, so that later notices over the link could overtake this one: they need a new stream. */
-    private void sendThroughQueue(ArrivalNotice notice) {
-        hasDelays = true;
-        topic.offer(notice.withoutMessage());
+    private void sendThroughFeed(ArrivalNotice notice) {
+        if (notice.isInFeed()) {
+            sent.byTopic().increment();
+        } else {
+            topic.offer(notice.withoutMessage());
+        }
     }
 
     private CompletionStage<Payload> sendOverLink(MessageNotices batch) {
@@ -136,7 +158,6 @@ final class PeerOutbox {
                 : peers.ask(node, Service.ARRIVALS, ArrivalNotice.encode(batch.notices()));
         return answered.whenComplete((answer, fault) -> {
             if (fault == null) {
-                hasDelays = false;
                 sent.byLink().add(batch.notices().size());
             } else {
                 LOG.debug(
@@ -144,28 +165,37 @@ final class PeerOutbox {
                         node,
                         batch.notices().size(),
                         fault.toString());
+                isLinkFailing = true;
+                ask(Service.ARRIVALS, ArrivalNotice.encode(List.of()), () -> isLinkFailing = false, links.get(), 0);
             }
         });
     }
 
     private CompletionStage<Void> store(List<ArrivalNotice> notices) {
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        List<ArrivalNotice> all = new ArrayList<>(notices);
-        if (hasDropped.getAndSet(false)) { // notices are dropped while others wait, so a batch follows
-            all.add(notices.get(0).asLost(ArrivalNotice.SOME_DROPPED));
-        }
-        attempt(notices.size(), ArrivalNotice.encode(all), done);
-        return done;
+        Map<String, List<ArrivalNotice>> byBroker = new LinkedHashMap<>();
+        notices.forEach(each -> byBroker.computeIfAbsent(each.broker(), first -> new ArrayList<>())
+                .add(each));
+        List<CompletionStage<Void>> stores = new ArrayList<>();
+        byBroker.forEach((broker, own) -> {
+            int count = own.size();
+            if (hasDropped.getAndSet(false)) { // notices are dropped while others wait, so a batch follows
+                own.add(own.get(0).asLost(ArrivalNotice.SOME_DROPPED));
+            }
+            CompletableFuture<Void> done = new CompletableFuture<>();
+            attempt(broker, count, ArrivalNotice.encode(own), done);
+            stores.add(done);
+        });
+        return Stages.all(stores);
     }
 
     /** Retries as long as the node lives. Meanwhile the next batch grows up to its limit. */
-    private void attempt(int count, Payload notices, CompletableFuture<Void> done) {
+    private void attempt(String broker, int count, Payload notices, CompletableFuture<Void> done) {
         if (closed) {
             done.complete(null);
             return;
         }
         CompletionStage<Void> unused = CompletableFuture.completedFuture(notices)
-                .thenCompose(each -> store.apply(node, each)) // in a stage, to retry after exceptions, too
+                .thenCompose(each -> store.store(node, broker, each)) // in a stage, to retry after exceptions, too
                 .whenComplete((stored, fault) -> {
                     GatewayException cause = fault == null ? null : GatewayException.of(fault);
                     if (cause == null) {
@@ -173,7 +203,7 @@ final class PeerOutbox {
                         done.complete(null);
                     } else if (cause.category() == Category.RETRY) {
                         LOG.debug("node={} notices={} not stored yet: {}", node, count, cause.toString());
-                        scheduler.after(PAUSE_MILLIS, () -> attempt(count, notices, done));
+                        scheduler.after(PAUSE_MILLIS, () -> attempt(broker, count, notices, done));
                     } else {
                         LOG.error("node={} notices={} cannot be stored", node, count, cause);
                         done.completeExceptionally(cause);

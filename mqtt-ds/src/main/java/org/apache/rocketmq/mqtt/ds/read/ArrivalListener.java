@@ -2,12 +2,11 @@
 package org.apache.rocketmq.mqtt.ds.read;
 
 import java.util.Collection;
-import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
-import org.apache.rocketmq.mqtt.ds.format.EarlierMessage;
 import org.jspecify.annotations.Nullable;
 
 /** Is told that a message arrived in a light queue; the broker may not have indexed it yet. Must not block. */
@@ -27,25 +26,29 @@ public interface ArrivalListener {
         onArrival(queue, broker, position, null, source);
     }
 
+    /**
+     * Like {@link #onArrival}, for a message that this gateway has stored.
+     *
+     * @param feeds that the message names
+     */
+    default void onStored(QueueName queue, Broker broker, long position, @Nullable Content content, Set<String> feeds) {
+        onArrival(queue, broker, position, content, Source.OWN);
+    }
+
+    /** The feeds that a message for some queues has to name: those of the gateways with connected subscribers. */
+    default Set<String> feedsOf(Collection<QueueName> queues) {
+        return Set.of();
+    }
+
     /** This gateway begins to store a message. Its arrivals are told before {@code done} completes. */
     default void onSend(Collection<QueueName> queues, CompletionStage<?> done) {}
 
     /**
-     * Completes when the other gateways that read one of the queues have handled the arrivals so far, or are not likely to answer; never fails. Null
-     * if there is nothing to wait for.
+     * Completes when the other gateways that read one of the queues will learn of the arrivals so far before any later
+     * message: from their feeds, or from notices that they have confirmed. Never fails. Null if that holds already.
      */
     default @Nullable CompletionStage<Void> whenKnownToPeers(Collection<QueueName> queues) {
         return null;
-    }
-
-    /** The latest message in those of the queues that a gateway reads which does not answer. */
-    default List<EarlierMessage> unconfirmed(Collection<QueueName> queues) {
-        return List.of();
-    }
-
-    /** The latest message in those of the queues that any other gateway reads. */
-    default List<EarlierMessage> latestForPeers(Collection<QueueName> queues) {
-        return List.of();
     }
 
     /** Whether another gateway has subscribers of a queue. */

@@ -32,7 +32,7 @@ record CatchUpReader(QueueReader reader, LmqMeters meters, Runnable onNewGenerat
         meters.catchUpPulls.increment();
         long startNanos = host.nanos();
         return inOneGeneration(
-                        start, () -> reader.queue().broker().backlogReads().run(() -> reader.read(offset, max, 0)))
+                        start, () -> reader.queue().broker().backlogReads().run(() -> reader.read(offset, max)))
                 .thenApply(result -> {
                     meters.catchUpLatency.recordNanos(host.nanos() - startNanos);
                     if (!result.messages().isEmpty()) {

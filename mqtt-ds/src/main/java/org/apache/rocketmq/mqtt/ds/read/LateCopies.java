@@ -82,14 +82,6 @@ final class LateCopies {
                 });
     }
 
-    /** A reader has got these entries from memory, which has only messages that were sent once. */
-    void pass(LightQueue queue, long first, int entries) {
-        Range known = ranges.isEmpty() ? null : ranges.remove(End.at(queue, first));
-        if (known != null) {
-            ranges.put(End.at(queue, first + entries), known);
-        }
-    }
-
     /** Extends a range back to a log position, but not below an offset. In a quiet queue, one entry is enough. */
     private static CompletionStage<Void> readBack(LightQueue queue, Range range, long since, long lowest, int count) {
         if (range.firstPosition <= since || range.firstOffset <= lowest || range.keys.size() >= MOST_MESSAGES) {
@@ -103,7 +95,7 @@ final class LateCopies {
     }
 
     private static CompletionStage<Void> read(LightQueue queue, Range into, long from, long to) {
-        return queue.pull(from, (int) (to - from), 0).thenCompose(response -> {
+        return queue.pull(from, (int) (to - from)).thenCompose(response -> {
             long offset = response.firstFrom(from);
             for (MessageExt entry : response.messages()) {
                 if (offset++ < to) {

@@ -70,6 +70,7 @@ public final class MissedMessageSweep implements AutoCloseable {
         tasks = List.of(
                 scheduler.every(everyMillis, this::startRegularRound),
                 scheduler.every(LEASE_MILLIS, () -> onLease(nodes.isLeaseSure())));
+        queues.onGapInFeed(this::checkAll);
         peers.onLink(node -> checkAll());
         nodes.listen(() -> scheduler.after(0, () -> onNodes(nodes.living())));
     }

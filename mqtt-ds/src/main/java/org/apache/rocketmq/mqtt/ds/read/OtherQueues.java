@@ -8,15 +8,13 @@ import java.util.function.IntPredicate;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
-import org.apache.rocketmq.mqtt.ds.format.EarlierMessage;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Learns of messages that the reader of another queue has found. A pull can be faster than the announcement. A session must
- * not get later messages of one queue before it knows that its other queues have this entry, too, or an {@link
- * EarlierMessage}. Any thread.
+ * not get later messages of one queue before it knows that its other queues have this entry, too. Any thread.
  */
 @FunctionalInterface
 interface OtherQueues {
@@ -32,11 +30,6 @@ interface OtherQueues {
         Map<String, Long> latest = new HashMap<>();
         for (int i = 0; i < entries.size(); i++) {
             MessageExt entry = entries.get(i);
-            for (EarlierMessage earlier : EarlierMessage.namedBy(entry)) {
-                if (earlier.broker().equals(broker.name()) && !broker.isOfEarlierGeneration(earlier.position())) {
-                    latest.merge(earlier.queue().value(), earlier.position(), Math::max);
-                }
-            }
             if (isUnannounced.test(i)) {
                 long position = broker.positionOf(Reference.lastOffsetOf(entry));
                 MessageCodec.indexedQueues(entry).forEach(name -> latest.merge(name, position, Math::max));

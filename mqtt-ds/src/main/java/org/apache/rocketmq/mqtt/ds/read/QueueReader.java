@@ -70,13 +70,21 @@ record QueueReader(BrokerCalls calls, LightQueue queue, LmqMeters meters, Recent
     }
 
     /** @param max messages, including those that references name; the first entry may name more */
-    CompletionStage<ReadResult> read(long offset, int max, long holdMillis) {
-        return pull(offset, max, holdMillis).thenCompose(response -> decode(response, offset, max, Map::of));
+    CompletionStage<ReadResult> read(long offset, int max) {
+        return pull(offset, max).thenCompose(response -> decode(response, offset, max, Map::of));
     }
 
     /** The first step of {@link #read}. */
-    CompletionStage<PullResponse> pull(long offset, int max, long holdMillis) {
-        return queue.pull(offset, max, holdMillis);
+    CompletionStage<PullResponse> pull(long offset, int max) {
+        return queue.pull(offset, max);
+    }
+
+    /** A consumer may give up the only message of the queue, which then needs one of the {@link OffsetFillers}. */
+    void watchForDeadLetter(long holdMillis) {
+        queue.awaitSecondEntry(holdMillis).exceptionally(fault -> {
+            LOG.debug("queue={} is not watched for a dead letter: {}", queue, fault.toString());
+            return null;
+        });
     }
 
     /** Like {@link #pull}; see {@link SharedEntries#pull}. */
@@ -261,7 +269,7 @@ record QueueReader(BrokerCalls calls, LightQueue queue, LmqMeters meters, Recent
 
     /** The log position of an entry that the master has shown; empty if it has expired. */
     CompletionStage<OptionalLong> positionAt(long offset) {
-        return queue.broker().offsetSearches().run(() -> pull(offset, 1, 0)).thenApply(response -> {
+        return queue.broker().offsetSearches().run(() -> pull(offset, 1)).thenApply(response -> {
             if (!response.messages().isEmpty()) {
                 return OptionalLong.of(queue.broker()
                         .positionOf(Reference.lastOffsetOf(response.messages().get(0))));
@@ -275,7 +283,7 @@ record QueueReader(BrokerCalls calls, LightQueue queue, LmqMeters meters, Recent
 
     /** How many entries have expired from an offset on, which is before the end. */
     CompletionStage<Long> expiredFrom(long offset) {
-        return queue.broker().offsetSearches().run(() -> pull(offset, 1, 0)).thenApply(response -> {
+        return queue.broker().offsetSearches().run(() -> pull(offset, 1)).thenApply(response -> {
             long firstKept = response.firstFrom(response.min());
             return Math.max(0, Math.min(firstKept, response.max()) - offset);
         });

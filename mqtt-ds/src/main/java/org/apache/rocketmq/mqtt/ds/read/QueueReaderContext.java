@@ -2,20 +2,28 @@
 package org.apache.rocketmq.mqtt.ds.read;
 
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
 
-/** Shared by all queue readers of a node. {@code refresh} asks a broker where its commit log ends. */
+/**
+ * Shared by all queue readers of a node.
+ *
+ * @param refresh asks a broker where its commit log ends
+ * @param feedReaches see {@link Feed#reach}
+ */
 record QueueReaderContext(
         Scheduler scheduler,
         EventLoops loops,
         long holdMillis,
         QueueWindow.Memory memory,
+        QuietWindows quietWindows,
         LmqMeters meters,
         Function<Broker, CompletionStage<?>> refresh,
+        BiFunction<Broker, Long, CompletionStage<Void>> feedReaches,
         OtherQueues otherQueues,
         SharedEntries sharedEntries,
         Host host) {}

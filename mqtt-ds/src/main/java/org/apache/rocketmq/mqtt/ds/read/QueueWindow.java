@@ -35,6 +35,7 @@ final class QueueWindow {
     private final UnreadMessages unread;
     private long weight;
     private long announcedWeight;
+    private int ticksLeft;
     private boolean closed;
 
     /** The log position after the last message that is before the window. */
@@ -151,9 +152,15 @@ final class QueueWindow {
         return unread.contents();
     }
 
-    /** See {@link UnreadMessages#entriesAt}. */
-    synchronized List<StoredMessage> announcedEntries(long offset, List<Long> starts) {
-        return unread.entriesAt(offset, starts);
+    /** Whether subscribers can get the message at a log position before it is read. */
+    boolean hasEarly(long position) {
+        MessageWindow early = messages.early();
+        for (long number = early.first(); number < early.end(); number++) {
+            if (early.get(number).commitLogOffset() == position) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Forgets the announced messages: they do not appear in the queue. */
@@ -178,6 +185,9 @@ final class QueueWindow {
     }
 
     private synchronized void add(List<StoredMessage> added) {
+        if (closed) {
+            return;
+        }
         for (StoredMessage entry : added) {
             if (entry.isDeliverable()) {
                 note(entry.message(), entry.commitLogOffset());
@@ -217,6 +227,21 @@ final class QueueWindow {
 
     synchronized void clear() {
         skipTo(end());
+    }
+
+    /** Returns whether the window is new to the {@link QuietWindows}. */
+    synchronized boolean keepFor(int ticks) {
+        boolean isNew = ticksLeft == 0;
+        ticksLeft = Math.max(ticksLeft, ticks);
+        return isNew;
+    }
+
+    /** Counts a tick of the {@link QuietWindows}. */
+    synchronized boolean clearIfDue() {
+        if (--ticksLeft == 0) {
+            clear();
+        }
+        return ticksLeft == 0;
     }
 
     synchronized void close() {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.read;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -9,6 +10,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.model.MessageWindow;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -20,7 +23,7 @@ import org.apache.rocketmq.mqtt.common.port.SharedQueue;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue.Slice;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
-import org.apache.rocketmq.mqtt.ds.broker.LogPositions;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch.Found;
 import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
@@ -31,34 +34,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads one light queue at one broker for all its subscribers on this node, from an arrival until a held pull returns
- * nothing. One thread at a time owns the state: the one that started the reader, or that ended the current pull in the
- * {@link PullMonitor}.
+ * Keeps the latest messages of one light queue at one broker for all its subscribers on this node. It takes them from the
+ * gateway's {@link Feed} as long as their offsets follow each other, and pulls the others. One thread at a time owns the
+ * state: see {@link ReadDemand}.
  */
 final class SharedQueueReader implements SharedQueue {
 
     private static final Logger LOG = LoggerFactory.getLogger(SharedQueueReader.class);
     private static final int MAX_MESSAGES_PER_PULL = 256;
-
     /** Entries that are left out cost a second look at the broker's index. */
     private static final int MAX_SHARED_MESSAGES = 1_024;
-
-    /** Fewer announced messages cost as little to pull. */
-    private static final int FEWEST_TO_CONFIRM = 3;
-
-    private static final int MAX_EMPTY_PULLS = 12;
-    /** A broker can miss the message that it indexes while it begins to hold a pull. So these come first, 2 to 8 ms apart. */
-    private static final int UNHELD_PULLS = 3;
-
+    /** Before a pull, while subscribers get the messages from memory. */
+    private static final long MEMORY_PAUSE_MILLIS = 250;
+    /** Between pulls for a message that the broker has not indexed yet. */
+    private static final Backoff INDEX_PAUSES = new Backoff(1, 2_000);
+    /** Three minutes. Then the sweeps go on looking. */
+    private static final int MAX_EMPTY_PULLS = 100;
     /** An hour of the usual sweeps: the index of a broker can stand still until an operator helps. */
     private static final int CHECKS_FOR_LATE_MESSAGE = 120;
-
-    /** Between pulls, while subscribers get the messages from memory. */
-    private static final long MEMORY_PAUSE_MILLIS = 250;
-
-    private static final int MAX_PAUSES = 20;
-    /** A broker holds a pull whose message is not indexed yet, and that must not hold up other queues. */
-    private static final long LONGEST_TURN_MILLIS = 1_000;
 
     private static final Backoff RETRIES = new Backoff(50, 1_000);
 
@@ -66,36 +59,29 @@ final class SharedQueueReader implements SharedQueue {
     private final QueueReader reader;
     private final QueueReaderContext context;
     private final long earliest;
-    private final PullMonitor monitor = new PullMonitor();
+    private final ReadDemand demand = new ReadDemand();
     private final QueueWindow window;
     private final CatchUpReader catchUp;
+
     private final AtomicInteger readsWithMessages = new AtomicInteger();
-
-    /** Log position. Unlike the monitor, it leaves out what other readers have found. */
+    /** Log position. Unlike the demand, it leaves out what other readers have found. */
     private final AtomicLong latestAnnounced = new AtomicLong(-1);
-
     /** Messages. The window leaves out a longer backlog, because subscribers would not take it from there. */
     private final AtomicLong longestBacklog = new AtomicLong(Long.MAX_VALUE);
 
     private volatile boolean closed;
     private volatile boolean hadArrival; // since the last sweep
-    private volatile boolean checking; // pulls are not held: the queue may well be empty
     private volatile @Nullable Executor loop; // of the first publisher, so that the pulls spread over the loops
 
     // Owned by the reading thread:
     private int failures;
     private int emptyPulls;
-    /** The log positions were not enough, or did not come: a broker tells them on other threads than it pulls on. */
-    private boolean needsMessages;
-
+    /** Whether the reader goes on to the end of the queue, also beyond the wanted messages. */
+    private boolean isChecking;
     /** The next entries are probably in many other queues, too. */
     private boolean sharesEntries;
-
-    /** The last pull has reached the end of a bucket, where the next one would not be held. */
-    private boolean rests;
     /** The end of the queue at the first read; -1 before it. */
     private long backlogEnd = -1;
-
     /** About how many messages before that end are not read yet. */
     private long backlog;
 
@@ -106,7 +92,7 @@ final class SharedQueueReader implements SharedQueue {
         this.earliest = earliest;
         this.context = context;
         this.window = new QueueWindow(context.memory());
-        this.catchUp = new CatchUpReader(reader, context.meters(), this::onCommitLogLoss, context.host());
+        this.catchUp = new CatchUpReader(reader, context.meters(), this::check, context.host());
     }
 
     @Override
@@ -146,8 +132,9 @@ final class SharedQueueReader implements SharedQueue {
 
     /** The queue has a message at a log position, which may not be announced yet. */
     void expect(long position) {
-        if (position >= earliest && position > monitor.readTo()) {
-            readIfIdle(position, !window.announce(position, null));
+        if (position >= earliest && demand.arrived(position, context.host().nanos())) {
+            window.announce(position, null);
+            want(position);
         }
     }
 
@@ -158,26 +145,117 @@ final class SharedQueueReader implements SharedQueue {
         }
     }
 
-    /** False if the reader is closed. For the parameters see {@link ArrivalListener}. */
-    boolean onArrival(long announced, @Nullable Content content) {
+    /**
+     * False if the reader is closed. For the other parameters see {@link ArrivalListener}.
+     *
+     * @param feed null if the message is not in this gateway's feed
+     */
+    boolean onArrival(long announced, @Nullable Content content, @Nullable Feed feed) {
         long position = isLost(announced) ? ArrivalListener.UNKNOWN : announced;
-        hadArrival = true;
-        latestAnnounced.accumulateAndGet(position, Math::max);
+        noteArrival(position);
         if (loop == null) {
             loop = context.loops().current();
         }
-        if (position < earliest) {
-            readIfIdle(ArrivalListener.UNKNOWN, true); // the reader may start behind the message
-        } else {
-            boolean isAvailable = window.announce(position, content);
-            if (isAvailable) {
+        if (position < earliest) { // the reader may start behind the message
+            queue.checks.add(1, context.host().nanos()); // the broker may not have indexed it yet
+            check();
+        } else if (demand.arrived(position, context.host().nanos())) {
+            if (window.announce(position, content)) {
                 queue.signal(this);
             } else {
                 queue.signalChange();
             }
-            readIfIdle(position, !isAvailable || window.messages().early().size() >= MAX_MESSAGES_PER_PULL);
+            if (feed == null) {
+                want(position);
+            } else {
+                expectFrom(feed, position);
+            }
         }
         return !closed; // read last: SubscribedQueue.remove closes the reader before it asks for the latest arrival
+    }
+
+    private void noteArrival(long position) {
+        hadArrival = true;
+        latestAnnounced.accumulateAndGet(position, Math::max);
+    }
+
+    private void expectFrom(Feed feed, long position) {
+        if (demand.awaitFeed()) {
+            await(feed, position);
+        }
+        if (isAwaited()) {
+            feed.hurry(position);
+        }
+    }
+
+    private void await(Feed feed, long position) {
+        feed.await(position, passed -> {
+            if (!isLost(passed) && passed <= demand.latest()) {
+                want(passed);
+            }
+            long next = demand.endWaitForFeed(passed);
+            if (next >= 0 && !closed) {
+                await(feed, next);
+            }
+        });
+    }
+
+    /** The feed has an entry, and {@link #onFed} follows. False if the reader is closed. */
+    boolean expect(FeedEntry entry) {
+        noteArrival(entry.position());
+        if (entry.position() >= earliest
+                && demand.arrived(entry.position(), context.host().nanos())
+                && !window.hasEarly(entry.lastOwn())) {
+            window.announce(entry.position(), null);
+            queue.signalChange();
+        }
+        return !closed;
+    }
+
+    /** @param entries all that one pull of the feed has for this queue */
+    void onFed(List<FeedEntry> entries, long logGeneration) {
+        long last = entries.get(entries.size() - 1).position();
+        if (last < earliest) {
+            check();
+        } else if (last > demand.readTo() && demand.want(last, true)) {
+            onStepDone(() -> take(entries, logGeneration), null);
+        }
+    }
+
+    /** Appends the entries that follow the window without a gap. */
+    private void take(List<FeedEntry> entries, long logGeneration) {
+        Start rest = window.start() == null ? queue.restAt(reader.queue().broker()) : null;
+        if (rest != null && rest.offset() == entries.get(0).offset() && rest.logGeneration() == logGeneration) {
+            begin(rest);
+            caughtUp();
+        }
+        long first = window.end();
+        List<MessageExt> next = new ArrayList<>(entries.size());
+        for (FeedEntry each : entries) {
+            if (each.offset() == first + next.size()) {
+                next.add(each.stored());
+            }
+        }
+        if (mayHaveEntriesOfOthers()) {
+            endTurn(false); // the offset in a bucket does not tell that the own queue has no earlier message
+            return;
+        }
+        // A broker that cannot create a queue drops its first entry, but not that in the feed.
+        if (next.isEmpty() || first == 0 || logGeneration != reader.logGeneration() || !isStartValid()) {
+            step();
+            return;
+        }
+        long end = first + next.size();
+        PullResponse response = new PullResponse(PullResponse.Outcome.FOUND, next, end, 0, end);
+        decode(CompletableFuture.completedStage(response), first, Integer.MAX_VALUE, result -> {
+            context.meters().confirmed.add(result.messages().size());
+            append(result.messages(), false, keptMillis(result));
+            if (window.end() < end) {
+                take(entries, logGeneration);
+            } else {
+                endTurn(false);
+            }
+        });
     }
 
     /** The reader and its subscribers must not wait for such a message. */
@@ -187,60 +265,33 @@ final class SharedQueueReader implements SharedQueue {
 
     /** Log position of the latest message that was read or announced; {@link ArrivalListener#UNKNOWN} if none. */
     long latestArrival() {
-        return monitor.latest();
+        return demand.latest();
     }
 
-    private void readIfIdle(long arrival, boolean urgent) {
-        switch (monitor.arrived(arrival, urgent, context.host().nanos())) {
-            case PULL -> step();
-            case PAUSE -> stepAfterPause(1);
-            case NOTHING -> planOverdueCheck();
+    /** Whether subscribers wait for the next read, or soon will. */
+    private boolean isAwaited() {
+        return window.unreadFrom() != Long.MAX_VALUE
+                || window.messages().early().size() >= MAX_MESSAGES_PER_PULL;
+    }
+
+    private void want(long position) {
+        if (demand.want(position, isAwaited())) {
+            endTurn(false);
         }
     }
 
-    private void stepAfterPause(int pauses) {
-        EventLoops.after(MEMORY_PAUSE_MILLIS, () -> endPause(pauses), loop, context.scheduler());
-    }
-
-    /** At a busy broker, those readers come first whose subscribers wait. The others then need fewer pulls. */
-    private void endPause(int pauses) {
-        if (pauses < MAX_PAUSES
-                && !closed
-                && reader.queue().broker().queuePulls().hasWaiting()) {
-            stepAfterPause(pauses + 1);
-        } else if (monitor.endPause(context.host().nanos())) {
-            if (rests && monitor.isQuiet()) {
-                stopOrContinue();
-            } else {
-                step();
-            }
-        }
-    }
-
-    /** The broker lost part of its commit log: offsets have changed, and the current pull is worthless. */
-    void onCommitLogLoss() {
-        if (monitor.cancel()) {
-            step();
-        } else {
-            onArrival(ArrivalListener.UNKNOWN, null); // the next step sees the new log generation
-        }
-    }
-
-    /** Reads messages that were not announced. A pull that was sent before is followed by another. */
+    /** Reads messages that were not announced, or those of a new log. A pull that was sent before is followed by another. */
     void check() {
         checkFrom(null);
     }
 
     /** @param found where the messages start; null if that is not known */
     void checkFrom(@Nullable Start found) {
-        if (monitor.startIfIdle()) {
-            checking = true;
+        if (demand.check()) {
             if (found != null && window.start() == null) {
                 begin(found);
             }
             step();
-        } else {
-            readIfIdle(ArrivalListener.UNKNOWN, true);
         }
     }
 
@@ -268,30 +319,11 @@ final class SharedQueueReader implements SharedQueue {
         return window.hasReadMessages();
     }
 
-    private void planOverdueCheck() {
-        long inMillis = monitor.planCheck(context.host().nanos());
-        if (inMillis >= 0) {
-            EventLoops.after(inMillis, this::replaceOverduePull, loop, context.scheduler());
-        }
-    }
-
-    private void replaceOverduePull() {
+    private void step() {
         if (closed) {
             return;
         }
-        if (monitor.replaceOverdue(context.host().nanos())) {
-            context.meters().pullsReplaced.increment();
-            LOG.debug("queue={} broker={} offset={} replaces an overdue pull", name(), broker(), window.end());
-            pull();
-        } else {
-            planOverdueCheck();
-        }
-    }
-
-    private void step() {
-        if (closed) {
-            window.close(); // a closed reader never starts again
-        } else if (isStartValid()) {
+        if (isStartValid()) {
             pull();
         } else {
             findStart();
@@ -307,7 +339,8 @@ final class SharedQueueReader implements SharedQueue {
     /** Finds the first offset to read; after a commit-log loss, the one behind the last message read. */
     private void findStart() {
         long generation = reader.logGeneration();
-        long position = Math.max(earliest, monitor.readTo() + 1);
+        long position = Math.max(earliest, demand.readTo() + 1);
+        isChecking |= demand.takeCheck();
         reader.locate(position)
                 .thenAccept(found -> {
                     if (reader.logGeneration() == generation) {
@@ -322,8 +355,8 @@ final class SharedQueueReader implements SharedQueue {
     private void begin(Start start) {
         boolean isFirst = window.start() == null;
         window.startAt(start);
-        if (isLost(monitor.latest())) {
-            monitor.clear();
+        if (isLost(demand.latest())) {
+            demand.forget();
             window.forgetAnnounced();
         }
         if (isFirst) {
@@ -336,11 +369,9 @@ final class SharedQueueReader implements SharedQueue {
     private void startAt(Found found, long generation) {
         begin(new Start(found.offset(), found.from(), generation));
         if (found.isAtEnd()) {
-            caughtUp();
-        }
-        if (checking && found.isAtEnd()) {
-            stopOrContinue();
+            onEnd(false);
         } else {
+            isChecking = true;
             pull();
         }
     }
@@ -353,144 +384,74 @@ final class SharedQueueReader implements SharedQueue {
 
     /** Takes turns with other readers: the pulls of a whole fleet would be overdue, and be repeated without end. */
     private void pull() {
-        if (holds() && !monitor.isAnyUnread()) {
-            pullNow();
-            return;
-        }
-        long askedAt = context.host().nanos();
-        reader.queue()
-                .broker()
-                .queuePulls()
-                .run(() -> {
-                    if (closed) {
-                        step();
-                        return CompletableFuture.completedStage(null);
-                    }
-                    long now = context.host().nanos();
-                    monitor.waited(now - askedAt, now);
-                    CompletableFuture<Void> answered = pullNow().answered;
-                    EventLoops.after(LONGEST_TURN_MILLIS, () -> answered.complete(null), loop, context.scheduler());
-                    return answered;
-                })
-                .exceptionally(this::pauseAfter);
-    }
-
-    /** Messages of other queues end a held pull at a bucket, and would keep all its readers going. */
-    private boolean holds() {
-        return !checking && !awaitsIndex() && (!reader.queue().expectsBucket() || monitor.isAnyUnread());
-    }
-
-    /** With buckets, a held pull follows an empty one, which is just when the broker indexes the message. */
-    private boolean awaitsIndex() {
-        return emptyPulls < UNHELD_PULLS && mayHaveEntriesOfOthers() && monitor.isAnyUnread();
-    }
-
-    private PullMonitor.Pull pullNow() {
-        context.meters().pulls.increment();
-        PullMonitor.Pull mine = monitor.begin();
-        planOverdueCheck();
-        if (!needsMessages && window.messages().early().size() >= FEWEST_TO_CONFIRM && !window.isCatchingUp()) {
-            needsMessages = true; // until the positions are there
-            confirmAnnounced(mine);
-        } else if (backlog > longestBacklog.get()) {
+        isChecking |= demand.takeCheck();
+        long wanted = demand.wanted();
+        if (backlog > longestBacklog.get()) {
             backlog = 0; // until the next read
-            pullEndOfBacklog(mine);
+            pullEndOfBacklog();
         } else if (sharesEntries) {
             sharesEntries = false; // until the entries are there
-            pullShared(mine);
+            pullShared();
         } else {
-            needsMessages = false;
-            pullMessages(mine);
+            long offset = window.end();
+            CompletionStage<PullResponse> pull = inTurn(() -> reader.pull(offset, MAX_MESSAGES_PER_PULL));
+            decode(pull, offset, MAX_MESSAGES_PER_PULL, result -> handle(result, wanted));
         }
-        return mine;
     }
 
-    private void pullEndOfBacklog(PullMonitor.Pull mine) {
+    private CompletionStage<PullResponse> inTurn(Supplier<CompletionStage<PullResponse>> pull) {
+        return reader.queue().broker().queuePulls().run(() -> {
+            if (closed) {
+                throw new GatewayException(Category.UNWANTED, "the queue has no subscriber any more");
+            }
+            context.meters().pulls.increment();
+            return pull.get().thenCompose(this::afterEarlierMessages); // in its turn, which limits the memory
+        });
+    }
+
+    /** A pull can be faster than the feed, which may have earlier messages of the same publishers for other queues. */
+    private CompletionStage<PullResponse> afterEarlierMessages(PullResponse response) {
+        List<MessageExt> entries = response.messages();
+        if (entries.isEmpty()) {
+            return CompletableFuture.completedStage(response);
+        }
+        Broker broker = reader.queue().broker();
+        long last = broker.positionOf(entries.get(entries.size() - 1).getCommitLogOffset());
+        return context.feedReaches().apply(broker, last).thenApply(reached -> response);
+    }
+
+    private void pullEndOfBacklog() {
         long last = backlogEnd - 1;
-        decode(mine, last, reader.pull(last, 1, 0), 1, result -> {
-            if (!isStartValid() || result.messages().isEmpty() || result.first() <= window.end()) {
+        decode(inTurn(() -> reader.pull(last, 1)), last, 1, result -> {
+            if (result.messages().isEmpty() || result.first() <= window.end()) {
                 step();
             } else {
                 window.leaveOutBefore(result.messages().get(0));
-                handle(result);
+                handle(result, -1);
             }
         });
     }
 
-    private void pullShared(PullMonitor.Pull mine) {
+    private void pullShared() {
         long offset = window.end();
         CompletionStage<PullResponse> pull =
-                reader.pullShared(context.sharedEntries(), offset, () -> !closed && monitor.isCurrent(mine));
-        decode(mine, offset, pull, MAX_SHARED_MESSAGES, result -> {
-            if (!isStartValid() || result.messages().isEmpty()) {
+                inTurn(() -> reader.pullShared(context.sharedEntries(), offset, () -> !closed));
+        decode(pull, offset, MAX_SHARED_MESSAGES, result -> {
+            if (result.messages().isEmpty()) {
                 step();
             } else {
                 failures = 0;
-                emptyPulls = 0;
-                needsMessages = false;
                 context.meters().shared.add(result.messages().size());
-                append(result);
+                appendPulled(result, -1);
             }
         });
     }
 
-    /** The messages are in memory, so the broker only has to tell their order, and that there are no others. */
-    private void confirmAnnounced(PullMonitor.Pull mine) {
-        long offset = window.end();
-        reader.queue().logPositions(offset, MAX_MESSAGES_PER_PULL).whenComplete((found, fault) -> {
-            mine.answered.complete(null);
-            if (monitor.end(mine)) {
-                onStepDone(() -> onPositions(offset, found), fault);
-            }
-        });
-    }
-
-    private void onPositions(long offset, LogPositions found) {
-        if (!isStartValid()) {
-            step();
-            return;
-        }
-        List<StoredMessage> entries = window.announcedEntries(offset, found.positions());
-        if (entries.isEmpty()) {
-            step();
-            return;
-        }
-        needsMessages = entries.size() < found.positions().size();
-        failures = 0;
-        emptyPulls = 0;
-        reader.queue().broker().sawMessageAt(entries.get(entries.size() - 1).commitLogOffset());
-        context.meters().confirmed.add(entries.size());
-        reader.copies().pass(reader.queue(), offset, entries.size());
-        append(entries, offset + entries.size() >= found.end());
-    }
-
-    private void pullMessages(PullMonitor.Pull mine) {
-        long holdMillis = holds() ? context.holdMillis() : 0;
-        long offset = window.end();
-        decode(
-                mine,
-                offset,
-                reader.pull(offset, MAX_MESSAGES_PER_PULL, holdMillis),
-                MAX_MESSAGES_PER_PULL,
-                this::handle);
-    }
-
-    private void decode(
-            PullMonitor.Pull mine,
-            long offset,
-            CompletionStage<PullResponse> pull,
-            int max,
-            Consumer<ReadResult> then) {
-        pull.whenComplete((response, fault) -> {
-            mine.answered.complete(null);
-            if (monitor.end(mine)) { // before references are read: that is no reason to replace the pull
-                CompletionStage<PullResponse> pulled = fault == null
-                        ? CompletableFuture.completedStage(response)
-                        : CompletableFuture.failedStage(fault);
-                pulled.thenCompose(each -> reader.decode(each, offset, max, window::announced))
-                        .whenComplete((result, failure) -> onStepDone(() -> then.accept(result), failure));
-            }
-        });
+    /** @param then is not called if the offsets have changed their meaning meanwhile */
+    private void decode(CompletionStage<PullResponse> pull, long offset, int max, Consumer<ReadResult> then) {
+        pull.thenCompose(response -> reader.decode(response, offset, max, window::announced))
+                .whenComplete((result, fault) -> onStepDone(
+                        isStartValid() && !closed ? () -> then.accept(result) : this::step, closed ? null : fault));
     }
 
     private void onStepDone(Runnable ifSuccessful, @Nullable Throwable fault) {
@@ -506,20 +467,20 @@ final class SharedQueueReader implements SharedQueue {
         }
     }
 
-    private void handle(ReadResult result) {
-        if (!isStartValid()) {
-            step();
-            return;
-        }
+    /** @param wanted log position of the message that the pull was sent for; -1 if none */
+    private void handle(ReadResult result, long wanted) {
         PullResponse response = result.response();
         if (response.outcome() != PullResponse.Outcome.NOTHING_MATCHED) {
             failures = 0;
         }
-        if (response.outcome() != PullResponse.Outcome.NOTHING_NEW) {
-            emptyPulls = 0;
-        }
         switch (response.outcome()) {
-            case FOUND -> onMessages(result);
+            case FOUND -> {
+                if (result.messages().isEmpty()) {
+                    throw new IllegalStateException("a pull response with outcome FOUND has no messages");
+                }
+                tellOtherQueues(result);
+                appendPulled(result, wanted);
+            }
             case OFFSET_MOVED -> onOffsetMoved(response.next());
             case NOTHING_MATCHED -> {
                 if (response.next() > window.end()) {
@@ -529,38 +490,47 @@ final class SharedQueueReader implements SharedQueue {
                             new GatewayException(Category.RETRY, "the broker returned no messages and no next offset"));
                 }
             }
-            case NOTHING_NEW -> {
-                caughtUp();
-                stopOrContinue();
-            }
+            case NOTHING_NEW -> onEnd(wanted >= 0);
         }
     }
 
-    private void onMessages(ReadResult result) {
-        List<StoredMessage> messages = result.messages();
-        if (messages.isEmpty()) {
-            throw new IllegalStateException("a pull response with outcome FOUND has no messages");
-        }
-        tellOtherQueues(result);
-        append(result);
-    }
-
-    private void append(ReadResult result) {
+    private void appendPulled(ReadResult result, long wanted) {
         backlogEnd = backlogEnd < 0 ? result.response().max() : backlogEnd;
         backlog = result.estimateMessagesBefore(backlogEnd);
         // Later, the other queues have the messages in memory, and would stop to read them.
         sharesEntries = window.isCatchingUp() && result.isBeforeSharedEntries();
-        append(result.messages(), result.isAtEnd());
+        context.meters().pullsWithMessages.increment();
+        append(result.messages(), result.isAtEnd(), keptMillis(result));
+        if (result.isAtEnd()) {
+            if (window.end() == 1) {
+                reader.watchForDeadLetter(context.holdMillis());
+            }
+            onEnd(wanted > demand.readTo());
+        } else if (isChecking || window.isCatchingUp() || demand.wanted() >= 0) {
+            step();
+        } else {
+            endTurn(false); // the feed brings the others
+        }
     }
 
-    private void append(List<StoredMessage> messages, boolean isAtEnd) {
-        long waited = monitor.readTo(
+    /** A device takes a single message at once, unless it has shown to be slow. */
+    private long keptMillis(ReadResult result) {
+        boolean isTakenAtOnce = result.messages().size() == 1
+                && result.messages().get(0).parts().size() <= 1
+                && queue.hasOneSubscriber()
+                && longestBacklog.get() == Long.MAX_VALUE;
+        return isTakenAtOnce ? QuietWindows.TICK_MILLIS : context.holdMillis();
+    }
+
+    /** @param keptMillis subscribers that have not taken the messages by then fetch them on their own */
+    private void append(List<StoredMessage> messages, boolean isAtEnd, long keptMillis) {
+        long waited = demand.readTo(
                 messages.get(messages.size() - 1).commitLogOffset(),
                 context.host().nanos());
         if (waited >= 0) {
             context.meters().arrivalToRead.recordNanos(waited);
         }
-        context.meters().pullsWithMessages.increment();
+        emptyPulls = 0;
         context.meters().messages.add(messages.size());
         if (messages.get(0).offset() > window.end()) {
             window.skipTo(messages.get(0).offset());
@@ -570,19 +540,14 @@ final class SharedQueueReader implements SharedQueue {
             window.caughtUp();
         }
         queue.signal(this);
-        checking = false;
-        boolean hasMessages =
-                messages.stream().anyMatch(each -> each.firstMessage().isDeliverable());
-        if (hasMessages) {
+        if (messages.stream().anyMatch(each -> each.firstMessage().isDeliverable())) {
             readsWithMessages.incrementAndGet();
         }
-        // Without a held pull, only a pause keeps the window until the subscribers have read it.
-        rests = hasMessages && isAtEnd && reader.queue().expectsBucket();
-        if (!closed && !needsMessages && !window.isCatchingUp() && (rests ? monitor.rest() : monitor.pause())) {
-            stepAfterPause(1);
-        } else {
-            step();
-        }
+        context.quietWindows().keep(window, keptMillis);
+    }
+
+    private void after(long millis, Runnable task) {
+        EventLoops.after(millis, task, loop, context.scheduler());
     }
 
     private void tellOtherQueues(ReadResult result) {
@@ -604,7 +569,6 @@ final class SharedQueueReader implements SharedQueue {
         context.meters().offsetResets.increment();
         if (next >= window.end()) {
             window.skipTo(next);
-            window.caughtUp(); // the next pull may be held
             queue.signal(this);
             step();
         } else {
@@ -616,33 +580,42 @@ final class SharedQueueReader implements SharedQueue {
         }
     }
 
-    private void stopOrContinue() {
-        checking = false;
-        if (!closed && monitor.isAnyUnread()) {
-            if (awaitsIndex()) {
-                EventLoops.after(2L << emptyPulls++, this::step, loop, context.scheduler());
-                return;
-            }
-            if (emptyPulls < MAX_EMPTY_PULLS) {
-                emptyPulls++; // the broker has the message but has not indexed it yet
-                step();
-                return;
-            }
+    /** @param lacksWanted whether the broker has yet to index a message that was wanted before the request */
+    private void onEnd(boolean lacksWanted) {
+        isChecking = false;
+        caughtUp();
+        if (lacksWanted && ++emptyPulls > MAX_EMPTY_PULLS) {
             context.meters().arrivalsNotFound.increment();
             LOG.warn(
                     "queue={} broker={} offset={} an announced message does not appear",
                     name(),
                     broker(),
                     window.end());
+            emptyPulls = 0;
+            demand.forget();
             window.forgetAnnounced();
             queue.checks.add(CHECKS_FOR_LATE_MESSAGE, context.host().nanos());
             queue.signalNothingNew();
         }
-        emptyPulls = 0;
-        monitor.clear();
-        window.clear(); // subscribers that did not read within one held pull fetch on their own
-        if (closed || !monitor.stop()) {
-            step();
+        endTurn(lacksWanted);
+    }
+
+    /** Pulls what is wanted: at once, or after a pause in which another thread can take the turn. */
+    private void endTurn(boolean awaitsIndex) {
+        boolean polls = awaitsIndex && isAwaited();
+        long pauseMillis = Math.max(
+                polls ? 0 : MEMORY_PAUSE_MILLIS,
+                awaitsIndex ? INDEX_PAUSES.pauseMillis(Math.max(0, emptyPulls - 1)) : 0);
+        long turn = demand.turn();
+        switch (demand.endTurn(() -> !polls && isAwaited())) {
+            case PULL -> step();
+            case PAUSE ->
+                after(pauseMillis, () -> {
+                    if (demand.endPause(turn)) {
+                        step();
+                    }
+                });
+            case NOTHING -> {}
         }
     }
 
@@ -695,9 +668,17 @@ final class SharedQueueReader implements SharedQueue {
 
     /** Counts a sweep. After so many without work, returns the log position behind the last message read; else -1. */
     long idlePosition(int sweeps) {
-        long position = monitor.readTo() + 1;
-        monitor.countSweep();
-        return monitor.idleSweeps() >= sweeps ? position : -1;
+        long position = demand.readTo() + 1;
+        return demand.countSweep() >= sweeps ? position : -1;
+    }
+
+    /** Where the next reader of a queue that was idle starts; null if this one has not started. */
+    @Nullable
+    Start rest() {
+        Start start = window.start();
+        return start == null || !hasReadMessages()
+                ? start
+                : new Start(window.end(), demand.readTo() + 1, start.logGeneration());
     }
 
     boolean isClosed() {
@@ -707,7 +688,7 @@ final class SharedQueueReader implements SharedQueue {
     /** Like {@link #close}. Returns false if the reader had work within so many sweeps, which another must then repeat. */
     boolean closeAfter(int sweeps) {
         closed = true; // first: whoever brings work later sees this
-        boolean isIdle = monitor.idleSweeps() >= sweeps;
+        boolean isIdle = demand.idleSweeps() >= sweeps;
         close();
         return isIdle;
     }
@@ -715,8 +696,6 @@ final class SharedQueueReader implements SharedQueue {
     /** Stops reading. The current pull is ignored when it returns. */
     void close() {
         closed = true;
-        if (monitor.startIfIdle()) {
-            step();
-        }
+        window.close();
     }
 }

@@ -35,6 +35,9 @@ final class SubscribedQueue {
     /** The brokers that are being asked whether a resumed subscriber has missed messages. Changed under this. */
     private volatile List<Search> searches = List.of();
 
+    /** Where the queue ended at the last broker that had no messages for its subscribers, and so has no reader. */
+    private volatile @Nullable Rest rest;
+
     private boolean closed; // guarded by this
     private int added; // guarded by this
 
@@ -51,6 +54,8 @@ final class SubscribedQueue {
 
     /** @param end of the queue, when the search is over */
     private record Search(String broker, CompletableFuture<Long> end) {}
+
+    private record Rest(Broker broker, Start start) {}
 
     SubscribedQueue(QueueName name, ReaderFactory factory) {
         this.name = name;
@@ -113,21 +118,37 @@ final class SubscribedQueue {
             if (position > only.from.at(broker.name())) {
                 only.from = only.from.with(broker.name(), position);
             }
-            Map<Broker, SharedQueueReader> rest = new HashMap<>(readers);
-            rest.remove(broker);
-            readers = Ordered.copyOf(rest);
+            Map<Broker, SharedQueueReader> others = new HashMap<>(readers);
+            others.remove(broker);
+            readers = Ordered.copyOf(others);
+            Start next = reader.rest();
             isIdle = reader.closeAfter(IDLE_SWEEPS);
+            rest = isIdle && next != null ? new Rest(broker, next) : null;
             arrivals.add(name, broker, reader.latestArrival());
         }
         if (!isIdle) {
-            onArrival(broker, reader.latestArrival(), null);
+            onArrival(broker, reader.latestArrival(), null, null);
         }
     }
 
-    /** False if there is no subscriber, so that nothing reads the message. Parameters: see {@link ArrivalListener}. */
-    boolean onArrival(Broker broker, long position, @Nullable Content content) {
+    /** Saves a new reader the search for its start; null if that is not known. */
+    @Nullable
+    Start restAt(Broker broker) {
+        Rest known = rest;
+        return known != null && known.broker.equals(broker) ? known.start : null;
+    }
+
+    /** False if there is no subscriber, so that nothing reads the message. See {@link SharedQueueReader#onArrival}. */
+    boolean onArrival(Broker broker, long position, @Nullable Content content, @Nullable Feed feed) {
         SharedQueueReader reader = readerAt(broker, position);
-        return reader != null && reader.onArrival(position, content);
+        return reader != null && reader.onArrival(position, content, feed);
+    }
+
+    /** Returns the reader that takes an entry of the feed; null if there is no subscriber. */
+    @Nullable
+    SharedQueueReader expect(Broker broker, FeedEntry entry) {
+        SharedQueueReader reader = readerAt(broker, entry.lastOwn());
+        return reader != null && reader.expect(entry) ? reader : null;
     }
 
     /** The reader of another queue has found a message that is in this queue, too. It may be an old one. */
@@ -254,6 +275,8 @@ final class SubscribedQueue {
                         check(broker); // the reader repeats the search
                     } else if (!found.isAtEnd()) {
                         checkFrom(broker, new Start(found.offset(), found.from(), generation));
+                    } else if (found.offset() > 0 && broker.answers()) { // a slave may lack entries
+                        rest = new Rest(broker, new Start(found.offset(), found.from(), generation));
                     }
                     setRunning(search, false);
                     signalNothingNew();
@@ -298,6 +321,10 @@ final class SubscribedQueue {
     /** The readers by broker; none where no message arrived. */
     Map<Broker, SharedQueueReader> readers() {
         return readers;
+    }
+
+    boolean hasOneSubscriber() {
+        return subscribers.size() == 1;
     }
 
     boolean hasResumedSubscriber() {

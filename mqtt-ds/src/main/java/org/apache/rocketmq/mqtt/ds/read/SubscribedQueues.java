@@ -12,12 +12,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
@@ -51,6 +53,7 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
     private final OffsetFillers fillers;
     private final RecentBursts bursts;
     private final Map<QueueName, SubscribedQueue> queues = new ConcurrentHashMap<>();
+    private final Feeds feeds;
     private final EarlyArrivals earlyArrivals;
     private final StartingSubscriptions starting;
     private final StartPointRequests startRequests;
@@ -61,8 +64,14 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
     private final Map<Source, Meters.Counter> arrivals = new EnumMap<>(Source.class);
     private final LongAdder fromOthers = new LongAdder();
 
-    /** @param readBackendTopics completes when matching messages of backend services are read from now on */
+    /**
+     * @param node the name of this gateway
+     * @param mayHavePeers false if only this gateway stores messages: it announces each before the publisher's next one
+     * @param readBackendTopics completes when matching messages of backend services are read from now on
+     */
     public SubscribedQueues(
+            String node,
+            boolean mayHavePeers,
             ReadSettings settings,
             Cluster cluster,
             BucketUse buckets,
@@ -90,11 +99,14 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
                 cluster.eventLoops(),
                 settings.pullHold().toMillis(),
                 memory,
+                new QuietWindows(scheduler),
                 lmqMeters,
                 cluster.commitLogs()::refreshMark,
+                mayHavePeers ? this::feedReaches : (broker, position) -> CompletableFuture.completedStage(null),
                 this::expect,
                 new SharedEntries(cluster.calls(), this::expect),
                 cluster.host());
+        this.feeds = new Feeds(cluster, LmqNames.ofNodeQueue(node), new FedQueues(), fillers, context);
         for (Source source : Source.values()) {
             arrivals.put(
                     source,
@@ -227,9 +239,10 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
             queue = queues.computeIfAbsent(name, this::newQueue);
         }
         SubscribedQueue joined = queue;
+        cluster.brokers().forEach(feeds::at);
         earlyArrivals
                 .since(name, subscriber.from)
-                .forEach((broker, position) -> joined.onArrival(broker, position, null));
+                .forEach((broker, position) -> joined.onArrival(broker, position, null, null));
         long now = cluster.host().nanos();
         joined.checks.subscribed(now);
         if (earlyArrivals.mayHaveForgotten(subscriber.from, now)) {
@@ -308,6 +321,10 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
         return settled;
     }
 
+    private CompletionStage<Void> feedReaches(Broker broker, long position) {
+        return feeds.at(broker).reach(position);
+    }
+
     private void expect(QueueName name, Broker broker, long position) {
         SubscribedQueue queue = queues.get(name);
         if (queue != null) {
@@ -328,6 +345,12 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
 
     @Override
     public void onArrival(QueueName name, Broker broker, long position, @Nullable Content content, Source source) {
+        onArrival(name, broker, position, content, source, false);
+    }
+
+    /** @param isInFeed whether the message names this gateway's feed */
+    public void onArrival(
+            QueueName name, Broker broker, long position, @Nullable Content content, Source source, boolean isInFeed) {
         Objects.requireNonNull(arrivals.get(source)).increment();
         if (source != Source.OWN) {
             fromOthers.increment();
@@ -335,13 +358,55 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
             starting.onStored(name, broker.name(), position);
         }
         SubscribedQueue queue = queues.get(name);
-        if (queue == null || !queue.onArrival(broker, position, content)) {
-            earlyArrivals.add(name, broker, position);
-            queue = queues.get(name); // a subscriber that came meanwhile did not see this arrival
+        if (queue == null || !queue.onArrival(broker, position, content, isInFeed ? feeds.at(broker) : null)) {
+            keepForNextSubscriber(name, broker, position);
+        }
+    }
+
+    private void keepForNextSubscriber(QueueName name, Broker broker, long position) {
+        earlyArrivals.add(name, broker, position);
+        SubscribedQueue queue = queues.get(name); // a subscriber that came meanwhile did not see this arrival
+        if (queue != null) {
+            queue.onArrival(broker, position, null, null);
+        }
+    }
+
+    private final class FedQueues implements Feeds.Readers {
+        @Override
+        public @Nullable SharedQueueReader expect(QueueName name, Broker broker, FeedEntry entry) {
+            SubscribedQueue queue = queues.get(name);
+            SharedQueueReader reader = queue == null ? null : queue.expect(broker, entry);
+            if (reader == null) {
+                keepForNextSubscriber(name, broker, entry.lastOwn());
+            }
+            return reader;
+        }
+
+        @Override
+        public void check(QueueName name, Broker broker) {
+            SubscribedQueue queue = queues.get(name);
             if (queue != null) {
-                queue.onArrival(broker, position, null);
+                queue.check(broker);
             }
         }
+    }
+
+    public boolean isSubscribed(QueueName queue) {
+        return queues.containsKey(queue);
+    }
+
+    /** @param receiver gets the notices that other gateways have stored in this gateway's feeds */
+    public void onStoredNotices(Consumer<Payload> receiver) {
+        feeds.onNotices(receiver);
+    }
+
+    /** @param listener runs when a broker has deleted entries of a feed that were not read */
+    void onGapInFeed(Runnable listener) {
+        feeds.onGap(listener);
+    }
+
+    public void close() {
+        feeds.close();
     }
 
     /** The number of arrivals that this gateway has not stored itself. */
@@ -360,6 +425,10 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
     /** Subscribers that resumed while the broker was away have not read there yet, or only from a slave. */
     @Override
     public void onAvailable(Broker broker) {
+        feeds.restartAt(broker);
+        if (!queues.isEmpty()) {
+            feeds.at(broker);
+        }
         queues.values().stream().filter(SubscribedQueue::hasResumedSubscriber).forEach(queue -> {
             if (queue.readers().containsKey(broker)) {
                 queue.check(broker); // a slave may have lacked messages
@@ -372,10 +441,11 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
     /** The broker lost part of its commit log: new messages may have lower offsets than those already read. */
     @Override
     public void onLoss(Broker broker) {
+        feeds.restartAt(broker);
         for (SubscribedQueue queue : queues.values()) {
             SharedQueueReader reader = queue.readers().get(broker);
             if (reader != null) {
-                reader.onCommitLogLoss();
+                reader.check();
             }
         }
     }

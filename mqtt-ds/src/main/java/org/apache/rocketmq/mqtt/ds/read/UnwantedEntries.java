@@ -47,7 +47,7 @@ record UnwantedEntries(LightQueue queue, Unwanted unwanted, LmqMeters meters) im
         meters.catchUpPulls.increment();
         return queue.broker()
                 .skipPulls()
-                .run(() -> queue.pull(offset, (int) (end - offset), 0))
+                .run(() -> queue.pull(offset, (int) (end - offset)))
                 .thenApply(response -> unwantedIn(response, offset))
                 .thenCompose(found -> {
                     long next = offset + found.entries().size();

@@ -198,8 +198,6 @@ final class BurstWriter {
         reference.ignorePauses();
         long mark = Math.max(0, broker.mark());
         reference.identify(identityOf(messages.stream().map(Unlisted::identity).toList(), content, broker));
-        senders.unconfirmed()
-                .addTo(reference, messages.get(0).publication().message().publisher());
         return senders.submit(content, reference)
                 .thenCompose(this::requireEntries)
                 .handle((stored, fault) -> {

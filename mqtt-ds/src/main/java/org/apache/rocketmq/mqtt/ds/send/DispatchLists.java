@@ -3,9 +3,13 @@ package org.apache.rocketmq.mqtt.ds.send;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.StringJoiner;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 
 /** The names of light queues in one RocketMQ message. */
 final class DispatchLists {
@@ -46,6 +50,16 @@ final class DispatchLists {
         StringJoiner names = new StringJoiner(",");
         queues.forEach(queue -> names.add(queue.value()));
         return names.toString();
+    }
+
+    /** Feeds come last. A broker fills the queues in this order, so they have a message when a feed shows it. */
+    static Map<String, String> withFeeds(Map<String, String> properties, Set<String> feeds) {
+        if (feeds.isEmpty()) {
+            return properties;
+        }
+        Map<String, String> all = new LinkedHashMap<>(properties);
+        all.merge(MessageProperties.DISPATCH_LIST, String.join(",", feeds), (queues, added) -> queues + ',' + added);
+        return all;
     }
 
     /** Names the queues: a repeated message may be split differently, and a copy for other queues is no duplicate. */

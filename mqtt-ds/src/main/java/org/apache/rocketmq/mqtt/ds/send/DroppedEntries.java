@@ -62,6 +62,7 @@ record DroppedEntries(BrokerCalls calls) {
         List<String> named = list == null ? List.of() : List.of(list.split(",", -1));
         Set<String> lacking = ConcurrentHashMap.newKeySet();
         return Stages.all(named.stream()
+                        .filter(name -> !LmqNames.isOfNode(name))
                         .map(name -> has(QueueAddress.ofLightQueue(broker, name), message)
                                 .thenApply(isThere -> isThere || lacking.add(name)))
                         .toList())

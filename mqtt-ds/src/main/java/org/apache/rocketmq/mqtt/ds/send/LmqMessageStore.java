@@ -42,7 +42,6 @@ import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
-import org.apache.rocketmq.mqtt.ds.internal.HostTicker;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.apache.rocketmq.mqtt.ds.read.RecentBursts;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Once;
@@ -112,6 +111,7 @@ public final class LmqMessageStore implements MessageStore {
                 settings.sendTimeout().toMillis(),
                 directories.placement(),
                 new PropertyRules(directories.topics()::isCompacted, cluster.calls()::queueExists, host::nanos, meters),
+                arrivals::feedsOf,
                 new SendResultLog(meters, host::nanos),
                 replication);
         this.senders = new Senders(
@@ -120,7 +120,6 @@ public final class LmqMessageStore implements MessageStore {
                 settings,
                 cluster,
                 arrivals,
-                new UnconfirmedMessages(new HostTicker(host)),
                 directories.nodes());
         BurstWriter bursts = new BurstWriter(senders, directories.bursts(), meters);
         SharedBursts shared = new SharedBursts(senders, bursts, meters);
@@ -296,7 +295,6 @@ public final class LmqMessageStore implements MessageStore {
         if (since != null) {
             copy.original().outgoing().identify(Outgoing.Identity.of(MessageCodec.uniqueKeyOf(key), since));
         }
-        senders.unconfirmed().addTo(copy.original().outgoing(), UnconfirmedMessages.SERVICES);
         return store(copy);
     }
 
@@ -319,14 +317,15 @@ public final class LmqMessageStore implements MessageStore {
         return withMemory(copy, () -> storeAtOnce(copy));
     }
 
-    /** Stores arrival notices in the light queue of another gateway, which polls that queue itself. */
-    public CompletionStage<Void> storeNotices(String node, Payload notices) {
+    /** Stores arrival notices in the feed of another gateway, at a broker unless that takes none. */
+    public CompletionStage<Void> storeNotices(String node, String brokerName, Payload notices) {
         QueueName queue = LmqNames.ofNodeQueue(node);
         TopicName topic = new TopicName(settings.notifyRetryTopic() + '/' + Integer.toHexString(node.hashCode()));
         Message message = new Message(topic, notices, Qos.AT_LEAST_ONCE, false, null);
         Publication.Send send = senders.prepare(
                 keyOf(settings.notifyRetryTopic(), message), senders.encode(message), List.of(queue), null);
         send.outgoing().allowWithoutSlave();
+        send.outgoing().prefer(senders.cluster().broker(brokerName));
         Publication notice = new Publication(message, List.of(send), null, null, new CompletableFuture<>());
         return withMemory(
                 notice,

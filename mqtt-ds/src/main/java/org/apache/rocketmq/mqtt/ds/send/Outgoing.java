@@ -7,11 +7,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
@@ -35,12 +37,13 @@ final class Outgoing {
      * @param position in the commit log, see {@link Broker#positionOf}
      * @param queue null if a search found the message
      * @param queueOffset -1 if it is not known
+     * @param feeds that the message is known to name
      */
-    record Stored(Broker broker, long position, @Nullable QueueAddress queue, long queueOffset) {
+    record Stored(Broker broker, long position, @Nullable QueueAddress queue, long queueOffset, Set<String> feeds) {
 
         /** A message that a search found. */
         Stored(Broker broker, long position) {
-            this(broker, position, null, -1);
+            this(broker, position, null, -1, Set.of());
         }
 
         boolean isLost() {
@@ -80,6 +83,8 @@ final class Outgoing {
     private final long weight;
 
     private @Nullable Broker onlyBroker; // set before the sender owns the message
+    private @Nullable Broker preferredBroker; // set before the sender owns the message
+    private Collection<QueueName> queues = List.of(); // set before the sender owns the message
     private Identity identity; // set before the sender owns the message
     private boolean hasOwnKey; // set before the sender owns the message
     private boolean needsSlave = true; // set before the sender owns the message
@@ -145,6 +150,26 @@ final class Outgoing {
     /** The message is useless at any other broker. To be called before it is added to its sender. */
     void bindTo(Broker broker) {
         onlyBroker = broker;
+    }
+
+    /** The message goes there while that broker is in use. To be called before it is added to its sender. */
+    void prefer(@Nullable Broker broker) {
+        preferredBroker = broker;
+    }
+
+    @Nullable
+    Broker preferredBroker() {
+        return preferredBroker;
+    }
+
+    /** The light queues that the properties name. To be called before the message is added to its sender. */
+    Outgoing in(Collection<QueueName> lightQueues) {
+        queues = lightQueues;
+        return this;
+    }
+
+    Collection<QueueName> queues() {
+        return queues;
     }
 
     /** Names the message for readers, in place of its unique key. To be called while no sender has the message. */
@@ -228,11 +253,6 @@ final class Outgoing {
     void sentAgain() {
         copiesFrom = OnceKeys.NEVER;
         mayHaveCopy = true;
-    }
-
-    /** Whether subscribers must learn from the stored message which others they get before it. */
-    boolean namesEarlierMessages() {
-        return properties.containsKey(MessageProperties.EARLIER);
     }
 
     /** Whether a broker may have the message twice. */

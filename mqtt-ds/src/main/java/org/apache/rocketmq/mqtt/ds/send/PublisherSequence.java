@@ -12,15 +12,14 @@ import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
-import org.apache.rocketmq.mqtt.ds.format.EarlierMessage;
 import org.apache.rocketmq.mqtt.ds.send.SharedBursts.Destination;
 import org.apache.rocketmq.mqtt.ds.send.SharedBursts.Share;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Adds the messages of one publisher to light queues in its order, across topics. A message waits until the earlier ones
- * are stored, and one of another topic also until the other gateways know of them: their subscribers must not read it
- * first. Messages that have gathered meanwhile are stored as one burst, perhaps a {@linkplain SharedBursts shared} one.
+ * are stored, and one of another topic also until the other gateways know of those that are not in their feeds: their
+ * subscribers must not read it first. Messages that have gathered meanwhile are stored as one burst, perhaps a {@linkplain SharedBursts shared} one.
  * If the broker keeps the order of its requests, messages of one topic do not wait, but follow each other to their
  * {@link OrderedSender}.
  *
@@ -52,9 +51,6 @@ final class PublisherSequence extends Owners.Owner<Publication> {
 
     /** The light queues of the messages that they do not know of; null if these differ. */
     private @Nullable List<QueueName> lastQueues;
-
-    /** How many of the waiting messages have waited for a gateway in vain. They do not wait for another one. */
-    private int waitedInVain;
 
     /** Whether a step is being started. Messages that fail at once call back meanwhile. */
     private boolean running;
@@ -105,11 +101,8 @@ final class PublisherSequence extends Owners.Owner<Publication> {
         return destination == null ? null : new Share(this, destination, messages);
     }
 
-    /** A reference can name the unconfirmed messages of only one publisher. */
     private boolean mayStore(List<Publication> share) {
-        return storing == 0
-                && (knownToPeers == null || haveLastQueues(share))
-                && !senders.unconfirmed().hasAnyOf(publisher);
+        return storing == 0 && (knownToPeers == null || haveLastQueues(share));
     }
 
     /** Removes the offered messages, which must then be {@linkplain #stored(Share) stored}. */
@@ -144,7 +137,7 @@ final class PublisherSequence extends Owners.Owner<Publication> {
     /** Starts to store the first message, alone or in a burst. False if it has to wait. */
     private boolean start(Publication next) {
         if (!next.hasSubscribers()) {
-            takeFirst();
+            waiting.removeFirst();
             senders.store(next).whenComplete((stored, fault) -> next.finish(fault));
             return true;
         }
@@ -153,7 +146,7 @@ final class PublisherSequence extends Owners.Owner<Publication> {
         }
         List<Publication> burst = storing == 0 ? burst() : List.of();
         if (burst.isEmpty()) {
-            store(takeFirst());
+            store(waiting.removeFirst());
             return true;
         }
         if (knownToPeers != null && !haveLastQueues(burst)) {
@@ -164,14 +157,9 @@ final class PublisherSequence extends Owners.Owner<Publication> {
         return true;
     }
 
-    private Publication takeFirst() {
-        waitedInVain = Math.max(0, waitedInVain - 1);
-        return waiting.removeFirst();
-    }
-
     private void beginBurst(List<Publication> burst) {
         storing++;
-        burst.forEach(each -> takeFirst());
+        burst.forEach(each -> waiting.removeFirst());
         openSender = null;
         if (knownToPeers == null) {
             lastQueues = burst.get(0).queues();
@@ -241,23 +229,15 @@ final class PublisherSequence extends Owners.Owner<Publication> {
      */
     private void stored(Collection<QueueName> queues, @Nullable Throwable fault) {
         CompletionStage<Void> known = senders.arrivals().whenKnownToPeers(queues);
-        if (known == null) {
-            noteUnconfirmed(senders.arrivals().unconfirmed(queues));
-        } else if (waitedInVain > 0) {
-            noteUnconfirmed(senders.arrivals().latestForPeers(queues));
-            known = null;
-        }
         storing--;
         knownToPeers = known == null ? knownToPeers : known;
         if (fault != null) {
             List<Publication> dropped = List.copyOf(waiting);
             waiting.clear();
-            waitedInVain = 0;
             dropped.forEach(each -> each.finish(fault));
         }
         if (known != null) {
-            CompletionStage<Void> awaited = known;
-            known.thenRunAsync(() -> peersAnswered(awaited, queues), loop);
+            known.thenRunAsync(() -> peersAnswered(known), loop);
         }
         if (waiting() == 0) {
             run();
@@ -266,18 +246,7 @@ final class PublisherSequence extends Owners.Owner<Publication> {
         }
     }
 
-    private void noteUnconfirmed(List<EarlierMessage> unconfirmed) {
-        if (!unconfirmed.isEmpty()) {
-            senders.unconfirmed().add(publisher, unconfirmed);
-        }
-    }
-
-    private void peersAnswered(CompletionStage<Void> known, Collection<QueueName> queues) {
-        List<EarlierMessage> unconfirmed = senders.arrivals().unconfirmed(queues);
-        noteUnconfirmed(unconfirmed);
-        if (!unconfirmed.isEmpty()) {
-            waitedInVain = waiting.size();
-        }
+    private void peersAnswered(CompletionStage<Void> known) {
         knownToPeers = knownToPeers == known ? null : knownToPeers;
         run();
     }

@@ -25,7 +25,6 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.RequestQueue;
 import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
-import org.apache.rocketmq.mqtt.ds.format.EarlierMessage;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
@@ -87,12 +86,7 @@ final class ReferenceWriter implements ReferenceStore {
     @Override
     public CompletionStage<Void> whenKnownToPeers(Collection<QueueName> queues) {
         CompletionStage<Void> known = senders.arrivals().whenKnownToPeers(queues);
-        return (known == null ? CompletableFuture.<Void>completedStage(null) : known).thenRun(() -> {
-            List<EarlierMessage> unconfirmed = senders.arrivals().unconfirmed(queues);
-            if (!unconfirmed.isEmpty()) {
-                senders.unconfirmed().add(UnconfirmedMessages.SERVICES, unconfirmed);
-            }
-        });
+        return known == null ? CompletableFuture.completedStage(null) : known;
     }
 
     private String topic() {
@@ -108,7 +102,6 @@ final class ReferenceWriter implements ReferenceStore {
         Outgoing outgoing =
                 senders.outgoing(reference, broker, false, () -> permit.getAsBoolean() && canReferAt(broker, first));
         outgoing.identify(identityOf(entries, broker));
-        senders.unconfirmed().addTo(outgoing, UnconfirmedMessages.SERVICES);
         outgoing.allowWithoutSlave(); // the service has its acknowledgement already
         CompletionStage<Void> done = senders.submit(
                         new OrderedSender.Key(topic(), first.topic(), first.publisher()), outgoing)
@@ -158,12 +151,12 @@ final class ReferenceWriter implements ReferenceStore {
             List<QueueName> queue = List.of(new QueueName(name));
             List<Integer> numbers = reference.numbersIn(name);
             if (start == ArrivalListener.UNKNOWN) {
-                senders.announce(queue, stored.broker(), start, null);
+                senders.announce(queue, stored, start, null);
                 continue;
             }
-            senders.announce(queue, stored.broker(), start + numbers.get(0), null);
+            senders.announce(queue, stored, start + numbers.get(0), null);
             if (numbers.size() > 1) {
-                senders.announce(queue, stored.broker(), start + numbers.get(numbers.size() - 1), null);
+                senders.announce(queue, stored, start + numbers.get(numbers.size() - 1), null);
             }
         }
     }

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -45,7 +46,14 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
     QueueAddress home(TopicQueues queues, Outgoing message) {
         Broker only = message.onlyBroker();
         if (only == null) {
-            return queues.home(brokerHash(), hash());
+            Broker preferred = message.preferredBroker();
+            QueueAddress there = preferred != null
+                            && preferred.takesMessages()
+                            && preferred.delivers()
+                            && !preferred.hasReachedQuota()
+                    ? queues.queueAt(preferred, hash())
+                    : null;
+            return there == null ? queues.home(brokerHash(), hash()) : there;
         }
         QueueAddress queue = only.takesMessages() ? queues.queueAt(only, hash()) : null;
         if (queue == null) {
@@ -271,12 +279,23 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
         return send(List.of(message), home).get(0);
     }
 
+    /** @param properties without the feeds */
+    private record Sent(Map<String, String> properties, Set<String> feeds) {}
+
     private List<CompletionStage<Stored>> send(List<Outgoing> messages, QueueAddress home) {
+        List<Sent> sent = new ArrayList<>(messages.size());
         List<Content> contents = new ArrayList<>(messages.size());
         for (Outgoing each : messages) {
             each.addKeysFor(home.broker());
             context.placement().place(home.broker(), each.properties);
-            contents.add(new Content(context.rules().apply(key, home.broker(), each), Payload.of(each.body)));
+            Map<String, String> accepted = context.rules().apply(key, home.broker(), each);
+            // A broker at its quota would refuse the message for a feed that it lacks.
+            Set<String> feeds = accepted.containsKey(MessageProperties.DISPATCH_LIST)
+                            && !home.broker().hasReachedQuota()
+                    ? context.feeds().apply(each.queues())
+                    : Set.of();
+            sent.add(new Sent(accepted, feeds));
+            contents.add(new Content(DispatchLists.withFeeds(accepted, feeds), Payload.of(each.body)));
         }
         boolean asBatch = messages.get(0).canBeInBatch() && takesBatches(home);
         CompletionStage<List<SendResponse>> batch = asBatch ? sendBatch(messages, contents, home) : null;
@@ -286,7 +305,7 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
             CompletionStage<SendResponse> response = batch == null
                     ? context.calls().sends().send(home, contents.get(i), context.sendTimeoutMillis())
                     : batch.thenApply(responses -> responses.get(index));
-            results.add(result(messages.get(i), contents.get(i), response, home));
+            results.add(result(messages.get(i), sent.get(i), response, home));
         }
         return results;
     }
@@ -303,7 +322,7 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
     }
 
     private CompletionStage<Stored> result(
-            Outgoing message, Content sent, CompletionStage<SendResponse> answer, QueueAddress home) {
+            Outgoing message, Sent sent, CompletionStage<SendResponse> answer, QueueAddress home) {
         return answer.whenComplete((response, fault) -> {
                     boolean unknown = fault == null
                             ? response.result().stored() == IsStored.UNKNOWN
@@ -331,7 +350,8 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
                     if (uniqueKey != null) {
                         context.calls().keys().stored(home.broker(), home.topic(), uniqueKey, message.body.length);
                     }
-                    Stored stored = new Stored(home.broker(), response.position(), home, response.queueOffset());
+                    Stored stored =
+                            new Stored(home.broker(), response.position(), home, response.queueOffset(), sent.feeds());
                     boolean isAtSlave = response.result() == SendResult.STORED
                             && home.broker().capabilities().waitsForSlave();
                     return acknowledged(message, home, stored, isAtSlave);

@@ -2,7 +2,10 @@
 package org.apache.rocketmq.mqtt.ds.send;
 
 import java.util.Collection;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
@@ -25,5 +28,6 @@ record SendContext(
         long sendTimeoutMillis,
         QueuePlacement placement,
         PropertyRules rules,
+        Function<Collection<QueueName>, Set<String>> feeds,
         SendResultLog log,
         @Nullable ReplicationWaiter replication) {}

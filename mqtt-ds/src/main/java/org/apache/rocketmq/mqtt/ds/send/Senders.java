@@ -39,7 +39,6 @@ record Senders(
         SendSettings settings,
         Cluster cluster,
         ArrivalListener arrivals,
-        UnconfirmedMessages unconfirmed,
         Nodes nodes) {
 
     private static final Logger LOG = LoggerFactory.getLogger(Senders.class);
@@ -65,7 +64,7 @@ record Senders(
             encoded.properties().put(MessageProperties.DISPATCH_LIST, DispatchLists.join(queues));
         }
         Once hashed = deduplication == null ? null : deduplication.withKey(encoded.assignKey(deduplication.key()));
-        return new Send(sender, outgoing(encoded, hashed), queues);
+        return new Send(sender, outgoing(encoded, hashed).in(queues), queues);
     }
 
     /** A copy of a message that only the given light queues contain. */
@@ -116,7 +115,8 @@ record Senders(
         Outgoing outgoing =
                 outgoing(reference.encode(), new Once(Reference.keyOf(reference.id()), mayBeStored, permit));
         outgoing.bindTo(broker);
-        return outgoing;
+        return outgoing.in(
+                reference.queues().keySet().stream().map(QueueName::new).toList());
     }
 
     /** Starts the search for a message that may be stored already, while it waits for others. */
@@ -200,20 +200,17 @@ record Senders(
     private CompletionStage<Stored> storeAndAnnounce(Publication publication, Send send) {
         if (!send.queues().isEmpty()) {
             send.outgoing().identify(identityOf(publication, send));
-            unconfirmed.addTo(send.outgoing(), publication.message().publisher());
         }
         CompletionStage<Stored> answered = submit(send.sender(), send.outgoing())
                 .whenComplete((stored, fault) -> {
                     // A subscriber could get an earlier copy after later messages.
-                    boolean mustBeRead = send.outgoing().mayHaveCopy()
-                            || publication.hasCopies()
-                            || send.outgoing().namesEarlierMessages();
+                    boolean mustBeRead = send.outgoing().mayHaveCopy() || publication.hasCopies();
                     Content content = isAvailableEarly(publication, mustBeRead ? null : stored)
                             ? new Content(publication.message(), OWN_STREAM)
                             : null;
                     if (fault == null) {
                         long position = isOfOtherSender(send, stored) ? ArrivalListener.UNKNOWN : stored.position();
-                        announce(send.queues(), stored.broker(), position, content);
+                        announce(send.queues(), stored, position, content);
                     } else if (GatewayException.of(fault).category() == Category.RETRY) { // a broker may have stored it
                         cluster.brokers().forEach(each -> announce(send.queues(), each, ArrivalListener.UNKNOWN, null));
                     }
@@ -263,13 +260,12 @@ record Senders(
     void announcePart(Publication publication, int number, Reference content, Outgoing reference, Stored stored) {
         long position =
                 stored.position() == ArrivalListener.UNKNOWN ? ArrivalListener.UNKNOWN : stored.position() + number;
-        boolean mustBeRead = reference.mayHaveCopy() || reference.namesEarlierMessages();
-        boolean isInMemory = isAvailableEarly(publication, mustBeRead ? null : stored);
+        boolean isInMemory = isAvailableEarly(publication, reference.mayHaveCopy() ? null : stored);
         for (QueueName queue : publication.queues()) {
             Part part = new Part(
                     number, content.countIn(queue.value()), content.targets().size());
             Content early = isInMemory ? new Content(publication.message(), OWN_STREAM, part) : null;
-            arrivals.onArrival(queue, stored.broker(), position, early, Source.OWN);
+            arrivals.onStored(queue, stored.broker(), position, early, stored.feeds());
         }
     }
 
@@ -293,6 +289,14 @@ record Senders(
                 && message.weight() <= MAX_IN_MEMORY;
     }
 
+    /** @param position of the stored message, or of one that it refers to */
+    void announce(Collection<QueueName> queues, Stored stored, long position, @Nullable Content content) {
+        for (QueueName queue : queues) {
+            arrivals.onStored(queue, stored.broker(), position, content, stored.feeds());
+        }
+    }
+
+    /** For a message that may be in no feed. */
     void announce(Collection<QueueName> queues, Broker broker, long position, @Nullable Content content) {
         for (QueueName queue : queues) {
             arrivals.onArrival(queue, broker, position, content, Source.OWN);

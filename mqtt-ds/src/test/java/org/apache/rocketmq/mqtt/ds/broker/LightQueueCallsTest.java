@@ -175,7 +175,7 @@ final class LightQueueCallsTest {
         doubtThatBucketsAreUnused();
 
         assertThat(done(queue.locate(100)).isAtEnd()).isTrue();
-        assertThat(done(queue.pull(0, 1, 1)).outcome()).isEqualTo(PullResponse.Outcome.NOTHING_NEW);
+        assertThat(done(queue.pull(0, 1)).outcome()).isEqualTo(PullResponse.Outcome.NOTHING_NEW);
 
         assertThat(master.asked()).contains(RequestCode.GET_MAX_OFFSET, RequestCode.PULL_MESSAGE);
         assertThat(slave.asked()).isEmpty();
@@ -194,7 +194,7 @@ final class LightQueueCallsTest {
                         Map.of("offset", QUEUE.equals(request.getExtFields().get("topic")) ? "0" : "2")));
         master.asked().clear();
 
-        PullResponse pulled = done(queue.pull(2, 1, 0));
+        PullResponse pulled = done(queue.pull(2, 1));
 
         assertThat(pulled.outcome()).isEqualTo(PullResponse.Outcome.OFFSET_MOVED);
         assertThat(pulled.next()).isZero();

@@ -33,7 +33,6 @@ final class MergedQueueTest {
     private final class Part implements OffsetQueue {
         final List<MessageExt> entries = new ArrayList<>();
         int pulls;
-        int heldPulls;
 
         void store() {
             MessageExt message = new MessageExt();
@@ -49,9 +48,8 @@ final class MergedQueueTest {
         }
 
         @Override
-        public CompletionStage<PullResponse> pull(long offset, int max, long holdMillis) {
+        public CompletionStage<PullResponse> pull(long offset, int max) {
             pulls++;
-            heldPulls += holdMillis > 0 ? 1 : 0;
             beforeEachAnswer.run();
             int min = countBefore(keptFrom);
             int end = entries.size();
@@ -91,13 +89,13 @@ final class MergedQueueTest {
         MergedQueue queue = merged();
         List<MessageExt> read = new ArrayList<>();
         while (read.size() < 1_000) {
-            PullResponse pulled = pull(queue, read.size(), 1 + random.nextInt(8), random.nextInt(2));
+            PullResponse pulled = pull(queue, read.size(), 1 + random.nextInt(8));
             read.addAll(pulled.messages());
             assertThat(pulled.next()).isEqualTo(read.size());
             assertThat(pulled.outcome()).isIn(Outcome.FOUND, Outcome.NOTHING_NEW);
             if (!read.isEmpty()) { // a subscriber that catches up
                 int earlier = random.nextInt(read.size());
-                assertThat(pull(queue, earlier, 3, 0).messages()).startsWith(log.get(earlier));
+                assertThat(pull(queue, earlier, 3).messages()).startsWith(log.get(earlier));
             }
         }
         assertThat(read).isEqualTo(log);
@@ -120,13 +118,13 @@ final class MergedQueueTest {
         store("obbooobbbbobo");
         keptFrom = 5 * MESSAGE_BYTES;
         for (int offset = 0; offset < log.size(); offset++) {
-            PullResponse pulled = pull(merged(), offset, 1, 0);
+            PullResponse pulled = pull(merged(), offset, 1);
             int first = Math.max(5, offset);
             assertThat(pulled.messages()).containsExactly(log.get(first));
             assertThat(pulled.next()).isEqualTo(first + 1);
         }
         keptFrom = Long.MAX_VALUE;
-        PullResponse none = pull(merged(), 2, 1, 0);
+        PullResponse none = pull(merged(), 2, 1);
         assertThat(none.outcome()).isEqualTo(Outcome.OFFSET_MOVED);
         assertThat(none.next()).isEqualTo(log.size());
     }
@@ -136,20 +134,8 @@ final class MergedQueueTest {
         store("bb");
         MergedQueue queue = merged();
         assertThat(readAll(queue, 0)).hasSize(2);
-        assertThat(pull(queue, 2, 1, 5_000).outcome()).isEqualTo(Outcome.NOTHING_NEW);
+        assertThat(pull(queue, 2, 1).outcome()).isEqualTo(Outcome.NOTHING_NEW);
         assertThat(own.pulls).isZero();
-        assertThat(bucket.heldPulls).isOne();
-    }
-
-    @Test
-    void waitsAtThePartWithTheLastWantedMessage() {
-        store("bob");
-        MergedQueue queue = new MergedQueue(own, bucket, entry -> entry.getCommitLogOffset() < 2 * MESSAGE_BYTES);
-        assertThat(readAll(queue, 0)).hasSize(3);
-        assertThat(queue.expectsBucket()).isFalse();
-        assertThat(pull(queue, 3, 1, 5_000).outcome()).isEqualTo(Outcome.NOTHING_NEW);
-        assertThat(own.heldPulls).isOne();
-        assertThat(bucket.heldPulls).isZero();
     }
 
     @Test
@@ -159,7 +145,7 @@ final class MergedQueueTest {
         assertThat(readAll(queue, 0)).hasSize(4);
         own.entries.clear();
         store("bbb");
-        PullResponse pulled = pull(queue, 4, 10, 0);
+        PullResponse pulled = pull(queue, 4, 10);
         assertThat(pulled.outcome()).isEqualTo(Outcome.OFFSET_MOVED);
         assertThat(pulled.next()).isLessThan(4);
         assertThat(readAll(queue, 2)).isEqualTo(log.subList(4, 7));
@@ -174,7 +160,7 @@ final class MergedQueueTest {
         (later.equals("bb") ? own : bucket).entries.clear();
         store(later);
 
-        PullResponse pulled = pull(queue, offset, 10, 0);
+        PullResponse pulled = pull(queue, offset, 10);
 
         assertThat(pulled.outcome()).isEqualTo(Outcome.OFFSET_MOVED);
         assertThat(pulled.next()).isLessThan(offset);
@@ -198,12 +184,12 @@ final class MergedQueueTest {
         List<MessageExt> read = new ArrayList<>();
         List<MessageExt> page;
         do {
-            page = pull(queue, from + read.size(), 32, 0).messages();
+            page = pull(queue, from + read.size(), 32).messages();
         } while (read.addAll(page));
         return read;
     }
 
-    private static PullResponse pull(MergedQueue queue, long offset, int max, long holdMillis) {
-        return queue.pull(offset, max, holdMillis).toCompletableFuture().join();
+    private static PullResponse pull(MergedQueue queue, long offset, int max) {
+        return queue.pull(offset, max).toCompletableFuture().join();
     }
 }

@@ -31,9 +31,9 @@ final class MessageNoticesTest {
                         new ArrivalNotice(QUEUE, "brökér", 7, message),
                         new ArrivalNotice(QUEUE, "brökér", ArrivalListener.UNKNOWN),
                         new ArrivalNotice(OTHER, "brökér", 7, message),
-                        new ArrivalNotice(QUEUE, "broker-b", 8, empty),
-                        new ArrivalNotice(QUEUE, "broker-b", 163, message, new Part(63, 64, 64)),
-                        new ArrivalNotice(OTHER, "broker-b", 163, message, new Part(63, 1, 64))));
+                        new ArrivalNotice(QUEUE, "broker-b", 8, empty).inFeed(),
+                        new ArrivalNotice(QUEUE, "broker-b", 163, message, new Part(63, 64, 64), false),
+                        new ArrivalNotice(OTHER, "broker-b", 163, message, new Part(63, 1, 64), true)));
 
         MessageNotices decoded = MessageNotices.decode(notices.encode());
 

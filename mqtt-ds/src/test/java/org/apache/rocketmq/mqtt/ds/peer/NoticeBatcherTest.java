@@ -74,8 +74,8 @@ final class NoticeBatcherTest {
         batcher.offer(notice("a", 1));
         batcher.offer(notice("a", 2));
         answers.get(0).completeExceptionally(new IllegalStateException("no link"));
-        assertThat(fallback).containsExactly(notice("a", 1));
-        assertThat(requests).hasSize(2);
+        assertThat(fallback).containsExactly(notice("a", 1), notice("a", 2));
+        assertThat(requests).hasSize(1);
     }
 
     @Test

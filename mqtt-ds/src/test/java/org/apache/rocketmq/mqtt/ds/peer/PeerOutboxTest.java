@@ -70,7 +70,7 @@ final class PeerOutboxTest {
         return new PeerOutbox(
                 "other",
                 other,
-                (node, notices) -> {
+                (node, broker, notices) -> {
                     stored.addAll(ArrivalNotice.decode(notices));
                     return storing;
                 },
@@ -129,6 +129,7 @@ final class PeerOutboxTest {
         assertThat(stored).containsExactly(notice(3).withoutMessage());
 
         other.isBroken = false;
+        delayed.run();
         outbox.offer(notice(4));
 
         assertThat(other.withMessages).hasSize(3);
@@ -172,6 +173,51 @@ final class PeerOutboxTest {
         assertThat(stored)
                 .filteredOn(each -> each.queue().equals(ArrivalNotice.SOME_DROPPED))
                 .hasSize(1);
+    }
+
+    @Test
+    void nothingWaitsOrIsStoredForAMessageInTheFeed() {
+        PeerOutbox outbox = outbox();
+        CompletableFuture<Payload> late = new CompletableFuture<>();
+        other.answer = late;
+
+        outbox.offer(notice(1).inFeed());
+
+        assertThat(outbox.whenKnown()).isNull();
+        late.completeExceptionally(new GatewayException(Category.RETRY, "on purpose"));
+        assertThat(stored).isEmpty();
+    }
+
+    @Test
+    void anotherMessageIsKnownWhenItsNoticeIsStoredAfterTheLinkHasFailed() {
+        PeerOutbox outbox = outbox();
+        CompletableFuture<Payload> late = new CompletableFuture<>();
+        other.answer = late;
+        storing = new CompletableFuture<>();
+        outbox.offer(notice(1).inFeed());
+        outbox.offer(notice(2));
+        CompletionStage<Void> known = outbox.whenKnown();
+
+        late.completeExceptionally(new GatewayException(Category.RETRY, "on purpose"));
+
+        assertThat(known).isNotDone();
+        storing.complete(null);
+        assertThat(known).isCompleted();
+        assertThat(stored).containsExactly(notice(2).withoutMessage());
+    }
+
+    @Test
+    void nothingWaitsASecondTimeForALinkThatFails() {
+        PeerOutbox outbox = outbox();
+        other.isBroken = true;
+        outbox.offer(notice(1));
+        other.isBroken = false;
+        other.answer = new CompletableFuture<>();
+
+        outbox.offer(notice(2));
+
+        assertThat(outbox.whenKnown()).isNull();
+        assertThat(stored).containsExactly(notice(1).withoutMessage(), notice(2).withoutMessage());
     }
 
     private static ArrivalNotice notice(long position) {

@@ -111,9 +111,9 @@ final class LateCopiesTest {
 
         assertThat(delivered(50, 1)).hasSize(1);
         assertThat(delivered(51, 1)).hasSize(1);
-        reader.copies().pass(reader.queue(), 52, 8);
+        assertThat(delivered(52, 8)).hasSize(8);
         assertThat(delivered(60, 1)).isEmpty();
-        assertThat(pulls).hasValue(4);
+        assertThat(pulls).hasValue(5);
     }
 
     @Test
@@ -173,7 +173,7 @@ final class LateCopiesTest {
     }
 
     private List<Long> delivered(long offset, int max) throws Exception {
-        return reader.read(offset, max, 0).toCompletableFuture().get(20, SECONDS).messages().stream()
+        return reader.read(offset, max).toCompletableFuture().get(20, SECONDS).messages().stream()
                 .flatMap(entry -> entry.isDeliverable() ? Stream.of(entry) : entry.parts().stream())
                 .map(StoredMessage::commitLogOffset)
                 .toList();

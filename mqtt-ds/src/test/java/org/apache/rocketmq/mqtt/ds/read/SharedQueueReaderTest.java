@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -13,17 +14,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
-import org.apache.rocketmq.mqtt.common.internal.Host;
-import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
-import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.MessageWindow;
-import org.apache.rocketmq.mqtt.common.model.Payload;
-import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
-import org.apache.rocketmq.mqtt.common.model.TopicName;
-import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
@@ -36,7 +30,6 @@ import org.apache.rocketmq.mqtt.ds.broker.BrokerListener;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
 import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
-import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
@@ -53,7 +46,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class SharedQueueReaderTest {
 
     private static final QueueName QUEUE = new QueueName("%LMQ%t");
-    private static final long HOLD_MILLIS = 60_000;
 
     private final ThreadScheduler scheduler = new ThreadScheduler("test-scheduler");
     private final CountingMeters meters = new CountingMeters();
@@ -67,8 +59,6 @@ final class SharedQueueReaderTest {
 
     private volatile List<Long> queue = List.of(); // commit-log offsets of its messages
     private volatile long firstKept;
-    private volatile boolean holds = true;
-    private volatile long pulledFrom = -1;
     private Broker broker;
     private QueueReader calls;
     private QueueReaderContext context;
@@ -90,16 +80,7 @@ final class SharedQueueReaderTest {
                 lmqMeters,
                 new RecentBursts(),
                 new LateCopies());
-        context = new QueueReaderContext(
-                scheduler,
-                new EventLoops(),
-                HOLD_MILLIS,
-                new QueueWindow.Memory(MemoryBudget.ofGateway(0, new CountingMeters()), Host.system()),
-                lmqMeters,
-                cluster.commitLogs()::refresh,
-                (queue, at, position) -> {},
-                new SharedEntries(cluster.calls(), (queue, at, position) -> {}),
-                Host.system());
+        context = Contexts.of(cluster.calls(), scheduler, lmqMeters, cluster.commitLogs()::refresh);
         reader = new SharedQueueReader(subscribed, calls, 0, context);
     }
 
@@ -109,16 +90,6 @@ final class SharedQueueReaderTest {
         cluster.close();
         server.close();
         scheduler.close();
-    }
-
-    @Test
-    void withAHeldPullReadsAllMessagesOfABrokerWithANewDisk() throws Exception {
-        cluster.listen(restartingTheReader());
-        readThreeMessages();
-        replaceThemBySix();
-        await().atMost(20, SECONDS).until(() -> reader.window().end() == 6);
-        assertThat(reader.window().first()).isZero();
-        assertThat(reader.window().generation()).isEqualTo(1);
     }
 
     @Test
@@ -138,9 +109,8 @@ final class SharedQueueReaderTest {
     }
 
     @Test
-    void whenIdleReadsAllMessagesOfABrokerWithANewDisk() throws Exception {
+    void readsAllMessagesOfABrokerWithANewDisk() throws Exception {
         cluster.listen(restartingTheReader());
-        holds = false;
         readThreeMessages();
         replaceThemBySix();
         await().atMost(20, SECONDS).until(() -> reader.window().generation() == 1);
@@ -171,44 +141,71 @@ final class SharedQueueReaderTest {
     }
 
     @Test
-    void pullsOnlyFromTheFirstMessageOnThatIsNotInMemory() {
-        announceThreeOfFour(request -> positions(99_100L, 99_200L, 99_250L, 99_300L));
+    void takesEntriesOfTheFeedThatFollowItsLastOneWithoutAPull() {
+        readThreeMessages();
+        long pulls = pulls();
+
+        feed(3, 99_300, 99_400);
 
         await().atMost(20, SECONDS).until(() -> reader.window().end() == 5);
-        assertThat(meters.count("mqtt_pull_confirmed")).isEqualTo(2);
+        assertThat(reader.window().get(4).commitLogOffset()).isEqualTo(99_400);
+        assertThat(pulls()).isEqualTo(pulls);
     }
 
     @Test
-    void pullsIfTheLogPositionsMayHideAGap() {
-        announceThreeOfFour(request -> positions(99_100L, 99_200L, 99_300L));
+    void pullsAMessageThatTheFeedLacks() {
+        readThreeMessages();
+        queue = List.of(99_000L, 99_100L, 99_200L, 99_250L, 99_300L);
+
+        feed(4, 99_300);
 
         await().atMost(20, SECONDS).until(() -> reader.window().end() == 5);
-        assertThat(meters.count("mqtt_pull_confirmed")).isZero();
+        assertThat(reader.window().get(3).commitLogOffset()).isEqualTo(99_250);
     }
 
     @Test
-    void pullsIfTheBrokerDoesNotTellTheLogPositions() {
-        announceThreeOfFour(request -> null);
+    void pullsUntilAnAnnouncedMessageIsIndexed() {
+        readThreeMessages();
+        long pulls = pulls();
+        reader.onArrival(99_300, null, null);
+        await().atMost(20, SECONDS).until(() -> pulls() >= pulls + 3);
 
-        await().atMost(20, SECONDS).until(() -> reader.window().end() == 5);
+        queue = List.of(99_000L, 99_100L, 99_200L, 99_300L);
+
+        await().atMost(20, SECONDS).until(() -> reader.window().end() == 4);
     }
 
-    /** The broker shows the messages once it is asked for their log positions. */
-    private void announceThreeOfFour(Function<RemotingCommand, @Nullable RemotingCommand> positions) {
-        Content content =
-                new Content(new Message(new TopicName("t"), Payload.EMPTY, Qos.AT_LEAST_ONCE, false, null), 1);
-        queue = List.of(99_000L);
-        reader.onArrival(99_000, content); // the first of a stream is read
-        await().atMost(20, SECONDS).until(() -> reader.window().end() == 1);
-        server.answers(RequestCode.QUERY_CONSUME_QUEUE, request -> {
-            queue = List.of(99_000L, 99_100L, 99_200L, 99_250L, 99_300L);
-            return positions.apply(request);
-        });
-        List.of(99_100L, 99_200L, 99_300L).forEach(position -> reader.onArrival(position, content));
+    @Test
+    void aReturningSubscriberThatMissedNothingGetsItsNextMessageFromTheFeed() throws Exception {
+        queue = List.of(99_000L, 99_100L, 99_200L);
+        subscribed.add(returning(99_201));
+        subscribed.readMissed(broker, calls);
+        done(subscribed.searched());
+        long searches = searches();
+
+        feed(3, 99_300);
+
+        assertThat(reader.window().end()).isEqualTo(4);
+        assertThat(pulls()).isZero();
+        assertThat(searches()).isEqualTo(searches);
     }
 
-    private RemotingCommand positions(Long... commitLogOffsets) {
-        return scripted().positions(List.of(commitLogOffsets));
+    private void feed(int firstOffset, long... positions) {
+        List<FeedEntry> entries = new ArrayList<>();
+        for (long position : positions) {
+            MessageExt stored = new MessageExt();
+            stored.setTopic("t");
+            stored.setBody(new byte[] {1});
+            stored.setCommitLogOffset(position);
+            stored.putUserProperty("INNER_MULTI_DISPATCH", QUEUE.value());
+            entries.add(new FeedEntry(stored, firstOffset + entries.size(), position, position));
+        }
+        entries.forEach(reader::expect);
+        reader.onFed(entries, calls.logGeneration());
+    }
+
+    private long pulls() {
+        return meters.count("mqtt_pulls", "kind", "tail");
     }
 
     private ScriptedQueue scripted() {
@@ -278,7 +275,10 @@ final class SharedQueueReaderTest {
 
     @Test
     void aNewSubscriberOfAnIdleQueueNeedsNoSearch() throws Exception {
-        holds = false;
+        subscribed.add(returning(0));
+        queue = List.of(99_000L, 99_100L);
+        reader.check();
+        await().atMost(20, SECONDS).until(() -> reader.window().end() == 2);
         readThreeMessages();
         await("the reader drops its messages")
                 .atMost(20, SECONDS)
@@ -308,9 +308,8 @@ final class SharedQueueReaderTest {
                 new SubscribedQueue(QUEUE, (of, at, start) -> new SharedQueueReader(of, calls, start, context));
         List<Long> received = new CopyOnWriteArrayList<>();
         Runnable publish = () -> {
-            holds = true;
             queue = List.of(100L, 200L);
-            own.onArrival(broker, 200, null);
+            own.onArrival(broker, 200, null, null);
         };
         QueueListener listener = new QueueListener() {
             private volatile @Nullable SharedQueue released;
@@ -333,9 +332,8 @@ final class SharedQueueReaderTest {
             }
         };
         own.add(new SubscribedQueue.Subscriber(StartPoint.EARLIEST, true, listener, Runnable::run));
-        holds = false;
         queue = List.of(100L);
-        own.onArrival(broker, 100, null);
+        own.onArrival(broker, 100, null, null);
         SharedQueueReader first = Objects.requireNonNull(own.readers().get(broker));
 
         await().atMost(20, SECONDS).until(() -> {
@@ -353,9 +351,8 @@ final class SharedQueueReaderTest {
 
     private void readThreeMessages() {
         queue = List.of(99_000L, 99_100L, 99_200L);
-        reader.onArrival(ArrivalListener.UNKNOWN, null);
-        await().atMost(20, SECONDS)
-                .until(() -> pulledFrom == 3 && reader.window().end() == 3);
+        reader.onArrival(ArrivalListener.UNKNOWN, null, null);
+        await().atMost(20, SECONDS).until(() -> reader.window().end() == 3);
     }
 
     private void replaceThemBySix() throws Exception {
@@ -369,7 +366,7 @@ final class SharedQueueReaderTest {
         return new BrokerListener() {
             @Override
             public void onLoss(Broker lost) {
-                reader.onCommitLogLoss();
+                reader.check();
             }
         };
     }
@@ -385,9 +382,8 @@ final class SharedQueueReaderTest {
     private @Nullable RemotingCommand pulled(RemotingCommand request) {
         PullMessageRequestHeader asked = ScriptedQueue.askedBy(request);
         ScriptedQueue now = scripted();
-        pulledFrom = asked.getQueueOffset();
         boolean isAtEnd = asked.getQueueOffset() == now.entries().size();
-        return isAtEnd && holds && asked.getSuspendTimeoutMillis() > 0 ? null : now.pulled(asked);
+        return isAtEnd && asked.getSuspendTimeoutMillis() > 0 ? null : now.pulled(asked);
     }
 
     private static <T> T done(CompletionStage<T> stage) throws Exception {

@@ -8,8 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import org.apache.rocketmq.mqtt.common.internal.Host;
-import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
@@ -18,7 +16,6 @@ import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Brokers;
 import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
-import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -68,7 +65,7 @@ final class SubscribedQueueTest {
 
     @Test
     void anArrivalBeforeTheFirstSubscriberOpensNoReader() {
-        assertThat(queue.onArrival(broker, 900, null))
+        assertThat(queue.onArrival(broker, 900, null, null))
                 .as("nothing reads the message")
                 .isFalse();
         queue.add(subscriber(new StartPoint(Map.of(broker.name(), 800L)), false));
@@ -79,7 +76,7 @@ final class SubscribedQueueTest {
     @Test
     void aReaderDoesNotWaitForAMessageBeforeItsStart() {
         queue.add(subscriber(new StartPoint(Map.of(broker.name(), 900L)), false));
-        assertThat(queue.onArrival(broker, 850, null)).isTrue();
+        assertThat(queue.onArrival(broker, 850, null, null)).isTrue();
         assertThat(readerAfterAnArrival().latestArrival()).isEqualTo(ArrivalListener.UNKNOWN);
     }
 
@@ -99,12 +96,12 @@ final class SubscribedQueueTest {
         SubscribedQueue.Subscriber leaving = subscriber(StartPoint.EARLIEST, false);
         EarlyArrivals arrivals = new EarlyArrivals(System::nanoTime);
         queue.add(leaving);
-        assertThat(queue.onArrival(broker, 900, null)).isTrue();
+        assertThat(queue.onArrival(broker, 900, null, null)).isTrue();
 
         assertThat(queue.remove(leaving, arrivals)).isTrue();
 
         assertThat(arrivals.since(QUEUE, StartPoint.EARLIEST)).isEqualTo(Map.of(broker, 900L));
-        assertThat(queue.onArrival(broker, 901, null))
+        assertThat(queue.onArrival(broker, 901, null, null))
                 .as("nothing reads the message")
                 .isFalse();
         assertThat(queue.add(leaving)).isFalse();
@@ -112,7 +109,7 @@ final class SubscribedQueueTest {
     }
 
     private SharedQueueReader readerAfterAnArrival() {
-        assertThat(queue.onArrival(broker, ArrivalListener.UNKNOWN, null)).isTrue();
+        assertThat(queue.onArrival(broker, ArrivalListener.UNKNOWN, null, null)).isTrue();
         return Objects.requireNonNull(queue.readers().get(broker));
     }
 
@@ -127,16 +124,7 @@ final class SubscribedQueueTest {
                         new RecentBursts(),
                         new LateCopies()),
                 from,
-                new QueueReaderContext(
-                        scheduler,
-                        new EventLoops(),
-                        0,
-                        new QueueWindow.Memory(MemoryBudget.ofGateway(0, new CountingMeters()), Host.system()),
-                        meters,
-                        asked -> CompletableFuture.completedStage(null),
-                        (queue, broker, position) -> {},
-                        new SharedEntries(Brokers.silent(), (queue, broker, position) -> {}),
-                        Host.system()));
+                Contexts.of(Brokers.silent(), scheduler, meters, asked -> CompletableFuture.completedStage(null)));
     }
 
     private static SubscribedQueue.Subscriber subscriber(StartPoint from, boolean resumed) {

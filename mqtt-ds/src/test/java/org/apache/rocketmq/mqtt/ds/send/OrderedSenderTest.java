@@ -128,6 +128,7 @@ final class OrderedSenderTest {
                 1_000,
                 Buckets.inOwnQueues(),
                 new PropertyRules(topic -> false, calls::queueExists, System::nanoTime, meters),
+                queues -> Set.of(),
                 new SendResultLog(meters, System::nanoTime),
                 null);
     }

@@ -7,7 +7,6 @@ import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.BROKER
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_PAUSED;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.META_CUT;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.NAME_SERVER_FAILED;
-import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.PEER_CUT;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 
@@ -41,9 +40,6 @@ record OrderExcuses(Limits limits, Disturbances faults, Causes causes) {
                 .or(() -> Excuse.INDEX_STALLED.when(causes.hasStalledIndex(message.sent, to)))
                 .or(() -> Excuse.BROKER_LOST_ENTRY.when(message.entryDestroyed < overtaken.at))
                 .or(() -> Excuse.ROUTE_COPY.when(causes.mayBeCopy(overtaken)))
-                .or(() -> Excuse.PEERS_APART.when(moved
-                        && !message.topic.equals(later.message.topic)
-                        && faults.hit(overtaken.connection.gateway, message.sent, to, PEER_CUT)))
                 .or(() -> Excuse.GATEWAY_SUSPENDED.when(moved && message.qos == 0 && mayBeUnchecked(message, to)));
     }
 

@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.read;
+
+import org.apache.rocketmq.common.message.MessageExt;
+
+/**
+ * An entry of a {@link Feed}, as one of its other light queues has it.
+ *
+ * @param offset in that queue; -1 if it is not known, as for an entry in a bucket
+ * @param position log position of the entry, which is that of the last message of a reference
+ * @param lastOwn log position of the last message that belongs to that queue
+ */
+record FeedEntry(MessageExt stored, long offset, long position, long lastOwn) {}

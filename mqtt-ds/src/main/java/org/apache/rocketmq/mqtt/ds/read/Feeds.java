@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.read;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.Cluster;
+import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
+import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
+import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
+import org.apache.rocketmq.mqtt.ds.format.Reference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This gateway's {@link Feed} at each broker. Hands their entries to the readers of the light queues that they name.
+ * Thread-safe.
+ */
+final class Feeds implements Feed.Listener {
+
+    private final Cluster cluster;
+    private final QueueName name;
+    private final Readers readers;
+    private final OffsetFillers fillers;
+    private final QueueReaderContext context;
+    private final Map<Broker, Feed> feeds = new ConcurrentHashMap<>();
+    private volatile Consumer<Payload> onNotices = notices -> {};
+    private volatile Runnable onGap = () -> {};
+    private volatile boolean closed;
+
+    interface Readers {
+        /** Tells a queue of an entry. Returns its reader; null if it has no subscriber. */
+        @Nullable
+        SharedQueueReader expect(QueueName queue, Broker broker, FeedEntry entry);
+
+        /** The queue may have a message. */
+        void check(QueueName queue, Broker broker);
+    }
+
+    Feeds(Cluster cluster, QueueName name, Readers readers, OffsetFillers fillers, QueueReaderContext context) {
+        this.cluster = cluster;
+        this.name = name;
+        this.readers = readers;
+        this.fillers = fillers;
+        this.context = context;
+    }
+
+    /** @param receiver gets the notices that other gateways have stored in a feed */
+    void onNotices(Consumer<Payload> receiver) {
+        onNotices = receiver;
+    }
+
+    /** @param listener runs when entries of a feed are gone before they were read */
+    void onGap(Runnable listener) {
+        onGap = listener;
+    }
+
+    /** Begins to read at the first call for a broker: that creates a queue, which counts against its limit. */
+    Feed at(Broker broker) {
+        Feed known = feeds.get(broker);
+        if (known != null) {
+            return known;
+        }
+        Feed fresh = new Feed(cluster.calls(), QueueAddress.ofLightQueue(broker, name.value()), this, context);
+        known = feeds.putIfAbsent(broker, fresh);
+        if (known == null && !closed) {
+            cluster.onLightQueueUse(name.value());
+            fresh.start();
+        }
+        return known == null ? fresh : known;
+    }
+
+    void restartAt(Broker broker) {
+        Feed feed = feeds.get(broker);
+        if (feed != null) {
+            feed.restart();
+        }
+    }
+
+    /** All queues learn of their entries before the first gets any, so that each session keeps the order of the log. */
+    @Override
+    public void onEntries(QueueAddress feed, long first, PullResponse entries, long logGeneration) {
+        fillers.onPulled(feed, first, entries);
+        Map<SharedQueueReader, List<FeedEntry>> byReader = new LinkedHashMap<>();
+        for (MessageExt stored : entries.messages()) {
+            if (MessageCodec.isCopy(
+                    stored)) { // its offsets are those of the original, and a broker may have dropped it
+                MessageCodec.queueOffsets(stored).forEach((queue, offset) -> readers.check(queue, feed.broker()));
+            } else if (name.value().equals(stored.getProperty(MessageProperties.DISPATCH_LIST))) {
+                Message notices = OffsetFillers.isFiller(stored) ? null : MessageCodec.decode(stored);
+                if (notices != null) {
+                    onNotices.accept(notices.payload());
+                }
+            } else {
+                announce(stored, feed.broker(), byReader);
+            }
+        }
+        byReader.forEach((reader, own) -> reader.onFed(own, logGeneration));
+    }
+
+    private void announce(MessageExt stored, Broker broker, Map<SharedQueueReader, List<FeedEntry>> byReader) {
+        long start = broker.positionOf(stored.getCommitLogOffset());
+        long position = broker.positionOf(Reference.lastOffsetOf(stored));
+        Reference reference = Reference.decode(stored);
+        MessageCodec.queueOffsets(stored).forEach((queue, offset) -> {
+            long lastOwn = reference == null ? position : start + reference.lastNumberIn(queue.value());
+            FeedEntry entry = new FeedEntry(stored, offset, position, lastOwn);
+            SharedQueueReader reader = readers.expect(queue, broker, entry);
+            if (reader != null) {
+                byReader.computeIfAbsent(reader, none -> new ArrayList<>(2)).add(entry);
+            }
+        });
+    }
+
+    @Override
+    public void onGap() {
+        onGap.run();
+    }
+
+    void close() {
+        closed = true;
+        feeds.values().forEach(Feed::close);
+    }
+}

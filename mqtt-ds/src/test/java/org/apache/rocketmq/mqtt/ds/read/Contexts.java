@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.read;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
+import org.apache.rocketmq.mqtt.common.port.CountingMeters;
+import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
+import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
+
+/** The context of readers on a gateway without peers. */
+final class Contexts {
+
+    private static final long HOLD_MILLIS = 5_000;
+
+    private Contexts() {}
+
+    static QueueReaderContext of(
+            BrokerCalls calls, Scheduler scheduler, LmqMeters meters, Function<Broker, CompletionStage<?>> refresh) {
+        OtherQueues none = (queue, broker, position) -> {};
+        return new QueueReaderContext(
+                scheduler,
+                new EventLoops(),
+                HOLD_MILLIS,
+                new QueueWindow.Memory(MemoryBudget.ofGateway(0, new CountingMeters()), Host.system()),
+                new QuietWindows(scheduler),
+                meters,
+                refresh,
+                (broker, position) -> CompletableFuture.completedStage(null),
+                none,
+                new SharedEntries(calls, none),
+                Host.system());
+    }
+}
