@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.ds.broker;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
@@ -25,7 +26,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Holds back the first message of each light queue at one broker with files, until the queue has a message. A broker
  * that cannot open the file has answered the send already, and drops the entry after 30 s. The broker indexes in order,
- * so only the oldest queue is asked for while it is missing. The scheduler's thread owns the state, and senders read the known queues. The memory for sends limits the waiting.
+ * so only the last queue of the oldest message is asked for while it is missing, and then the others together. The
+ * scheduler's thread owns the state, and senders read the known queues. The memory for sends limits the waiting.
  */
 final class NewLightQueues {
 
@@ -56,7 +58,6 @@ final class NewLightQueues {
     private final Executor owner;
     private final Set<Long> known = ConcurrentHashMap.newKeySet(); // hashes of names
     private final Deque<Waiting> waiting = new ArrayDeque<>(); // includes those that are asked for
-    private int askedTogether = 1;
     private int misses;
 
     /** @param ends asks for the end of a queue without creating it */
@@ -80,6 +81,7 @@ final class NewLightQueues {
      */
     CompletionStage<Boolean> await(String queues, long position) {
         CompletionStage<Boolean> all = CompletableFuture.completedStage(true);
+        Deque<Waiting> lastFirst = new ArrayDeque<>(0);
         int from = 0;
         while (from < queues.length()) {
             int comma = queues.indexOf(',', from);
@@ -95,9 +97,12 @@ final class NewLightQueues {
                         new CompletableFuture<>());
 
                 all = all.thenCombine(queue.exists(), (others, exists) -> others && exists && !isOfFormerLog(queue));
-                scheduler.after(PAUSES.firstMillis(), () -> add(queue));
+                lastFirst.addFirst(queue);
             }
             from = to + 1;
+        }
+        if (!lastFirst.isEmpty()) {
+            scheduler.after(PAUSES.firstMillis(), () -> add(lastFirst));
         }
         return all;
     }
@@ -107,15 +112,15 @@ final class NewLightQueues {
         return queue.generation() != broker.logGeneration();
     }
 
-    private void add(Waiting queue) {
-        waiting.addLast(queue);
-        if (waiting.size() == 1) {
-            askOldest();
+    private void add(Collection<Waiting> queues) {
+        waiting.addAll(queues);
+        if (waiting.size() == queues.size()) {
+            askOldest(1);
         }
     }
 
-    private void askOldest() {
-        List<Waiting> asked = waiting.stream().limit(askedTogether).toList();
+    private void askOldest(int count) {
+        List<Waiting> asked = waiting.stream().limit(count).toList();
         Set<Waiting> found = new HashSet<>();
         CompletionStage<Void> unused = Stages.all(asked.stream()
                         .map(each -> isPresent(each).thenApply(isThere -> isThere && found.add(each)))
@@ -168,17 +173,27 @@ final class NewLightQueues {
             givenUp.add(waiting.removeFirst());
         }
         boolean goesOn = !waiting.isEmpty();
-        askedTogether = hasAll ? Math.min(2 * askedTogether, MOST_ASKED) : Math.max(1, found.size());
+        int askedTogether = hasAll ? nextCountAfter(asked) : Math.max(1, found.size());
         misses = found.isEmpty() && goesOn ? misses + 1 : 0;
         long pauseMillis = hasAll ? 0 : PAUSES.pauseMillis(misses);
         if (goesOn && !hasAll) {
             doubt(waiting.getFirst(), waiting.getLast(), now);
         }
         if (goesOn) {
-            scheduler.after(pauseMillis, this::askOldest);
+            scheduler.after(pauseMillis, () -> askOldest(askedTogether));
         }
         asked.stream().filter(found::contains).forEach(each -> each.exists().complete(true));
         givenUp.forEach(each -> each.exists().complete(false));
+    }
+
+    /** The broker has passed the other queues of a message whose last queue is there. */
+    private int nextCountAfter(List<Waiting> found) {
+        long position = found.get(found.size() - 1).position();
+        long passed = waiting.stream()
+                .limit(MOST_ASKED)
+                .takeWhile(each -> each.position() == position)
+                .count();
+        return (int) Math.max(passed, Math.min(2 * found.size(), MOST_ASKED));
     }
 
     /** The missing queue shows the end of a stall sooner than the progress, which is asked for rarely. */

@@ -4,9 +4,13 @@ package org.apache.rocketmq.mqtt.ds.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.junit.jupiter.api.Test;
 
@@ -38,6 +42,34 @@ final class NewLightQueuesTest {
 
         assertThat(exists).isCompletedWithValue(false);
         assertThat(tasks).isEmpty();
+    }
+
+    @Test
+    void asksForAllQueuesOfAReferenceInTwoSteps() {
+        List<CompletableFuture<Long>> open = new ArrayList<>();
+        NewLightQueues queues = new NewLightQueues(
+                Brokers.knownTo(9_000_000),
+                queue -> {
+                    open.add(new CompletableFuture<>());
+                    return open.get(open.size() - 1);
+                },
+                () -> {},
+                scheduler);
+        String names = IntStream.range(0, 64).mapToObj(i -> "%LMQ%" + i).collect(Collectors.joining(","));
+
+        CompletionStage<Boolean> exists = queues.await(names, 8_000_000);
+
+        List<Integer> steps = new ArrayList<>();
+        while (!tasks.isEmpty()) {
+            tasks.remove().run();
+            if (!open.isEmpty()) {
+                steps.add(open.size());
+                open.forEach(end -> end.complete(1L));
+                open.clear();
+            }
+        }
+        assertThat(steps).containsExactly(1, 63);
+        assertThat(exists).isCompletedWithValue(true);
     }
 
     private void runSomeTasks() {
