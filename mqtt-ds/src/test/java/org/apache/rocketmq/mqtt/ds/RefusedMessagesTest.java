@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -114,6 +115,45 @@ final class RefusedMessagesTest {
         } finally {
             SdkClients.inBackground(service::shutdown);
             subscriber.close();
+        }
+    }
+
+    @Test
+    void storesTheCopiesOfACompactionTopicAsOneBurst() throws Exception {
+        TopicConfig compacted = new TopicConfig(topic, 1, 1);
+        compacted.setAttributes(Map.of("+cleanup.policy", "COMPACTION"));
+        ADMIN.createAndUpdateTopicConfig(ROCKETMQ.brokerAddr(), compacted);
+        DefaultMQProducer service = service();
+        try (Subscriber subscriber = GATEWAY.subscribe(topic + "/x")) {
+            service.send(keyed("0"));
+            await().atMost(20, SECONDS).until(() -> subscriber.payloads().equals(List.of("0")));
+            long references = GATEWAY.meters.count("mqtt_store_references");
+            List<String> ids = new ArrayList<>();
+            GATEWAY.member.leaseIsSure(false); // the messages gather
+            try {
+                for (String payload : List.of("1", "2", "3", "4", "5")) {
+                    ids.add(topic + '.' + service.send(keyed(payload)).getMsgId());
+                }
+            } finally {
+                GATEWAY.member.leaseIsSure(true);
+            }
+
+            await().atMost(20, SECONDS).until(() -> subscriber.payloads().size() == 6);
+
+            assertThat(subscriber.payloads()).containsExactly("0", "1", "2", "3", "4", "5");
+            assertThat(GATEWAY.meters.count("mqtt_store_references")).isGreaterThan(references);
+            for (String id : ids) {
+                await().atMost(20, SECONDS)
+                        .untilAsserted(() -> assertThat(GATEWAY.server
+                                        .archive()
+                                        .find(id)
+                                        .toCompletableFuture()
+                                        .join())
+                                .hasValueSatisfying(
+                                        found -> assertThat(found.queues()).hasSize(1)));
+            }
+        } finally {
+            SdkClients.inBackground(service::shutdown);
         }
     }
 

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.ds.backend;
 
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.rocketmq.common.message.MessageExt;
@@ -13,6 +14,7 @@ import org.apache.rocketmq.mqtt.ds.format.DispatchKeys;
  * A message of a backend service, and light queues that lack it: either those of filters, or direct queues of clients.
  *
  * @param position log position of the message
+ * @param blocks the block that each consume queue has reached with this message
  * @param queues empty if no queue needs the message now
  * @param again whether a copy or a reference may be stored already
  * @param isRepeated whether an earlier attempt may still be on its way to a broker, even if no search has found it
@@ -21,6 +23,7 @@ import org.apache.rocketmq.mqtt.ds.format.DispatchKeys;
 record Dispatch(
         MessageExt stored,
         long position,
+        Map<Integer, Long> blocks,
         String key,
         Message message,
         Set<QueueName> queues,
@@ -43,14 +46,20 @@ record Dispatch(
         return stored.getQueueId();
     }
 
+    /** Whether the consume queue of an earlier message is still in the block of that message. */
+    boolean isInBlockOf(Dispatch earlier) {
+        return blocks.getOrDefault(earlier.queueId(), earlier.block()) == earlier.block();
+    }
+
     Dispatch withAgain(boolean mayBeStored) {
-        return new Dispatch(stored, position, key, message, queues, mayBeStored, isRepeated || mayBeStored, done);
+        return new Dispatch(
+                stored, position, blocks, key, message, queues, mayBeStored, isRepeated || mayBeStored, done);
     }
 
     /** For the queues that a reference names, but that the broker has not added it to. */
     Dispatch replacing(Set<String> dropped) {
         Set<QueueName> lacking = new LinkedHashSet<>(queues);
         lacking.removeIf(queue -> !dropped.contains(queue.value()));
-        return new Dispatch(stored, position, key + "/dropped", message, lacking, true, isRepeated, done);
+        return new Dispatch(stored, position, blocks, key + "/dropped", message, lacking, true, isRepeated, done);
     }
 }

@@ -2,25 +2,31 @@
 package org.apache.rocketmq.mqtt.ds.backend;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.format.InnerBatches;
+import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.apache.rocketmq.mqtt.ds.send.ReferenceStore;
+import org.apache.rocketmq.mqtt.ds.send.ReferenceStore.Form;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Consecutive messages that one request adds to light queues: a reference, or the copy of one message. The next step
- * begins when this one is stored, so that the commit log has the order of the messages. ADR 004 explains the choice.
+ * Messages that one entry adds to light queues. The next step begins when this one is stored, so that the commit log of
+ * each broker has the order of the messages. ADR 004 explains the choice of the form.
  */
-record DispatchStep(List<Dispatch> messages, boolean isReference) {
+record DispatchStep(List<Dispatch> messages, Form form) {
 
     /** A reader without the messages in memory needs a second request. So many messages make up for it. */
-    private static final int FEWEST_MESSAGES = 3;
+    private static final int FEWEST_FOR_REFERENCE = 2;
 
-    private static final int MOST_MESSAGES = 32;
+    /** A burst takes two requests after each other. */
+    private static final int FEWEST_FOR_BURST = 3;
 
     /** Bytes of a payload that gets a reference of its own. */
     private static final int LARGE = 4 << 10;
@@ -33,55 +39,77 @@ record DispatchStep(List<Dispatch> messages, boolean isReference) {
     /** Brokers delete a message that much before its reference, which shortens the time for which devices can get it. */
     private static final long OLDEST_MILLIS = 3_600_000;
 
-    /** @param needed messages that queues lack, in their order; those of each consume queue are of one block */
+    /**
+     * Messages that keep their order: those for one broker. If pulls show no log offsets, the next reader may merge the
+     * consume queues differently, so each has a lane of its own.
+     */
+    private record Lane(Broker home, int queueId) {}
+
+    /** @param needed messages that queues lack, in their order */
     static List<DispatchStep> plan(List<Dispatch> needed, Broker broker, ReferenceStore references) {
-        List<DispatchStep> steps = new ArrayList<>();
-        Row row = new Row();
+        List<Row> rows = new ArrayList<>();
+        Map<Lane, Row> open = new HashMap<>();
         for (Dispatch each : needed) {
-            boolean canBeNamed = canBeNamed(each, broker, references);
-            if (!canBeNamed || !row.hasRoomFor(each, references)) {
-                steps.addAll(row.steps(references));
-                row = new Row();
+            Broker home = references.homeOf(each.message());
+            Form form = formOf(each, home, broker, references);
+            if (home == null || form == Form.COPY) {
+                open.clear();
+                rows.add(new Row(Form.COPY, each));
+                continue;
             }
-            if (canBeNamed) {
+            boolean isMerged = references.showsLogOffsets(broker, each.stored().getTopic());
+            Lane lane = new Lane(home, isMerged ? 0 : each.queueId());
+            Row row = open.get(lane);
+            if (row != null && row.form == form && row.hasRoomFor(each, references)) {
                 row.add(each);
             } else {
-                steps.add(new DispatchStep(List.of(each), false));
+                row = new Row(form, each);
+                rows.add(row);
+                open.put(lane, row);
             }
         }
-        steps.addAll(row.steps(references));
-        return steps;
+        return rows.stream().flatMap(row -> row.steps(references).stream()).toList();
     }
 
-    static List<DispatchStep> planCopies(List<Dispatch> messages) {
+    private static List<DispatchStep> planCopies(List<Dispatch> messages) {
         return messages.stream()
-                .map(each -> new DispatchStep(List.of(each), false))
+                .map(each -> new DispatchStep(List.of(each), Form.COPY))
                 .toList();
     }
 
-    private static boolean canBeNamed(Dispatch message, Broker broker, ReferenceStore references) {
+    /** The form in which a message can share a step. */
+    private static Form formOf(Dispatch message, @Nullable Broker home, Broker broker, ReferenceStore references) {
+        if (message.again() || !ReferenceStore.canName(message.queues())) {
+            return Form.COPY;
+        }
         MessageExt stored = message.stored();
-        return !message.again()
+        boolean canBeNamed = broker.equals(home)
                 && !InnerBatches.isPart(stored) // it has no log position of its own
                 && references.showsLogOffsets(broker, stored.getTopic())
-                && broker.host().millis() - stored.getStoreTimestamp() < OLDEST_MILLIS
-                && ReferenceStore.canName(message.queues())
-                && references.canReferAt(broker, message.message());
+                && broker.host().millis() - stored.getStoreTimestamp() < OLDEST_MILLIS;
+        return canBeNamed ? Form.REFERENCE : references.canSpanQueues() ? Form.BURST : Form.COPY;
     }
 
-    /** Consecutive messages that one reference can name. */
+    /** Consecutive messages of a lane that one entry can add. */
     private static final class Row {
+        private final Form form;
         private final List<Dispatch> all = new ArrayList<>();
         private final Set<QueueName> queues = new HashSet<>();
         private long bytes;
 
+        Row(Form form, Dispatch first) {
+            this.form = form;
+            add(first);
+        }
+
         boolean hasRoomFor(Dispatch next, ReferenceStore references) {
+            Dispatch first = all.get(0);
             Set<QueueName> named = new HashSet<>(queues);
-            return all.isEmpty()
-                    || (all.size() < MOST_MESSAGES
-                            && bytes + next.message().weight() <= MOST_BYTES
-                            && (next.queueId() == all.get(0).queueId() || references.canSpanQueues())
-                            && (!named.addAll(next.queues()) || ReferenceStore.canName(named)));
+            return all.size() < Reference.MOST
+                    && bytes + next.message().weight() <= MOST_BYTES
+                    && next.isInBlockOf(first)
+                    && (next.queueId() == first.queueId() || references.canSpanQueues())
+                    && (!named.addAll(next.queues()) || ReferenceStore.canName(named));
         }
 
         void add(Dispatch next) {
@@ -91,9 +119,10 @@ record DispatchStep(List<Dispatch> messages, boolean isReference) {
         }
 
         List<DispatchStep> steps(ReferenceStore references) {
-            return all.size() >= FEWEST_MESSAGES || all.stream().anyMatch(each -> isLarge(each, references))
-                    ? List.of(new DispatchStep(all, true))
-                    : planCopies(all);
+            boolean pays = form == Form.REFERENCE
+                    ? all.size() >= FEWEST_FOR_REFERENCE || isLarge(all.get(0), references)
+                    : all.size() >= FEWEST_FOR_BURST;
+            return pays ? List.of(new DispatchStep(all, form)) : planCopies(all);
         }
 
         private static boolean isLarge(Dispatch message, ReferenceStore references) {

@@ -16,6 +16,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.apache.rocketmq.mqtt.ds.send.ReferenceStore;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds out which messages were added to light queues before, by a gateway that has stopped or by an attempt without an
@@ -38,12 +39,16 @@ final class EarlierDispatches {
 
     private record Unsearched(int queueId, long block, ReferenceStore.Sought sought) {}
 
-    /** A message that a reference has added to the queues of filters, or to those of clients. */
-    private record Listed(long logOffset, boolean isDirect) {
-        static Listed of(Dispatch message) {
-            return new Listed(
-                    message.stored().getCommitLogOffset(),
-                    message.queues().stream().anyMatch(queue -> MessageCodec.isDirectQueue(queue.value())));
+    /** A message that a reference has added to light queues. */
+    private sealed interface Listed {}
+
+    /** A reference names the message itself, for the queues of filters or for those of clients. */
+    private record Original(long logOffset, boolean isDirect) implements Listed {}
+
+    /** A burst names the unique key that the message's copy would have. */
+    private record InBurst(String key) implements Listed {
+        static InBurst of(Dispatch message) {
+            return new InBurst(MessageCodec.uniqueKeyOf(message.key()));
         }
     }
 
@@ -60,8 +65,9 @@ final class EarlierDispatches {
         Map<Integer, Long> blocks = new HashMap<>();
         for (Dispatch each : messages) {
             blocks.put(each.queueId(), each.block());
-            listed.remove(new Listed(each.stored().getCommitLogOffset(), false));
-            listed.remove(new Listed(each.stored().getCommitLogOffset(), true));
+            listed.remove(new Original(each.stored().getCommitLogOffset(), false));
+            listed.remove(new Original(each.stored().getCommitLogOffset(), true));
+            listed.remove(InBurst.of(each));
         }
         unsearched.values().removeIf(each -> each.block < blocks.getOrDefault(each.queueId, each.block));
     }
@@ -82,7 +88,7 @@ final class EarlierDispatches {
                 ReferenceStore.Sought sought =
                         new ReferenceStore.Sought(each.key(), message.topic(), message.publisher());
                 unsearched.put(each.key(), new Unsearched(each.queueId(), each.block(), sought));
-                needsSearch |= !each.queues().isEmpty() && !listed.containsKey(Listed.of(each));
+                needsSearch |= !each.queues().isEmpty() && droppedBy(each) == null;
             }
         }
         CompletionStage<Set<String>> copies = needsSearch ? search() : CompletableFuture.completedStage(Set.of());
@@ -102,6 +108,8 @@ final class EarlierDispatches {
                 Reference reference = found.reference();
                 if (reference == null) {
                     copies.add(key);
+                } else if (!reference.isOfServices()) {
+                    found.keys().forEach(each -> listed.put(new InBurst(each), found.dropped()));
                 } else {
                     note(reference, found.dropped());
                 }
@@ -114,9 +122,16 @@ final class EarlierDispatches {
         for (String queue : reference.queues().keySet()) {
             for (int number : reference.numbersIn(queue)) {
                 long logOffset = reference.targets().get(number).logOffset();
-                listed.put(new Listed(logOffset, MessageCodec.isDirectQueue(queue)), dropped);
+                listed.put(new Original(logOffset, MessageCodec.isDirectQueue(queue)), dropped);
             }
         }
+    }
+
+    /** The queues that have dropped the reference to a message; null if none is known. */
+    private @Nullable Set<String> droppedBy(Dispatch message) {
+        boolean isDirect = message.queues().stream().anyMatch(queue -> MessageCodec.isDirectQueue(queue.value()));
+        Set<String> dropped = listed.get(new Original(message.stored().getCommitLogOffset(), isDirect));
+        return dropped != null ? dropped : listed.get(InBurst.of(message));
     }
 
     /** The store completes a copy that was found, and those of a message with too many queues, which have other keys. */
@@ -124,7 +139,7 @@ final class EarlierDispatches {
         if (!message.again() || message.queues().isEmpty()) {
             return message;
         }
-        Set<String> dropped = listed.get(Listed.of(message));
+        Set<String> dropped = droppedBy(message);
         return dropped != null
                 ? message.replacing(dropped)
                 : message.withAgain(copies.contains(message.key()) || !ReferenceStore.canName(message.queues()));

@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -38,6 +39,7 @@ public final class LightQueueDispatcher {
     private final ArrivalListener arrivals;
     private final Predicate<String> indexed;
     private final ShardWrites writes;
+    private final AtomicLong runs = new AtomicLong();
     private volatile Consumer<TopicName> observer = topic -> {};
 
     /** Stores a copy that only the given light queues contain. */
@@ -104,6 +106,11 @@ public final class LightQueueDispatcher {
 
     void onRouted(TopicName topic) {
         observer.accept(topic);
+    }
+
+    /** See {@link ReferenceStore.Step#run}. */
+    long newRun() {
+        return runs.incrementAndGet();
     }
 
     ReferenceStore references() {

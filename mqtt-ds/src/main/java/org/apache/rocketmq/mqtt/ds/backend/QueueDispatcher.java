@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -20,6 +19,7 @@ import org.apache.rocketmq.mqtt.ds.format.DispatchKeys;
 import org.apache.rocketmq.mqtt.ds.format.InnerBatches;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.apache.rocketmq.mqtt.ds.send.ReferenceStore;
+import org.apache.rocketmq.mqtt.ds.send.ReferenceStore.Form;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,10 +39,13 @@ final class QueueDispatcher implements QueueHandler {
     private final EarlierDispatches earlier;
     private final WaitingCopies waiting = new WaitingCopies();
 
-    /** The batch, in parts that have one block of each consume queue. A reference stays within a part. */
-    private final List<List<Dispatch>> parts = new ArrayList<>(0);
+    private final List<Dispatch> batch = new ArrayList<>(0);
 
-    private final Map<Integer, Long> blocksOfLastPart = new HashMap<>();
+    /** See {@link Dispatch#blocks}. The map is replaced, and not changed. */
+    private Map<Integer, Long> blocks = Map.of();
+
+    /** See {@link ReferenceStore.Step#run}. */
+    private volatile long run;
 
     /** Decides what a message needs, and {@linkplain #add adds} it for the light queues that lack it. */
     @FunctionalInterface
@@ -56,6 +59,7 @@ final class QueueDispatcher implements QueueHandler {
         this.assignment = assignment;
         this.router = router;
         this.earlier = new EarlierDispatches(broker, store.references());
+        this.run = store.newRun();
     }
 
     Broker broker() {
@@ -69,11 +73,10 @@ final class QueueDispatcher implements QueueHandler {
     @Override
     public CompletionStage<Void> handle(MessageExt stored, boolean again) {
         long block = Dispatch.blockOf(stored.getQueueOffset());
-        if (parts.isEmpty() || blocksOfLastPart.getOrDefault(stored.getQueueId(), block) != block) {
-            parts.add(new ArrayList<>());
-            blocksOfLastPart.clear();
+        if (blocks.getOrDefault(stored.getQueueId(), -1L) != block) {
+            blocks = new HashMap<>(blocks);
+            blocks.put(stored.getQueueId(), block);
         }
-        blocksOfLastPart.put(stored.getQueueId(), block);
         return router.handle(stored, again, this);
     }
 
@@ -91,13 +94,14 @@ final class QueueDispatcher implements QueueHandler {
         Dispatch dispatch = new Dispatch(
                 stored,
                 position,
+                blocks,
                 key(handler, position, stored),
                 message,
                 queues,
                 again,
                 again,
                 new CompletableFuture<>());
-        parts.get(parts.size() - 1).add(dispatch);
+        batch.add(dispatch);
         return dispatch.done();
     }
 
@@ -113,10 +117,12 @@ final class QueueDispatcher implements QueueHandler {
 
     @Override
     public void endOfBatch() {
-        List<List<Dispatch>> all = List.copyOf(parts);
-        parts.clear();
-        inTurn(all, this::dispatch)
-                .whenComplete((done, fault) -> all.forEach(part -> part.forEach(each -> finish(each, fault))));
+        List<Dispatch> all = List.copyOf(batch);
+        batch.clear();
+        needed(all)
+                .thenCompose(needed -> inTurn(DispatchStep.plan(needed, broker, store.references()), this::run))
+                .thenRun(() -> earlier.pass(all))
+                .whenComplete((done, fault) -> all.forEach(each -> finish(each, fault)));
     }
 
     /** A checkpoint within a reference would hide its first message from the next reader. */
@@ -125,16 +131,11 @@ final class QueueDispatcher implements QueueHandler {
         return waiting.areStored() && (!again || earlier.isSettled());
     }
 
-    private CompletionStage<Void> dispatch(List<Dispatch> part) {
-        return needed(part)
-                .thenCompose(needed -> inTurn(DispatchStep.plan(needed, broker, store.references()), this::run))
-                .thenRun(() -> earlier.pass(part));
-    }
-
     private CompletionStage<List<Dispatch>> needed(List<Dispatch> messages) {
         if (messages.stream().noneMatch(Dispatch::again)) {
             return CompletableFuture.completedStage(messages);
         }
+        run = store.newRun();
         return store.untilDone(messages.get(0).message(), assignment, () -> earlier.check(messages))
                 .thenCompose(checked -> whenKnownToPeers(messages)
                         .thenApply(known -> checked.stream()
@@ -144,11 +145,16 @@ final class QueueDispatcher implements QueueHandler {
 
     private CompletionStage<Void> run(DispatchStep step) {
         List<Dispatch> messages = step.messages();
-        boolean isReferred = step.isReference()
-                && messages.stream()
-                        .allMatch(each -> waiting.lastOf(each.message().topic()) == null);
-        return (isReferred ? refer(messages) : inTurn(messages, this::copy))
-                .thenCompose(stored -> whenKnownToPeers(messages));
+        return needsRetries(step) ? copyAll(messages) : attempt(step).thenCompose(stored -> whenKnownToPeers(messages));
+    }
+
+    /** Whether the messages need {@link #copy}, which searches, divides long lists of queues, and waits at a quota. */
+    private boolean needsRetries(DispatchStep step) {
+        return (step.form() == Form.COPY && broker.hasReachedQuota())
+                || step.messages().stream()
+                        .anyMatch(each -> each.again()
+                                || !ReferenceStore.canName(each.queues())
+                                || waiting.lastOf(each.message().topic()) != null);
     }
 
     /** A subscriber at another gateway would otherwise find a later message in another light queue first. */
@@ -160,30 +166,32 @@ final class QueueDispatcher implements QueueHandler {
                         .toList());
     }
 
-    /** If the reference fails, its messages get copies, unless a search finds it. */
-    private CompletionStage<Void> refer(List<Dispatch> messages) {
+    /** If the step fails, its messages get copies, unless a search finds it. */
+    private CompletionStage<Void> attempt(DispatchStep step) {
+        List<Dispatch> messages = step.messages();
         List<ReferenceStore.Entry> entries = messages.stream()
                 .map(each -> new ReferenceStore.Entry(
                         Reference.Target.ofService(each.stored(), each.message().weight()),
+                        each.position(),
                         each.message(),
                         each.queues(),
                         each.key(),
                         each.isRepeated()))
                 .toList();
-        // The log of a new master can have other bytes at the offsets of the messages.
-        long last = messages.get(messages.size() - 1).position();
-        BooleanSupplier permit =
-                () -> assignment.isActive() && !broker.mayHaveOtherLog() && !broker.isOfEarlierGeneration(last);
-        String key = messages.get(0).key();
-        return CompletableFuture.completedStage(entries)
-                .thenCompose(all -> store.references().store(broker, key, all, permit))
+        return CompletableFuture.completedStage(
+                        new ReferenceStore.Step(step.form(), broker, entries, run, assignment::isActive))
+                .thenCompose(store.references()::store)
+                .thenApply(isStored -> isStored ? List.<Dispatch>of() : messages)
                 .exceptionallyCompose(fault -> {
-                    LOG.debug("broker={} reference={} may not be stored: {}", broker, key, fault.toString());
-                    return needed(messages.stream()
-                                    .map(each -> each.withAgain(true))
-                                    .toList())
-                            .thenCompose(needed -> inTurn(DispatchStep.planCopies(needed), this::run));
-                });
+                    LOG.debug("key={} may not be stored: {}", messages.get(0).key(), fault.toString());
+                    return needed(
+                            messages.stream().map(each -> each.withAgain(true)).toList());
+                })
+                .thenCompose(this::copyAll);
+    }
+
+    private CompletionStage<Void> copyAll(List<Dispatch> messages) {
+        return inTurn(messages, each -> copy(each).thenCompose(stored -> whenKnownToPeers(List.of(each))));
     }
 
     /** A fault that concerns only this message does not stop the others: the reader skips and counts it. */
@@ -204,7 +212,8 @@ final class QueueDispatcher implements QueueHandler {
                         message.again(),
                         since,
                         assignment,
-                        checkQuota));
+                        checkQuota))
+                .whenComplete((done, fault) -> run = store.newRun());
         if (before != null) {
             refused.complete(null);
         }

@@ -12,7 +12,7 @@ public final class DispatchKeys {
     /** The handler of messages that match filters. */
     public static final String ROUTED = "routed";
 
-    /** A reference names one <em>block</em> of each consume queue at most: so many offsets, from a multiple of this number on. */
+    /** A reference ends before the consume queue of its first message reaches its next <em>block</em>: so many offsets, from a multiple of this number on. */
     public static final int BLOCK_SIZE = 32;
 
     private DispatchKeys() {}
@@ -34,6 +34,11 @@ public final class DispatchKeys {
                         + '/'
                         + stored.getStoreTimestamp(),
                 broker);
+    }
+
+    /** The key of a copy in a burst. It is in no light queue, so the search for the message's own key must not find it. */
+    public static String inBurst(String key) {
+        return key + "/burst";
     }
 
     private static String of(String handler, String message, String broker) {

@@ -96,7 +96,8 @@ public record Reference(String id, List<Target> targets, Map<String, Long> queue
         return Objects.hash(stored.getStoreTimestamp(), stored.getBodyCRC(), MessageCodec.uniqueKey(stored));
     }
 
-    private boolean isOfServices() {
+    /** False for the reference of a burst. */
+    public boolean isOfServices() {
         return targets.get(0).service() != null;
     }
 

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Follows a message of a backend service to the copy or the reference that has added it to light queues (ADR 004). A
- * copy has a key that names the message. A reference has the key of its first message, which is in the same block of the
+ * copy has a key that names the message, also in a burst. A reference has the key of its first message, which is in the same block of the
  * consume queue, or shortly before in another queue. Any thread.
  *
  * @param broker has the service's message
@@ -60,11 +60,17 @@ record DispatchSearch(Cluster cluster, String dispatchTopic, Broker broker, Mess
     private CompletionStage<Optional<Found>> addedBy(String reader) {
         if (cluster.routes().isCompacted(stored.getTopic())
                 || broker.capabilities().hasTieredStorage()) {
-            return atAnyBroker(MessageCodec.uniqueKeyOf(DispatchKeys.byOffset(reader, stored, broker.name())));
+            return byOwnKey(DispatchKeys.byOffset(reader, stored, broker.name()));
         }
         return orElse(
-                atAnyBroker(keyOf(reader, original.position())),
+                byOwnKey(DispatchKeys.byPosition(reader, original.position(), "", broker.name())),
                 () -> orElse(inEarlierReference(reader), () -> inReferenceOfOtherQueue(reader)));
+    }
+
+    private CompletionStage<Optional<Found>> byOwnKey(String key) {
+        return orElse(
+                atAnyBroker(MessageCodec.uniqueKeyOf(key)),
+                () -> atAnyBroker(MessageCodec.uniqueKeyOf(DispatchKeys.inBurst(key))));
     }
 
     private String keyOf(String reader, long position) {
@@ -83,7 +89,14 @@ record DispatchSearch(Cluster cluster, String dispatchTopic, Broker broker, Mess
     }
 
     private CompletionStage<Optional<Found>> at(Broker holder, String key) {
-        return read(holder, key).thenApply(added -> added.flatMap(each -> seenThrough(holder, each)));
+        return read(holder, key).thenCompose(added -> {
+            String burst = added.map(Reference::idIn).orElse(null);
+            return burst == null
+                    ? CompletableFuture.completedStage(added.flatMap(each -> seenThrough(holder, each, stored)))
+                    : read(holder, Reference.keyOf(burst))
+                            .thenApply(entry -> entry.filter(each -> Reference.sizeOf(each) > 0)
+                                    .flatMap(each -> seenThrough(holder, each, added.orElseThrow())));
+        });
     }
 
     private CompletionStage<Optional<Found>> inEarlierReference(String reader) {
@@ -134,7 +147,7 @@ record DispatchSearch(Cluster cluster, String dispatchTopic, Broker broker, Mess
         int last = positions.size() - 1;
         return read(broker, keyOf(reader, positions.get(last)))
                 .thenCompose(added -> added.isPresent() && Reference.sizeOf(added.get()) > 0
-                        ? CompletableFuture.completedStage(seenThrough(broker, added.get()))
+                        ? CompletableFuture.completedStage(seenThrough(broker, added.get(), stored))
                         : inLastReference(reader, positions.subList(0, last)));
     }
 
@@ -147,10 +160,10 @@ record DispatchSearch(Cluster cluster, String dispatchTopic, Broker broker, Mess
                 position -> position.isEmpty() ? none() : cluster.calls().messageAt(holder, position.get()));
     }
 
-    /** Empty for a reference that lacks the message. */
-    private Optional<Found> seenThrough(Broker holder, MessageExt added) {
+    /** Empty for a reference that lacks the target, which is the message or its copy in a burst. */
+    private Optional<Found> seenThrough(Broker holder, MessageExt added, MessageExt target) {
         Reference reference = Reference.decode(added);
-        int number = reference == null ? 0 : reference.numberOf(stored.getCommitLogOffset());
+        int number = reference == null ? 0 : reference.numberOf(target.getCommitLogOffset());
         return number < 0
                 ? Optional.empty()
                 : Optional.of(new Found(

@@ -16,17 +16,43 @@ import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds stored messages of backend services to light queues without copying them. A reference has the key, and goes to the
- * consume queue, that the copy of its first message would have, so one search finds either. See ADR 004. Any thread.
+ * Adds messages of backend services to light queues, many with one entry. The entry has the key, and goes to the consume
+ * queue, that the copy of its first message would have, so one search finds each {@link Form}. See ADR 004. Any thread.
  */
 public interface ReferenceStore {
 
+    /** What the light queues get. */
+    enum Form {
+        /** The copy of one message. */
+        COPY,
+        /** A reference to the messages themselves. */
+        REFERENCE,
+        /** A reference to copies that are stored before it, in a batch without light queues. */
+        BURST
+    }
+
     /**
-     * A message of a reference, the light queues that get it, and the key that its copy would have.
+     * Messages that one entry adds to light queues.
      *
+     * @param origin has the messages themselves
+     * @param run the same for the steps of one reader, as long as no message enters the queues in another way
+     * @param permit whether the reader may store them; asked before each attempt
+     */
+    record Step(Form form, Broker origin, List<Entry> entries, long run, BooleanSupplier permit) {}
+
+    /**
+     * A message of a step, the light queues that get it, and the key that its copy would have.
+     *
+     * @param position of the message in the log
      * @param isRepeated whether an earlier attempt may still be on its way to a broker
      */
-    record Entry(Reference.Target target, Message message, Set<QueueName> queues, String key, boolean isRepeated) {}
+    record Entry(
+            Reference.Target target,
+            long position,
+            Message message,
+            Set<QueueName> queues,
+            String key,
+            boolean isRepeated) {}
 
     /** What a search needs to know of a message, without its payload. */
     record Sought(String key, TopicName topic, @Nullable ClientId publisher) {}
@@ -35,9 +61,10 @@ public interface ReferenceStore {
      * What a search has found.
      *
      * @param reference null if a copy has the key, or if the brokers do not tell
+     * @param keys of the messages of a {@link Form#BURST}, as unique keys; otherwise empty
      * @param dropped the light queues that the broker has not added the reference to
      */
-    record Found(@Nullable Reference reference, Set<String> dropped) {}
+    record Found(@Nullable Reference reference, List<String> keys, Set<String> dropped) {}
 
     /** Whether one message can name all these light queues. */
     static boolean canName(Collection<QueueName> queues) {
@@ -50,10 +77,11 @@ public interface ReferenceStore {
      */
     boolean showsLogOffsets(Broker broker, String topic);
 
-    /** Whether all gateways read references, and a copy of the message would go to this broker. */
-    boolean canReferAt(Broker broker, Message message);
+    /** The broker that a copy of the message would go to. Null if it is not known, or a gateway reads no references. */
+    @Nullable
+    Broker homeOf(Message message);
 
-    /** Whether all gateways find a reference that names messages of several consume queues. */
+    /** Whether all gateways find a burst, and a reference that names messages of several consume queues. */
     boolean canSpanQueues();
 
     /**
@@ -66,12 +94,10 @@ public interface ReferenceStore {
     boolean isReadByPeer(QueueName queue);
 
     /**
-     * Stores and announces a reference that was not stored before. After a failure, it may be stored or not.
-     *
-     * @param key that of the first message
-     * @param permit asked before each attempt
+     * Stores and announces messages that no search has found. Completes with false if the light queues have certainly not
+     * got them. After a failure, they may have.
      */
-    CompletionStage<Void> store(Broker broker, String key, List<Entry> entries, BooleanSupplier permit);
+    CompletionStage<Boolean> store(Step step);
 
     /**
      * Searches all brokers, and announces a reference that it finds. Fails only with RETRY.

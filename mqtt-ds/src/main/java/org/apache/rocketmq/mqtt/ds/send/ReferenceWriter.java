@@ -6,16 +6,21 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntFunction;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TraceStep;
+import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
+import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Part;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
@@ -25,22 +30,37 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.RequestQueue;
 import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
+import org.apache.rocketmq.mqtt.ds.broker.queue.DistinctNames;
+import org.apache.rocketmq.mqtt.ds.format.DispatchKeys;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
+import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
+import org.apache.rocketmq.mqtt.ds.format.OnceKeys;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.apache.rocketmq.mqtt.ds.read.RecentBursts;
+import org.apache.rocketmq.mqtt.ds.send.Outgoing.Once;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Stored;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Stores and finds the references to messages of backend services. Any thread. */
+/** Stores, announces and finds the entries that add messages of backend services to light queues. Any thread. */
 final class ReferenceWriter implements ReferenceStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReferenceWriter.class);
-    private static final Optional<Found> NO_REFERENCE = Optional.of(new Found(null, Set.of()));
+    private static final Optional<Found> NO_REFERENCE = Optional.of(new Found(null, List.of(), Set.of()));
 
     /** After a restart, all consume queues search at once, and each search delays the sends a little. */
     private static final int MOST_SEARCHES = 256;
+
+    /** Above this number, subscribers read the next message of each queue from the broker again. */
+    private static final int MOST_ANNOUNCED = 200_000;
+
+    /** Bytes of a message that subscribers get from memory. */
+    private static final int MOST_IN_MEMORY = 64 << 10;
+
+    /** See {@link Content#stream}. */
+    private static final long OWN_STREAM = 0;
 
     private final Senders senders;
     private final RecentBursts recent;
@@ -48,6 +68,17 @@ final class ReferenceWriter implements ReferenceStore {
     private final RequestQueue searches = new RequestQueue(MOST_SEARCHES);
     private final Meters.Counter references;
     private final Meters.Counter dispatched;
+
+    /** Hashes of the light queues for which a {@linkplain Step#run run} has announced a log position. */
+    private final Set<Long> announced = ConcurrentHashMap.newKeySet();
+
+    /**
+     * The RocketMQ message that enters the light queues.
+     *
+     * @param reference null for a copy
+     * @param ids by which operators find each message
+     */
+    private record Prepared(Outgoing outgoing, @Nullable Reference reference, IntFunction<String> ids) {}
 
     ReferenceWriter(Senders senders, RecentBursts recent, Tracer tracer, Meters meters) {
         this.senders = senders;
@@ -64,13 +95,11 @@ final class ReferenceWriter implements ReferenceStore {
     }
 
     @Override
-    public boolean canReferAt(Broker broker, Message message) {
+    public @Nullable Broker homeOf(Message message) {
         TopicQueues queues = senders.context().topics().known(topic());
         int hash = senders.context().brokerChoice().hashOf(message.topic(), message.publisher());
         QueueAddress home = queues == null ? null : queues.home(hash);
-        return home != null
-                && home.broker().equals(broker)
-                && senders.arrivals().allReadReferences();
+        return home != null && senders.arrivals().allReadReferences() ? home.broker() : null;
     }
 
     @Override
@@ -94,55 +123,224 @@ final class ReferenceWriter implements ReferenceStore {
     }
 
     @Override
-    public CompletionStage<Void> store(Broker broker, String key, List<Entry> entries, BooleanSupplier permit) {
-        List<Message> messages = entries.stream().map(Entry::message).toList();
-        Reference reference = referenceTo(entries, key).withLifetimesOf(messages);
-        Message first = messages.get(0);
-        recent.add(reference.contentId(), broker, messages);
-        Outgoing outgoing =
-                senders.outgoing(reference, broker, false, () -> permit.getAsBoolean() && canReferAt(broker, first));
-        outgoing.identify(identityOf(entries, broker));
-        outgoing.allowWithoutSlave(); // the service has its acknowledgement already
-        CompletionStage<Void> done = senders.submit(
-                        new OrderedSender.Key(topic(), first.topic(), first.publisher()), outgoing)
-                .thenAccept(stored -> {
-                    if (stored.wasFound()) {
-                        throw new GatewayException(Category.RETRY, "only its content tells what " + key + " has added");
-                    }
-                    announce(reference, stored);
-                    count(reference, messages);
-                });
+    public CompletionStage<Boolean> store(Step step) {
+        CompletionStage<Boolean> done = switch (step.form()) {
+            case COPY -> send(step, copyOf(step));
+            case REFERENCE -> send(step, referenceToOriginals(step));
+            case BURST -> storeBurst(step);
+        };
         senders.arrivals()
-                .onSend(reference.queues().keySet().stream().map(QueueName::new).toList(), done);
+                .onSend(
+                        step.entries().stream()
+                                .flatMap(each -> each.queues().stream())
+                                .toList(),
+                        done);
         return done;
     }
 
-    /** No copy is before the messages themselves. */
-    private static Outgoing.Identity identityOf(List<Entry> entries, Broker broker) {
-        boolean needsKeys = entries.stream()
-                .anyMatch(each -> each.isRepeated() || each.message().qos() == Qos.EXACTLY_ONCE);
-        long first = broker.positionOf(entries.get(0).target().logOffset());
+    private Prepared copyOf(Step step) {
+        Entry only = step.entries().get(0);
+        Outgoing copy = senders.prepare(
+                        senderOf(step),
+                        senders.encode(only.message()),
+                        List.copyOf(only.queues()),
+                        new Once(only.key(), false, step.permit()))
+                .outgoing();
+        return new Prepared(copy, null, number -> idOf(only.key()));
+    }
+
+    private Prepared referenceToOriginals(Step step) {
+        List<Reference.Target> targets =
+                step.entries().stream().map(Entry::target).toList();
+        Reference reference = referenceTo(targets, step);
+        recent.add(reference.contentId(), step.origin(), messagesOf(step));
+        List<Long> positions = step.entries().stream().map(Entry::position).toList();
+        return new Prepared(bound(reference, step, step.origin(), positions), reference, reference::idOfPart);
+    }
+
+    /** No reader finds the copies without their reference, so they may be stored any number of times. */
+    private CompletionStage<Boolean> storeBurst(Step step) {
+        List<Entry> entries = step.entries();
+        Broker home = homeOf(entries.get(0).message());
+        if (home == null) {
+            return CompletableFuture.completedStage(false);
+        }
+        String id = idOf(entries.get(0).key());
+        List<Outgoing> copies =
+                entries.stream().map(each -> unlistedCopyOf(each, id, home)).toList();
+        senders.submitAll(senderOf(step), copies);
+        return Stages.all(copies.stream().map(each -> each.stored).toList())
+                .handle((done, fault) -> {
+                    if (fault != null) {
+                        LOG.debug("broker={} burst={} is not stored: {}", home, id, fault.toString());
+                    }
+                    return fault == null
+                            && copies.stream()
+                                    .allMatch(each -> each.stored.join().position() >= 0);
+                })
+                .thenCompose(areStored -> areStored
+                        ? send(step, referenceToCopies(step, copies, home))
+                        : CompletableFuture.completedStage(false));
+    }
+
+    private Outgoing unlistedCopyOf(Entry entry, String reference, Broker home) {
+        MessageCodec.Encoded encoded =
+                MessageCodec.encode(entry.message(), MessageCodec.uniqueKeyOf(DispatchKeys.inBurst(entry.key())));
+        encoded.properties().put(MessageProperties.REFERENCE, reference);
+        Outgoing copy = senders.outgoing(encoded, null);
+        copy.bindTo(home);
+        copy.allowWithoutSlave();
+        return copy;
+    }
+
+    private Prepared referenceToCopies(Step step, List<Outgoing> copies, Broker home) {
+        List<Reference.Target> targets = new ArrayList<>(copies.size());
+        List<Long> positions = new ArrayList<>(copies.size());
+        for (Outgoing each : copies) {
+            Stored stored = each.stored.join();
+            targets.add(new Reference.Target(
+                    topic(),
+                    Objects.requireNonNull(stored.queue()).queueId(),
+                    stored.queueOffset(),
+                    Broker.uncounted(stored.position()),
+                    step.entries().get(targets.size()).message().weight()));
+            positions.add(stored.position());
+        }
+        Reference reference = referenceTo(targets, step);
+        return new Prepared(
+                bound(reference, step, home, positions),
+                reference,
+                number -> idOf(DispatchKeys.inBurst(step.entries().get(number).key())));
+    }
+
+    private Reference referenceTo(List<Reference.Target> targets, Step step) {
+        Map<String, Long> bits = new LinkedHashMap<>();
+        for (int number = 0; number < targets.size(); number++) {
+            for (QueueName queue : step.entries().get(number).queues()) {
+                bits.merge(queue.value(), 1L << number, (one, other) -> one | other);
+            }
+        }
+        return new Reference(idOf(step.entries().get(0).key()), targets, bits).withLifetimesOf(messagesOf(step));
+    }
+
+    /** The log of a new master can have other bytes at the positions of the targets. */
+    private Outgoing bound(Reference reference, Step step, Broker broker, List<Long> positions) {
+        return senders.outgoing(
+                reference,
+                broker,
+                false,
+                () -> step.permit().getAsBoolean()
+                        && broker.equals(homeOf(step.entries().get(0).message()))
+                        && !broker.mayHaveOtherLog()
+                        && positions.stream().noneMatch(broker::isOfEarlierGeneration));
+    }
+
+    private CompletionStage<Boolean> send(Step step, Prepared entry) {
+        Outgoing outgoing = entry.outgoing();
+        outgoing.identify(identityOf(step));
+        outgoing.allowWithoutSlave(); // the service has its acknowledgement already
+        return senders.submit(senderOf(step), outgoing)
+                .thenCompose(stored -> senders.dropped().queuesWithout(stored).thenApply(dropped -> {
+                    if (!dropped.isEmpty() || (stored.wasFound() && !isOnlyAttempt(step))) {
+                        throw new GatewayException(Category.RETRY, "only its content tells what an entry has added");
+                    }
+                    announce(step, entry, stored);
+                    count(step, entry);
+                    return true;
+                }))
+                .exceptionally(fault -> {
+                    if (outgoing.mayHaveCopy() || !outgoing.stored.isCompletedExceptionally()) {
+                        throw GatewayException.of(fault);
+                    }
+                    LOG.debug("key={} is not stored: {}", step.entries().get(0).key(), fault.toString());
+                    return false;
+                });
+    }
+
+    /** Whether no earlier reader may have sent the messages, and no later one has begun. */
+    private static boolean isOnlyAttempt(Step step) {
+        return step.entries().stream().noneMatch(Entry::isRepeated)
+                && step.permit().getAsBoolean();
+    }
+
+    /** Keys cost readers a pull. A burst always has them, since nothing else tells the next reader its messages. */
+    private Outgoing.Identity identityOf(Step step) {
+        List<Entry> entries = step.entries();
+        StartPoint since = null;
+        if (entries.stream().anyMatch(Entry::isRepeated)) { // no copy is before the messages themselves
+            since = StartPoint.EARLIEST.with(
+                    step.origin().name(), entries.get(0).position());
+        } else if (step.form() == Form.BURST
+                || entries.stream().anyMatch(each -> each.message().qos() == Qos.EXACTLY_ONCE)) {
+            since = senders.cluster().commitLogs().knownMarks();
+        }
         return new Outgoing.Identity(
                 () -> entries.stream()
                         .map(each -> MessageCodec.uniqueKeyOf(each.key()))
                         .toList(),
-                needsKeys ? StartPoint.EARLIEST.with(broker.name(), first) : null);
+                since);
     }
 
-    private Reference referenceTo(List<Entry> entries, String key) {
-        List<Reference.Target> targets = new ArrayList<>(entries.size());
-        Map<String, Long> bits = new LinkedHashMap<>();
-        for (Entry entry : entries) {
-            for (QueueName queue : entry.queues()) {
-                bits.merge(queue.value(), 1L << targets.size(), (one, other) -> one | other);
-            }
-            targets.add(entry.target());
+    /**
+     * Subscribers get a message from memory unless they must read it: to skip a second copy, or to find what a former
+     * reader has stored in the queue and not announced [MQTT-4.6.0-5].
+     */
+    private void announce(Step step, Prepared entry, Stored stored) {
+        Broker broker = stored.broker();
+        List<Entry> entries = step.entries();
+        if (stored.position() == ArrivalListener.UNKNOWN) {
+            announced.clear(); // such an announcement holds back no later message
+            entries.forEach(each -> senders.announce(each.queues(), stored, ArrivalListener.UNKNOWN, null));
+            return;
         }
-        return new Reference(topic() + '.' + MessageCodec.uniqueKeyOf(key), targets, bits);
+        if (announced.size() >= MOST_ANNOUNCED) {
+            announced.clear();
+        }
+        broker.acknowledgedAt(stored.position() + entries.size() - 1);
+        boolean mustBeRead = !senders.settings().deliverFromMemory()
+                || !isOnlyAttempt(step)
+                || entry.outgoing().mayHaveCopy()
+                || broker.capabilities().sends().showsLate();
+        Reference reference = entry.reference();
+        for (int number = 0; number < entries.size(); number++) {
+            Message message = entries.get(number).message();
+            boolean isInMemory = !mustBeRead && message.qos() != Qos.EXACTLY_ONCE && message.weight() <= MOST_IN_MEMORY;
+            for (QueueName queue : entries.get(number).queues()) {
+                String name = step.run() + " " + broker.name() + queue.value();
+                boolean isFirst = announced.add(DistinctNames.hash(name, 0, name.length()));
+                Part part = reference == null
+                        ? Part.WHOLE
+                        : new Part(number, reference.countIn(queue.value()), entries.size());
+                Content content = isInMemory && !isFirst ? new Content(message, OWN_STREAM, part) : null;
+                senders.announce(List.of(queue), stored, stored.position() + number, content);
+            }
+        }
+    }
+
+    private void count(Step step, Prepared entry) {
+        references.add(entry.reference() == null ? 0 : 1);
+        dispatched.add(step.entries().size());
+        for (int number = 0; number < step.entries().size() && tracer.isActive(); number++) {
+            tracer.add(TraceStep.ofStored(
+                    step.entries().get(number).message(), entry.ids().apply(number)));
+        }
+    }
+
+    private OrderedSender.Key senderOf(Step step) {
+        Message first = step.entries().get(0).message();
+        return new OrderedSender.Key(topic(), first.topic(), first.publisher());
+    }
+
+    private String idOf(String key) {
+        return topic() + '.' + MessageCodec.uniqueKeyOf(key);
+    }
+
+    private static List<Message> messagesOf(Step step) {
+        return step.entries().stream().map(Entry::message).toList();
     }
 
     /** A new subscription may start at the first message of its queue, and a new connection behind the last. */
-    private void announce(Reference reference, Stored stored) {
+    private void announceFound(Reference reference, Stored stored) {
         long start = stored.position();
         if (start != ArrivalListener.UNKNOWN) {
             stored.broker().acknowledgedAt(start + reference.targets().size() - 1);
@@ -161,14 +359,6 @@ final class ReferenceWriter implements ReferenceStore {
         }
     }
 
-    private void count(Reference reference, List<Message> messages) {
-        references.increment();
-        dispatched.add(messages.size());
-        for (int number = 0; number < messages.size() && tracer.isActive(); number++) {
-            tracer.add(TraceStep.ofStored(messages.get(number), reference.idOfPart(number)));
-        }
-    }
-
     @Override
     public CompletionStage<Optional<Found>> find(Broker broker, Sought sought) {
         SendAttempts sender =
@@ -176,7 +366,7 @@ final class ReferenceWriter implements ReferenceStore {
         return searches.run(() -> sender.find(MessageCodec.uniqueKeyOf(sought.key()), broker))
                 .thenCompose(stored -> stored.isEmpty()
                         ? CompletableFuture.completedStage(Optional.<Found>empty())
-                        : read(stored.get(), broker))
+                        : read(stored.get()))
                 .exceptionally(fault -> {
                     if (GatewayException.of(fault).category() == Category.RETRY) {
                         throw GatewayException.of(fault);
@@ -186,20 +376,24 @@ final class ReferenceWriter implements ReferenceStore {
                 });
     }
 
-    private CompletionStage<Optional<Found>> read(Stored stored, Broker ofMessage) {
-        if (!stored.broker().equals(ofMessage)) {
-            return CompletableFuture.completedStage(NO_REFERENCE);
-        }
-        return senders.context().calls().messageAt(ofMessage, stored.position()).thenCompose(message -> {
-            Reference reference = message.map(Reference::decode).orElse(null);
-            if (reference == null) {
-                return CompletableFuture.completedStage(NO_REFERENCE);
-            }
-            announce(reference, stored);
-            return whenAtSlave(stored)
-                    .thenCompose(copied -> senders.dropped().queuesWithout(stored))
-                    .thenApply(dropped -> Optional.of(new Found(reference, dropped)));
-        });
+    private CompletionStage<Optional<Found>> read(Stored stored) {
+        return senders.context()
+                .calls()
+                .messageAt(stored.broker(), stored.position())
+                .thenCompose(message -> {
+                    Reference reference = message.map(Reference::decode).orElse(null);
+                    if (reference == null) {
+                        return CompletableFuture.completedStage(NO_REFERENCE);
+                    }
+                    List<String> keys = message.filter(any -> !reference.isOfServices())
+                            .map(OnceKeys::of)
+                            .map(OnceKeys::keys)
+                            .orElse(List.of());
+                    announceFound(reference, stored);
+                    return whenAtSlave(stored)
+                            .thenCompose(copied -> senders.dropped().queuesWithout(stored))
+                            .thenApply(dropped -> Optional.of(new Found(reference, keys, dropped)));
+                });
     }
 
     private CompletionStage<Void> whenAtSlave(Stored stored) {

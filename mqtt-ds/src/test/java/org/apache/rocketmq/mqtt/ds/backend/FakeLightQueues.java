@@ -22,6 +22,8 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.Brokers;
+import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.apache.rocketmq.mqtt.ds.send.ReferenceStore;
 import org.jspecify.annotations.Nullable;
@@ -32,10 +34,11 @@ final class FakeLightQueues implements LightQueueDispatcher.CopyStore, Reference
     /** The payloads in each queue. */
     final Map<QueueName, List<String>> payloads = new HashMap<>();
 
-    /** What was stored: a reference as the list of its payloads, a copy as its payload. */
+    /** What was stored: a reference as the list of its payloads, a burst as "burst" and that list, a copy as its payload. */
     final List<String> stored = new ArrayList<>();
 
     final Set<String> dropping = new HashSet<>(); // the broker drops the entries of references in these queues
+    final List<Long> runs = new ArrayList<>(); // of the steps
     Predicate<Message> atHome = message -> true;
     Predicate<Message> isRefused = message -> false; // its copy fails at once
     CompletableFuture<Void> knownToPeers = CompletableFuture.completedFuture(null);
@@ -46,11 +49,17 @@ final class FakeLightQueues implements LightQueueDispatcher.CopyStore, Reference
     int copiesWithoutMemory; // so many fail at once
     int searches;
 
+    private final Broker origin;
+    private final Broker elsewhere = Brokers.named("elsewhere");
     private final Map<String, Found> byKey = new HashMap<>();
     private final Deque<Request> open = new ArrayDeque<>();
 
     /** @param topic of the sender, which keeps the order of its requests */
     private record Request(TopicName topic, Runnable action) {}
+
+    FakeLightQueues(Broker origin) {
+        this.origin = origin;
+    }
 
     /** Handles one request: the latest that no earlier one of its topic precedes. False if there is none. */
     boolean answer() {
@@ -90,9 +99,7 @@ final class FakeLightQueues implements LightQueueDispatcher.CopyStore, Reference
         CompletableFuture<Void> done = new CompletableFuture<>();
         open.add(new Request(message.topic(), () -> {
             if (!(again && byKey.containsKey(key))) {
-                byKey.putIfAbsent(key, new Found(null, Set.of()));
-                stored.add(textOf(message));
-                queues.forEach(queue -> add(queue, message));
+                addCopy(message, queues, key);
             }
             done.complete(null);
         }));
@@ -100,24 +107,41 @@ final class FakeLightQueues implements LightQueueDispatcher.CopyStore, Reference
     }
 
     @Override
-    public CompletionStage<Void> store(Broker broker, String key, List<Entry> entries, BooleanSupplier permit) {
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        open.add(new Request(entries.get(0).message().topic(), () -> {
-            if (!permit.getAsBoolean()) {
-                done.completeExceptionally(new GatewayException(Category.UNWANTED, "no permit"));
+    public CompletionStage<Boolean> store(Step step) {
+        Entry first = step.entries().get(0);
+        if (step.entries().stream().map(Entry::message).anyMatch(isRefused) || copiesWithoutMemory > 0) {
+            return CompletableFuture.completedStage(false);
+        }
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        open.add(new Request(first.message().topic(), () -> {
+            boolean hasLostTargets = step.form() == Form.REFERENCE
+                    && step.entries().stream().anyMatch(each -> origin.isOfEarlierGeneration(each.position()));
+            if (!step.permit().getAsBoolean() || hasLostTargets) {
+                done.complete(false);
                 return;
             }
-            byKey.putIfAbsent(key, new Found(addAll(key, entries), Set.copyOf(dropping)));
+            runs.add(step.run());
+            if (step.form() == Form.COPY) {
+                addCopy(first.message(), first.queues(), first.key());
+            } else {
+                byKey.putIfAbsent(first.key(), addAll(step.entries(), step.form() == Form.BURST));
+            }
             if (losesAnswers) {
                 done.completeExceptionally(new GatewayException(Category.RETRY, "no answer"));
             } else {
-                done.complete(null);
+                done.complete(true);
             }
         }));
         return done;
     }
 
-    private Reference addAll(String key, List<Entry> entries) {
+    private void addCopy(Message message, Collection<QueueName> queues, String key) {
+        byKey.putIfAbsent(key, new Found(null, List.of(), Set.of()));
+        stored.add(textOf(message));
+        queues.forEach(queue -> add(queue, message));
+    }
+
+    private Found addAll(List<Entry> entries, boolean isBurst) {
         Map<String, Long> bits = new HashMap<>();
         for (int number = 0; number < entries.size(); number++) {
             for (QueueName queue : entries.get(number).queues()) {
@@ -127,8 +151,16 @@ final class FakeLightQueues implements LightQueueDispatcher.CopyStore, Reference
                 }
             }
         }
-        stored.add(entries.stream().map(each -> textOf(each.message())).toList().toString());
-        return new Reference(key, entries.stream().map(Entry::target).toList(), bits);
+        stored.add((isBurst ? "burst" : "")
+                + entries.stream().map(each -> textOf(each.message())).toList());
+        List<Reference.Target> targets = entries.stream()
+                .map(each -> isBurst ? new Reference.Target("copies", 0, 0, 0, 0) : each.target())
+                .toList();
+        List<String> keys = entries.stream()
+                .filter(each -> isBurst)
+                .map(each -> MessageCodec.uniqueKeyOf(each.key()))
+                .toList();
+        return new Found(new Reference(entries.get(0).key(), targets, bits), keys, Set.copyOf(dropping));
     }
 
     private void add(QueueName queue, Message message) {
@@ -151,8 +183,8 @@ final class FakeLightQueues implements LightQueueDispatcher.CopyStore, Reference
     }
 
     @Override
-    public boolean canReferAt(Broker broker, Message message) {
-        return atHome.test(message);
+    public Broker homeOf(Message message) {
+        return atHome.test(message) ? origin : elsewhere;
     }
 
     @Override

@@ -18,6 +18,7 @@ import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.DelayedTasks;
+import org.apache.rocketmq.mqtt.ds.broker.Brokers;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
 import org.junit.jupiter.api.Test;
 
@@ -42,7 +43,7 @@ final class LightQueueDispatcherTest {
                 }
                 return CompletableFuture.failedStage(new GatewayException(why, "away"));
             },
-            new FakeLightQueues(),
+            new FakeLightQueues(Brokers.named("a")),
             new QueueDirectory(new InMemoryRoutes()),
             (queue, broker, position, content, source) -> {},
             topic -> true,

@@ -29,6 +29,7 @@ import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
+import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -44,7 +45,7 @@ final class QueueDispatcherTest {
     private final Broker broker = Brokers.knownTo(START);
     private final FakeConsumeQueue source = new FakeConsumeQueue(broker, START);
     private final List<FakeConsumeQueue> sources = new ArrayList<>(List.of(source));
-    private final FakeLightQueues lightQueues = new FakeLightQueues();
+    private final FakeLightQueues lightQueues = new FakeLightQueues(broker);
     private final DelayedTasks delayed = new DelayedTasks();
     private final InMemoryRoutes routes = new InMemoryRoutes();
     private final AtomicLong checkpoint = new AtomicLong(ShardCheckpoints.NONE);
@@ -78,6 +79,44 @@ final class QueueDispatcherTest {
         assertThat(lightQueues.stored).containsExactly("0", "1", "[2, 3, 4]", "5");
     }
 
+    @Test
+    void fillsTheReferencesOfABacklog() {
+        useQueues(4);
+        subscribe("t/a");
+        IntStream.range(0, 125).forEach(i -> send("t/a"));
+
+        start();
+        dispatch();
+
+        assertThat(lightQueues.stored).map(each -> each.split(",").length).startsWith(Reference.MOST);
+    }
+
+    @Test
+    void storesTheCopiesForAnotherBrokerAsOneBurst() {
+        subscribe("t/+");
+        lightQueues.atHome = message -> !message.topic().value().equals("t/elsewhere");
+        start();
+
+        send("t/elsewhere", "t/a", "t/elsewhere", "t/b", "t/elsewhere", "t/a");
+        dispatch();
+
+        assertThat(lightQueues.stored).containsExactly("burst[0, 2, 4]", "[1, 3, 5]");
+    }
+
+    @Test
+    void beginsANewRunAfterAMessageWhosePositionMayBeUnannounced() {
+        subscribe("t/a");
+        start();
+        for (boolean losesAnswer : List.of(false, true, false)) {
+            lightQueues.losesAnswers = losesAnswer;
+            send("t/a");
+            dispatch();
+        }
+
+        assertThat(lightQueues.stored).containsExactly("0", "1", "2");
+        assertThat(lightQueues.runs.get(0)).isEqualTo(lightQueues.runs.get(1)).isNotEqualTo(lightQueues.runs.get(2));
+    }
+
     /** An earlier release has stored one reference for each queue, and only the checkpoint of the first. */
     @Test
     void findsTheReferencesOfAnEarlierRelease() {
@@ -102,6 +141,7 @@ final class QueueDispatcherTest {
     void storesTheNextCopyWhenOtherGatewaysKnowOfTheLast() {
         subscribe("t/a", "t/b");
         lightQueues.knownToPeers = new CompletableFuture<>();
+        lightQueues.atHome = message -> false;
         start();
         send("t/a", "t/b");
         dispatch();
@@ -207,13 +247,14 @@ final class QueueDispatcherTest {
     @Test
     void keepsTheOrderOfCopiesAndReferences() {
         subscribe("t/+");
-        lightQueues.atHome = message -> !message.topic().value().equals("t/elsewhere");
         start();
 
-        send("t/a", "t/elsewhere", "t/b", "t/c", "t/d", "t/elsewhere");
+        Stream.of("t/a", "t/b", "t/c").forEach(topic -> send(topic, 10).setStoreTimestamp(1));
+        send("t/a", "t/b");
+        send("t/c", 10).setStoreTimestamp(1);
         dispatch();
 
-        assertThat(lightQueues.stored).containsExactly("0", "1", "[2, 3, 4]", "5");
+        assertThat(lightQueues.stored).containsExactly("burst[0, 1, 2]", "[3, 4]", "5");
     }
 
     @Test
@@ -230,21 +271,25 @@ final class QueueDispatcherTest {
         assertThat(lightQueues.stored).containsExactly("0", "1");
     }
 
-    @Test
-    void repeatsNoMessageOfAReferenceWithoutAnAnswer() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void repeatsNoMessageOfAReferenceWithoutAnAnswer(boolean isAtHome) {
         subscribe("t/a");
         lightQueues.losesAnswers = true;
+        lightQueues.atHome = message -> isAtHome;
         start();
 
         send("t/a", "t/a", "t/a");
         dispatch();
 
-        assertThat(lightQueues.stored).containsExactly("[0, 1, 2]");
+        assertThat(lightQueues.stored).containsExactly(isAtHome ? "[0, 1, 2]" : "burst[0, 1, 2]");
         assertThat(checkpoint).hasValue(broker.counted(3));
     }
 
-    @Test
-    void copiesMessagesToTheQueuesFromWhichTheBrokerHasDroppedTheirReference() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void copiesMessagesToTheQueuesFromWhichTheBrokerHasDroppedTheirReference(boolean isAtHome) {
+        lightQueues.atHome = message -> isAtHome;
         subscribe("t/a", "t/+");
         lightQueues.losesAnswers = true;
         lightQueues.dropping.add(queue("t/+").value());
@@ -304,8 +349,9 @@ final class QueueDispatcherTest {
 
     /** Each run pulls in other portions, has other subscribers beside the two that stay, and dies at any point. */
     @ParameterizedTest
-    @ValueSource(ints = {1, 3})
-    void neitherLosesNorRepeatsNorReordersAMessageInManyCrashes(int queues) {
+    @CsvSource({"1, none", "3, none", "3, t/a", "3, t/b"})
+    void neitherLosesNorRepeatsNorReordersAMessageInManyCrashes(int queues, String atOtherBroker) {
+        lightQueues.atHome = message -> !message.topic().value().startsWith(atOtherBroker);
         Random random = new Random(1);
         useQueues(queues);
         subscribe("t/a/+");

@@ -14,6 +14,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -21,6 +22,7 @@ import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties.UserProperty;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
@@ -39,6 +41,7 @@ import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
+import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.apache.rocketmq.mqtt.ds.read.RecentBursts;
 import org.apache.rocketmq.remoting.exception.RemotingCommandException;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
@@ -65,6 +68,7 @@ final class SendAnswersTest {
     private final ScriptedServer slave = new ScriptedServer().endsAt(500);
     private final Queue<RemotingCommand> script = new ArrayDeque<>(); // then it stores
     private final List<Map<String, String>> sent = new CopyOnWriteArrayList<>();
+    private final List<Boolean> withContent = new CopyOnWriteArrayList<>(); // for each arrival
     private final CountingMeters meters = new CountingMeters();
     private final ThreadScheduler scheduler = new ThreadScheduler("test-scheduler");
     private final InMemoryRoutes routes = new InMemoryRoutes();
@@ -245,6 +249,33 @@ final class SendAnswersTest {
         assertThat(meters.gauge("mqtt_store_pending_bytes")).isZero();
     }
 
+    @Test
+    void announcesAServicesMessageWithItsContentUnlessSubscribersMustReadIt() throws Exception {
+        dispatch(1, Qos.AT_LEAST_ONCE, false, () -> true); // the first of its reader
+        dispatch(1, Qos.AT_LEAST_ONCE, false, () -> true);
+        dispatch(1, Qos.EXACTLY_ONCE, false, () -> true);
+        dispatch(1, Qos.AT_LEAST_ONCE, true, () -> true);
+        dispatch(1, Qos.AT_LEAST_ONCE, false, () -> sent.size() < 5); // the lease ends during the send
+        dispatch(2, Qos.AT_LEAST_ONCE, false, () -> true); // the first of the next reader
+        dispatch(2, Qos.AT_MOST_ONCE, false, () -> true);
+
+        assertThat(withContent).containsExactly(false, true, false, false, false, false, true);
+    }
+
+    private void dispatch(long run, Qos qos, boolean isRepeated, BooleanSupplier permit) throws Exception {
+        ReferenceStore.Entry entry = new ReferenceStore.Entry(
+                new Reference.Target("a", 0, 0, 100, 1),
+                100,
+                message(qos),
+                Set.of(new QueueName("%LMQ%a%b%")),
+                "key-" + sent.size(),
+                isRepeated);
+        ReferenceStore.Step step = new ReferenceStore.Step(
+                ReferenceStore.Form.COPY, cluster.broker("broker-a"), List.of(entry), run, permit);
+        assertThat(store.references().store(step).toCompletableFuture().get(20, SECONDS))
+                .isTrue();
+    }
+
     private int routeRequests() {
         return (int) names.asked().stream()
                 .filter(code -> code == RequestCode.GET_ROUTEINFO_BY_TOPIC)
@@ -263,7 +294,7 @@ final class SendAnswersTest {
                         new RecentBursts()),
                 scheduler,
                 new PauseDetector(),
-                (queue, at, position, content, source) -> {},
+                (queue, at, position, content, source) -> withContent.add(content != null),
                 Tracer.NONE,
                 meters);
     }
