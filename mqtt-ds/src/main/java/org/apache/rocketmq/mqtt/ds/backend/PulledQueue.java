@@ -29,7 +29,6 @@ final class PulledQueue {
      */
     static final int OWN_MESSAGES_BEFORE_PAUSES = 64;
 
-    private static final long GATHER_MILLIS = 5;
     private static final int MAX_MESSAGES_PER_PULL = 32;
 
     /** A backlog is pulled before fewer messages and bytes have run out, since the other queues would wait. */
@@ -54,6 +53,7 @@ final class PulledQueue {
     private boolean hasLostMessages;
     private long ownMessagesInARow;
     private boolean letsGather;
+    private long serviceNanos; // when a message of a service was last pulled
 
     PulledQueue(
             QueueAddress address,
@@ -66,6 +66,7 @@ final class PulledQueue {
         this.next = offset;
         this.handler = handler;
         this.context = context;
+        this.serviceNanos = address.broker().host().nanos() - MergedQueues.REGULAR_NANOS;
     }
 
     /** The commit-log offset of the first waiting message; the highest number if there is none. */
@@ -84,6 +85,10 @@ final class PulledQueue {
 
     long seenTo() {
         return seenTo;
+    }
+
+    long nanosWithoutService(long now) {
+        return now - serviceNanos;
     }
 
     boolean isAnswered() {
@@ -124,17 +129,18 @@ final class PulledQueue {
      *
      * @param earliest commit-log offset of the first waiting message of all queues
      * @param seen that of the latest message that was seen
+     * @param gatherMillis the pause of a queue that has only messages of devices
      * @return completes with the change of this object, which its owner applies
      */
     @Nullable
-    CompletionStage<Runnable> request(long earliest, long seen) {
+    CompletionStage<Runnable> request(long earliest, long seen, long gatherMillis) {
         if (isFetching) {
             return null;
         }
         if (holdsBack(earliest) ? !seemsAtEnd() : next < end && runsOut()) {
             return fetch(seen);
         }
-        return waiting.isEmpty() && !isHolding ? hold() : null;
+        return waiting.isEmpty() && !isHolding ? hold(gatherMillis) : null;
     }
 
     private boolean runsOut() {
@@ -144,13 +150,13 @@ final class PulledQueue {
     }
 
     /** Its answer proves nothing about the end of the queue: it may be that to an earlier request of another reader. */
-    private CompletionStage<Runnable> hold() {
+    private CompletionStage<Runnable> hold(long gatherMillis) {
         long from = next;
         isHolding = true;
         CompletableFuture<Void> gathered = new CompletableFuture<>();
         if (letsGather) {
             letsGather = false;
-            context.scheduler().after(GATHER_MILLIS, () -> gathered.complete(null));
+            context.scheduler().after(gatherMillis, () -> gathered.complete(null));
         } else {
             gathered.complete(null);
         }
@@ -219,6 +225,7 @@ final class PulledQueue {
         seenTo = Math.max(seenTo, message.getCommitLogOffset()); // tiered storage shows offsets that do not rise
         boolean isOwn = MessageCodec.isFromGateway(message); // some brokers cannot filter them
         ownMessagesInARow = isOwn ? ownMessagesInARow + 1 : 0;
+        serviceNanos = isOwn ? serviceNanos : address.broker().host().nanos();
         if (!isOwn && handler.needs(message)) {
             waiting.add(message);
         }
