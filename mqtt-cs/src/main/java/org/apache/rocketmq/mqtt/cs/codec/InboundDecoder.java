@@ -180,8 +180,8 @@ public abstract class InboundDecoder extends ChannelInboundHandlerAdapter implem
             if (reason == HoldReason.CONNECTING || reason == HoldReason.MOVING) {
                 channel.eventLoop().execute(this::drainBuffer);
             }
-        } else if (holds.isEmpty() && channel.isActive()) {
-            channel.config().setAutoRead(true);
+        } else if (!arePacketsHeld() && channel.isActive()) {
+            channel.config().setAutoRead(holds.isEmpty());
             if (buffer != null) {
                 channel.eventLoop().execute(this::decodeBuffer);
             }
@@ -255,7 +255,7 @@ public abstract class InboundDecoder extends ChannelInboundHandlerAdapter implem
 
             incompletePackets.uploads.add(this, capacity, buffer.readableBytes(), channel.eventLoop());
             incompletePackets.add(this, isHeldFor(HoldReason.UPLOADS) ? size : 0); // what it has read before its turn
-        } else if (size > 0 && (canDecode() || awaitsConnAck)) {
+        } else if (size > 0 && (isReading() || awaitsConnAck)) {
             incompletePackets.add(this, size);
         } else {
             incompletePackets.remove(this);
@@ -275,7 +275,15 @@ public abstract class InboundDecoder extends ChannelInboundHandlerAdapter implem
     }
 
     private boolean canDecode() {
+        return isReading() || (!finished && !arePacketsHeld());
+    }
+
+    private boolean isReading() {
         return !finished && (holds.isEmpty() || (draining && !holds.contains(HoldReason.CLOSING)));
+    }
+
+    private boolean arePacketsHeld() {
+        return holds.size() > (holds.contains(HoldReason.OVERLOAD_OF_SOCKET) ? 1 : 0);
     }
 
     private void releaseBuffer() {

@@ -23,6 +23,8 @@ public interface InboundFlow {
         RATE,
         /** The node is overloaded and the client publishes. */
         OVERLOAD,
+        /** The same, but only the socket waits: packets that were read already are handed on. */
+        OVERLOAD_OF_SOCKET,
         /** The client does not read the gateway's answers. */
         UNREAD,
         /** The connection is closing. */
@@ -45,7 +47,8 @@ public interface InboundFlow {
                 || isHeldFor(HoldReason.UPLOADS)
                 || isHeldFor(HoldReason.RATE)
                 || isHeldFor(HoldReason.MOVING)
-                || isHeldFor(HoldReason.OVERLOAD);
+                || isHeldFor(HoldReason.OVERLOAD)
+                || isHeldFor(HoldReason.OVERLOAD_OF_SOCKET);
     }
 
     /** Lets an MQTT 5.0 client set aliases only for topics up to this length, since each stays in memory. */

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
@@ -98,7 +99,7 @@ final class SlowedPublishersTest {
     void answersThePingOfAPausedClientWithinHalfItsKeepAlive() {
         TestClient publisher = gateway.connect(connect("p", 1));
         look(FULL, 1_000);
-        for (int i = 0; i < 32; i++) {
+        for (int i = 0; i < 1_000; i++) {
             publisher.send(publish("a", "m"));
         }
         publisher.send(pingReq());
@@ -106,11 +107,27 @@ final class SlowedPublishersTest {
         for (int i = 0; i < 32; i++) {
             gateway.pass(Duration.ofMillis(500).dividedBy(32));
         }
-        assertThat(stored()).isEqualTo(32);
+        assertThat(stored()).isEqualTo(1_000);
         assertThat(publisher.received()).containsExactly("PINGRESP");
         gateway.pass(Duration.ofSeconds(2));
         gateway.pass(Duration.ofSeconds(2));
         assertThat(publisher.isOpen()).as("silent by its own doing").isFalse();
+    }
+
+    @Test
+    void pausesAfterEachReadInALongOverload() {
+        TestClient publisher = gateway.connect(connect("p", 60));
+        look(FULL, 1);
+        publisher.send(publish("a", "first"));
+        gateway.pass(Duration.ofSeconds(15));
+        byte[][] packets = new byte[500][];
+        Arrays.setAll(packets, i -> publish("a", "m", 1, i + 1));
+        publisher.send(packets);
+        assertThat(publisher.received()).hasSize(500);
+        assertThat(publisher.isRead()).isFalse();
+        gateway.pass(FIRST_PAUSE);
+        assertThat(publisher.isRead()).isTrue();
+        assertThat(gateway.count("mqtt_overload_pauses")).isEqualTo(2);
     }
 
     @Test
