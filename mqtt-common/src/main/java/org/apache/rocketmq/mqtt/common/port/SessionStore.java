@@ -134,7 +134,7 @@ public interface SessionStore {
      * @param state the stored session; empty for a clean claim
      * @param overtaken the will of an earlier claim that was not released; the new owner must publish it
      * @param previousNode another node to which the client may still be connected, and which must be told
-     * @param fencedEpoch epoch of the claim that had not ended when this one was made, so that its last changes may be
+     * @param fencedEpoch epoch of the claim that its node had not released when this one was made, so that its last changes may be
      *     missing in the state; 0 if there was none; {@link #UNKNOWN} if the store does not tell
      */
     record Claimed(

@@ -210,8 +210,8 @@ public final class Takeovers implements RouteListener {
     }
 
     /**
-     * Requests a claim. The metadata does not name a previous node that has lost its lease, so each such node closes the
-     * client's connection first, and this node writes its last changes for it.
+     * Requests a claim. The metadata names a previous node without a lease only for a stored session, and not in earlier
+     * formats. So each such node closes the client's connection first, and this node writes its last changes for it.
      *
      * @param claim is called on the event loop
      */
@@ -235,14 +235,15 @@ public final class Takeovers implements RouteListener {
     }
 
     /**
-     * Asks the client's previous node to close the connection there.
+     * Asks the client's previous node to close the connection there. A node without a lease is asked while it is
+     * connected, because it still has the last changes.
      *
      * @param loop event loop of the new connection
      * @return completes when the connection is closed, or the node has no right to it; never fails
      */
     CompletionStage<LastChanges> disconnectElsewhere(Claimed claimed, EventExecutor loop) {
         String node = claimed.previousNode();
-        if (node == null) {
+        if (node == null || (nodes.find(node).isEmpty() && !isConnected(node))) {
             return CompletableFuture.completedStage(LastChanges.NONE);
         }
         requested.increment();
@@ -251,8 +252,10 @@ public final class Takeovers implements RouteListener {
         Optional<Node> run = nodes.find(node);
         CompletableFuture<@Nullable Payload> done = new CompletableFuture<>();
         Retry retry = Retry.on(loop, PAUSES)
-                .asLongAs(() ->
-                        !done.isDone() && run.isPresent() && nodes.find(node).equals(run) && !peers.hasStopped(node));
+                .asLongAs(() -> !done.isDone()
+                        && ((run.isPresent() && nodes.find(node).equals(run))
+                                ? !peers.hasStopped(node)
+                                : peers.withoutLease().contains(node)));
         Runnable giveUpChanges = () -> done.complete(null);
         // A silent peer link can outlast connectTimeoutMs, so the metadata is asked too.
         unlessDone(
@@ -274,6 +277,11 @@ public final class Takeovers implements RouteListener {
             withoutAnswer.complete(last);
             return answer == null ? withoutAnswer : CompletableFuture.completedStage(last);
         });
+    }
+
+    /** The peers follow the list of nodes a moment later. */
+    private boolean isConnected(String node) {
+        return peers.isLinked(node) || peers.withoutLease().contains(node);
     }
 
     private void whenClaimIsKnown(Retry retry, Runnable task) {

@@ -45,6 +45,12 @@ record ClaimRow(
         return node != null;
     }
 
+    /** The node that has not released this claim, whether it still has a lease or not. */
+    @Nullable
+    String unreleasedAt() {
+        return transit instanceof Transit.Lapsed lapsed ? lapsed.lastNode() : node;
+    }
+
     boolean isParked() {
         return transit instanceof Transit.Parked;
     }
@@ -129,7 +135,7 @@ record ClaimRow(
                 null,
                 will,
                 keptSeconds,
-                transit instanceof Transit.Drained ? transit : null,
+                transit instanceof Transit.Drained || transit instanceof Transit.Lapsed ? transit : null,
                 firstEpoch,
                 holder);
     }

@@ -99,12 +99,17 @@ record SessionRows(
                 before != null && isResumed && command.holder() == null ? before.holder() : command.holder());
         claims.put(client, row);
         counted.claimChanged(client, row, command.holder() != null);
-        ClaimRow held = before != null && claims.isHeld(before) ? before : null;
-        String previous = held == null || node.equals(held.node()) ? null : held.node();
-        long fenced = held == null ? 0 : held.epoch();
+        ClaimRow open = before != null && isUnreleased(before) ? before : null;
+        String previous = open == null || node.equals(open.unreleasedAt()) ? null : open.unreleasedAt();
+        long fenced = open == null ? 0 : open.epoch();
         Claimed claimed =
                 new Claimed(claim, isResumed, state, overtaken, previous, knowsSentAhead ? fenced : Claimed.UNKNOWN);
         return Result.ofClaim(command.expirySeconds() == null ? PlainParts.of(claimed) : claimed, parts);
+    }
+
+    /** Gateways of earlier releases expect that a claim names only a node with a lease. */
+    private boolean isUnreleased(ClaimRow row) {
+        return transaction.head.uses(Feature.FLEETS) ? row.unreleasedAt() != null : claims.isHeld(row);
     }
 
     /** What another login would lose by a claim; null if nothing. The gateway decides, because it has the rules. */
@@ -307,6 +312,9 @@ record SessionRows(
         ClaimRow row = claims.latest(client);
         if (row == null || !node.equals(row.node())) {
             throw new IllegalStateException("client " + client + " is routed to " + node + " and owned by " + row);
+        }
+        if (transaction.head.uses(Feature.FLEETS) && !(row.transit() instanceof Transit.Drained)) {
+            row = row.with(new Transit.Lapsed(node));
         }
         DueWill unused = endWithWill(client, row, List.of(), newNode.apply(row.epoch()), true);
     }

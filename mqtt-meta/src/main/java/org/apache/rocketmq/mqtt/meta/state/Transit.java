@@ -6,12 +6,13 @@ import org.apache.rocketmq.mqtt.common.internal.Union;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.meta.command.MetaCodec;
 
-/** How a claim passes from one gateway to another in a planned restart. Times are those of the state's clock. */
+/** How a claim passes from one gateway to another in a planned restart, or after a lost lease. Times are those of the state's clock. */
 sealed interface Transit {
     Codec<Transit> CODEC = new Union<Transit>("transit")
             .add(1, Parked.class, Codec.TEXT, MetaCodec.PAYLOAD, Codec.I64)
             .add(2, Arrived.class, Codec.I64, Codec.NUMBER)
             .add(3, Drained.class, Codec.NUMBER)
+            .add(4, Lapsed.class, Codec.TEXT)
             .codec();
 
     /** The client is connected, but no node owns it. Its state is stored, also that of a clean session. */
@@ -22,4 +23,7 @@ sealed interface Transit {
 
     /** The gateway closes the connection, or has done so. The will waits, and the row stays even without a session. */
     record Drained(long willDelayMillis) implements Transit {}
+
+    /** The claim has ended with the lease of its node, which may still run and have its last changes. */
+    record Lapsed(String lastNode) implements Transit {}
 }

@@ -159,6 +159,21 @@ final class NodeRemainsTest {
         writer.done("live", new Command.WriteSession(back.claim(), List.of()));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void claimNamesANodeThatHasLostItsLease(boolean hasEndedAll) {
+        Claim last = fill(Set.of(Feature.SENT_AHEAD.name(), Feature.STEPWISE_ENDS.name(), Feature.FLEETS.name()));
+        assertThat(expire()).isEqualTo(STILL_ENDING);
+        if (hasEndedAll) {
+            expireInBoundedEntries();
+        }
+
+        Claimed back = writer.claim("live", LAST, false, 60, null);
+
+        assertThat(back.previousNode()).isEqualTo("dead");
+        assertThat(back.fencedEpoch()).isEqualTo(last.epoch());
+    }
+
     @Test
     void nextRunJoinsAfterTheLastStep() {
         fill(FEATURES);

@@ -31,6 +31,10 @@ final class HandoverTest {
 
     private static final Duration FAULT_AT = Duration.ofSeconds(8);
     private static final Duration THREE_LEASES = Duration.ofSeconds(30);
+
+    /** For a gateway that is cut off at {@link #FAULT_AT}: a lease after its last renewal. */
+    private static final Duration LEASE_ENDS = Duration.ofMillis(16_670);
+
     private static final Profile WRITER = Profile.of("writer", Profile.Protocol.MQTT5, 2, 0);
 
     @Test
@@ -58,6 +62,46 @@ final class HandoverTest {
                 new ClientStep(FAULT_AT.plusSeconds(3), new Action.Leave(device, Connection.End.CLOSED, 15_000, 1)));
 
         assertThat(outcome.findings()).isEmpty();
+    }
+
+    /** The next gateway gets late answers, so it has not heard of the end of the lease when it claims. */
+    @Test
+    void aGatewayWithoutALeasePassesTheProgressToOneWithAnOutdatedList() {
+        Profile reader = Profile.of("reader", Profile.Protocol.MQTT5, 0, Profile.LASTING);
+        List<Target> members = List.of(Target.MEMBERS);
+
+        Outcome outcome = run(
+                reader,
+                new NetworkFault(FAULT_AT, Target.gateway(0), members, NetworkFault.How.PARTITION, THREE_LEASES),
+                new NetworkFault(
+                        LEASE_ENDS.minusMillis(500),
+                        Target.gateway(1),
+                        members,
+                        NetworkFault.How.LATE_ANSWERS,
+                        Duration.ofSeconds(3)),
+                new ClientStep(LEASE_ENDS, new Action.Leave(reader, Connection.End.CLOSED, 200, 1)));
+
+        assertThat(outcome.findings()).isEmpty();
+        assertThat(outcome.counts().keySet()).noneMatch(key -> key.startsWith("repeated excused"));
+    }
+
+    /** The answer waits for the reader's last message, which the old gateway cannot store. */
+    @Test
+    void aGatewayPassesTheProgressOnIfItsLeaseEndsDuringTheTakeover() {
+        Profile reader = Profile.of("reader", Profile.Protocol.MQTT5, 0, Profile.LASTING);
+        NetworkFault.How cut = NetworkFault.How.PARTITION;
+        Duration leaves = LEASE_ENDS.minusMillis(500);
+
+        Outcome outcome = run(
+                reader,
+                new NetworkFault(FAULT_AT, Target.gateway(0), List.of(Target.MEMBERS), cut, THREE_LEASES),
+                new NetworkFault(FAULT_AT, Target.gateway(0), List.of(Target.master(0)), cut, THREE_LEASES),
+                new ClientStep(leaves.minusSeconds(1), new Action.Publish(reader, Content.of("b/x", 1))),
+                new ClientStep(leaves, new Action.Leave(reader, Connection.End.CLOSED, 0, 1)));
+
+        assertThat(outcome.findings()).isEmpty();
+        assertThat(count(outcome, "mqtt_takeovers")).isOne();
+        assertThat(count(outcome, "mqtt_takeovers_unanswered")).isZero();
     }
 
     @Test
