@@ -38,9 +38,6 @@ public final class SendCalls {
     private static final long UNKNOWN_POSITION = -1;
     private static final int QUEUES_OF_NEW_TOPIC = 4;
 
-    private static final SendResponse NOT_INDEXED =
-            new SendResponse(SendResult.FAILED, UNKNOWN_POSITION, "stored, but not added to its light queues");
-
     private static final Payload TRIAL_BODY = Payload.of(new byte[] {0});
 
     private final BrokerConnections connections;
@@ -131,7 +128,7 @@ public final class SendCalls {
                 .thenCompose(response -> lightQueues == null || !response.isStored()
                         ? CompletableFuture.completedStage(response)
                         : mayBeDelivered(queue.broker(), lightQueues, response.position())
-                                .thenApply(may -> may ? response : NOT_INDEXED));
+                                .thenApply(may -> may ? response : SendResponse.NOT_INDEXED));
     }
 
     private CompletionStage<SendResponse> sendOne(

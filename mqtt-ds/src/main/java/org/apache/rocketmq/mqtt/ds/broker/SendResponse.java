@@ -12,6 +12,9 @@ public record SendResponse(SendResult result, long position, long queueOffset, S
         this(result, position, -1, detail);
     }
 
+    static final SendResponse NOT_INDEXED =
+            new SendResponse(SendResult.FAILED, -1, "stored, but not added to its light queues");
+
     /** Brokers tell the largest body only in the text of a refusal. */
     private static final Pattern BODY_LIMIT = Pattern.compile("body length limit (\\d{1,9})B");
 
@@ -19,6 +22,11 @@ public record SendResponse(SendResult result, long position, long queueOffset, S
     public int bodyLimit() {
         Matcher limit = BODY_LIMIT.matcher(detail);
         return limit.find() ? Integer.parseInt(limit.group(1)) : 0;
+    }
+
+    /** Whether the broker has the message, but did not add it to its light queues in time. */
+    public boolean isUnindexed() {
+        return equals(NOT_INDEXED);
     }
 
     public boolean isStored() {

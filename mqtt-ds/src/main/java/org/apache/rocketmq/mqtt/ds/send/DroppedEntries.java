@@ -20,6 +20,7 @@ import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Stored;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +37,17 @@ record DroppedEntries(BrokerCalls calls) {
         return message.wasFound()
                 && message.broker().opensFilesForLightQueues()
                 && message.broker().answers();
+    }
+
+    /**
+     * The key to search for before a message is sent again; null if there is no search. One of QoS 1 does not wait for a
+     * broker, but it is searched for if its broker has it and delivers again: replays would get it twice.
+     */
+    static @Nullable String keyToFind(Outgoing message) {
+        Broker broker = message.unindexedAt;
+        return message.key == null && broker != null && broker.answers() && broker.delivers()
+                ? message.properties.get(MessageProperties.UNIQUE_KEY)
+                : message.key;
     }
 
     /** The names of the queues, also of those whose entries belong in a bucket. */

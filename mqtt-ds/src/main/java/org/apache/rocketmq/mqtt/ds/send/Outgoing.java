@@ -103,6 +103,10 @@ final class Outgoing {
     private long notStoredAt; // no broker had the message at this time of the PauseDetector
     private final Map<Broker, QueueAddress> unanswered = new HashMap<>(2);
     private boolean isRefusedInBatch;
+
+    @Nullable
+    Broker unindexedAt; // has the message, but did not add it to its light queues in time
+
     private @Nullable Stored storedEarly;
 
     /** @param now on the clock of {@link PauseDetector}; {@code deadlineNanos} is that of {@link Host#nanos} */
@@ -312,7 +316,7 @@ final class Outgoing {
         mayBeStored |= key != null
                 && !hasOwnKey
                 && (wasSearchedFor ? pauses.suspendedSince(notStoredAt) : pauses.pausedSince(notStoredAt));
-        return mayBeStored || !unanswered.isEmpty() ? key : null;
+        return mayBeStored || !unanswered.isEmpty() ? DroppedEntries.keyToFind(this) : null;
     }
 
     /** The brokers that may have the message, the likeliest first, with its queue if this gateway sent it there. */

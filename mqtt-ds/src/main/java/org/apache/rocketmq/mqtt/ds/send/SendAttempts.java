@@ -388,6 +388,7 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
 
     private CompletionStage<Stored> notStored(Outgoing message, QueueAddress home, SendResponse response) {
         GatewayException fault = fault(message, home, response);
+        message.unindexedAt = response.isUnindexed() ? home.broker() : null;
         if (response.result() == SendResult.BATCH_REFUSED) {
             message.refusedInBatch();
         }

@@ -160,7 +160,7 @@ record Senders(
     /** Stores and announces one RocketMQ message for a publication. */
     CompletionStage<Stored> store(Publication publication, Send send) {
         CompletionStage<Stored> announced = storeAndAnnounce(publication, send);
-        if (send.outgoing().key == null || send.queues().isEmpty()) {
+        if (send.queues().isEmpty()) {
             return announced;
         }
         return announced.thenCompose(stored -> DroppedEntries.arePossible(stored)
@@ -189,7 +189,7 @@ record Senders(
         Message message = publication.message();
         Outgoing found = send.outgoing();
         LOG.warn("topic={} a broker has dropped the message from {}, which get a copy", message.topic(), queues);
-        Once once = new Once(found.key + "/dropped", true, found.permit);
+        Once once = found.key == null ? null : new Once(found.key + "/dropped", true, found.permit);
         Send copy = prepare(senderOfCopies(message), encode(message), queues, once);
         if (!found.needsSlave()) {
             copy.outgoing().allowWithoutSlave();

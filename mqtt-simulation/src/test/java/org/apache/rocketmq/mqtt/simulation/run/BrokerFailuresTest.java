@@ -183,6 +183,21 @@ final class BrokerFailuresTest {
     }
 
     @Test
+    void aMessageThatWaitsInAStalledIndexIsNotStoredAgain() {
+        at(6_500, new Action.Subscribe(READER, "a/y/0", 1, List.of()));
+        at(6_500, new Action.Subscribe(client("replay", 2), "$s/earliest/a/#", 1, List.of()));
+        fault(7_000, BrokerFault.INDEX_LAG, 8_000);
+        at(7_100, new Action.Publish(WRITER, Content.of("a/y/0", 1)));
+        BrokerSetup broker = new BrokerSetup(Flavour.V5, Replication.NONE, false, true, false);
+        Variant patient = new Variant(List.of(broker), new TreeMap<>(Map.of("storeTimeoutMs", "30000")));
+
+        Outcome outcome = Run.of(new Plan<>(1, patient, steps));
+
+        assertThat(outcome.findings()).isEmpty();
+        assertThat(outcome.counts().get("mqtt_store_searches_found")).isOne();
+    }
+
+    @Test
     void aGatewayWithoutTheNameServerStartsSubscriptionsInTheNewLog() {
         steps.add(new NetworkFault(
                 Duration.ofSeconds(7),
