@@ -158,8 +158,11 @@ public final class KeyIndex {
         private static Settings of(Map<String, String> all) {
             boolean indexesWholeFiles = Stream.of("enableDLegerCommitLog", "enableAcceleratedRecovery")
                     .noneMatch(name -> "true".equals(all.get(name)));
+            // The index in RocksDB is written later than the queues, and the broker does not report how late.
+            boolean usesFiles = Stream.of("indexFileReadEnable", "indexFileWriteEnable")
+                    .noneMatch(name -> "false".equals(all.get(name)));
             return new Settings(
-                    "true".equals(all.get("messageIndexEnable")),
+                    usesFiles && "true".equals(all.get("messageIndexEnable")),
                     indexesWholeFiles ? Long.parseLong(all.getOrDefault("mappedFileSizeCommitLog", "0")) : 0);
         }
     }

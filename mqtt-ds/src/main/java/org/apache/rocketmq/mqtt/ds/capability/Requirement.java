@@ -169,25 +169,21 @@ public enum Requirement {
     }
 
     private static Optional<Finding> keyIndex(BrokerFacts facts) {
-        String meaning = "QoS 2 messages and wills that are sent again after a failure may be stored twice";
+        String slow = "repeated QoS 2 messages and wills wait while the gateway reads their whole queue";
         String key = "messageIndexEnable";
         if (isSwitchedOff(facts, key)) {
-            return advice(
-                    facts,
-                    key,
-                    valueOf(facts, key),
-                    "true",
-                    "repeated QoS 2 messages and wills wait while the gateway reads their whole queue");
+            return advice(facts, key, valueOf(facts, key), "true", slow);
         }
         // Messages that replicas have not confirmed are not in the index, and the broker does not report how many.
         if (facts.isOn("duplicationEnable")) {
+            String meaning = "QoS 2 messages and wills that are sent again may be stored twice";
             return advice(facts, "duplicationEnable", "true", "other brokers for the topics of devices", meaning);
         }
         // Without index files the key index is only in RocksDB, which is written later than the queues.
         String expected = "true if the index files have all messages";
         return facts.setting("indexFileReadEnable")
                 .filter(value -> !Boolean.parseBoolean(value))
-                .flatMap(value -> advice(facts, "indexFileReadEnable", value, expected, meaning));
+                .flatMap(value -> advice(facts, "indexFileReadEnable", value, expected, slow));
     }
 
     private static Optional<Finding> propertyFilter(BrokerFacts facts) {

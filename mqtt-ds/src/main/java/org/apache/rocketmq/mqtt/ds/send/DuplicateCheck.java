@@ -329,8 +329,8 @@ final class DuplicateCheck {
                 .thenApply(index -> {
                     if (!index.kept()) {
                         LOG.warn(
-                                "broker={} keeps no index of keys (expected: messageIndexEnable=true): a search for"
-                                        + " a duplicate may read a whole queue",
+                                "broker={} keeps no index of keys in files (expected: messageIndexEnable=true, and index"
+                                        + " files that are written and read): a search for a duplicate may read a whole queue",
                                 broker);
                     }
                     indexes.put(broker, index);

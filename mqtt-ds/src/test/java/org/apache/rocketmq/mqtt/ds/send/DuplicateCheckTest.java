@@ -40,6 +40,8 @@ import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class DuplicateCheckTest {
 
@@ -240,9 +242,15 @@ final class DuplicateCheckTest {
         assertThat(server.asked()).contains(RequestCode.GET_MAX_OFFSET);
     }
 
-    @Test
-    void findsAMessageFarBeforeTheEndOfAQueueWithoutAnIndex() throws Exception {
-        server.reports(Map.of("commitLogMaxOffset", "100000", "bootTimestamp", "1"), "messageIndexEnable=false");
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "messageIndexEnable=false",
+                "messageIndexEnable=true\nindexFileReadEnable=false",
+                "messageIndexEnable=true\nindexFileWriteEnable=false"
+            })
+    void findsAMessageFarBeforeTheEndOfAQueueWithoutAnIndex(String settings) throws Exception {
+        server.reports(Map.of("commitLogMaxOffset", "100000", "bootTimestamp", "1"), settings);
         Broker broker = start();
         server.hasOneMessage("key", 7, 2 * UnindexedKeys.RANGE + 1);
 
