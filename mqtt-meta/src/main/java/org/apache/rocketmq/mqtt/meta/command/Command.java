@@ -205,7 +205,10 @@ public sealed interface Command {
     /** Deletes stored sessions that were disconnected before the given time. Returns {@link Result.Expired}. */
     record ExpireSessions(long disconnectedBeforeMillis, int most) implements Command {}
 
-    /** Tells how far the clock of the state is behind the system clock, because it stands still without a leader. */
+    /**
+     * Tells how far the clock of the state is behind the system clock, because it stands still without a leader. The leader
+     * adds it to the end of an entry. There it takes effect before the other commands, and has no result.
+     */
     record SetClockLag(long millis) implements Command {}
 
     /** @param limit null removes it */

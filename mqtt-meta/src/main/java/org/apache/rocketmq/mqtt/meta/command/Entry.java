@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.command;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -14,6 +15,16 @@ import java.util.List;
  *     gets the same reply, and changes nothing
  */
 public record Entry(long nowMillis, String sender, long sequence, List<Command> commands) {
+
+    public Entry with(Command last) {
+        List<Command> all = new ArrayList<>(commands);
+        all.add(last);
+        return new Entry(nowMillis, sender, sequence, all);
+    }
+
+    public Entry withoutLast() {
+        return new Entry(nowMillis, sender, sequence, commands.subList(0, commands.size() - 1));
+    }
 
     /** An entry to send. Its commands are already encoded with {@link MetaCodec#COMMAND}. */
     public record Encoded(long nowMillis, String sender, long sequence, List<byte[]> commands) {}

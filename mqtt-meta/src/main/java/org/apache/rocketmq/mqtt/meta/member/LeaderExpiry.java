@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.meta.member;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -34,8 +33,6 @@ public final class LeaderExpiry {
     private static final int MAX_SESSIONS = 500;
 
     private static final long SESSION_CHECK_MILLIS = 60_000;
-
-    private static final long LAG_TOLERANCE_MILLIS = 100;
 
     /** Only does what is due, because all nodes were renewed later. */
     private static final Command WITHOUT_NODES = new Command.ExpireNodes(0);
@@ -102,7 +99,7 @@ public final class LeaderExpiry {
         }
         long now = replica.clockMillis();
         boolean isAnythingDue =
-                replica.state().isAnythingDue(now) || newClockLag().isPresent();
+                replica.state().isAnythingDue(now) || replica.newClockLag().isPresent();
         List<Answer.Living> nodes = ((Answer.ClusterView) replica.state().query(new Query.Cluster())).nodes();
         // a regular entry also detects a log that stands still, which blocks all lease renewals
         boolean isRegular = !nodes.isEmpty() && millisSince(sentAt) >= lease / 4;
@@ -147,14 +144,6 @@ public final class LeaderExpiry {
                 .orElse(lease);
     }
 
-    /** The stored lag is rather too high, so that a correct time of a gateway does not seem to be in the future. */
-    private Optional<Command> newClockLag() {
-        long lag = host.millis() - replica.clockMillis() + LAG_TOLERANCE_MILLIS;
-        return Math.abs(lag - replica.state().clockLag().orElse(lag)) > LAG_TOLERANCE_MILLIS + 1
-                ? Optional.of(new Command.SetClockLag(lag))
-                : Optional.empty();
-    }
-
     private long millisSince(long nanos) {
         return (host.nanos() - nanos) / 1_000_000;
     }
@@ -174,7 +163,6 @@ public final class LeaderExpiry {
         hasMoreSessions = false;
         sentAt = host.nanos();
         List<Command> all = new ArrayList<>(commands);
-        newClockLag().ifPresent(lag -> all.add(0, lag));
         Supplier<Command.RenewNode> own = ownLease;
         if (own != null) {
             all.add(0, own.get());

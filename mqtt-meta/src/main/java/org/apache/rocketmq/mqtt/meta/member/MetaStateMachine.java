@@ -122,19 +122,18 @@ final class MetaStateMachine extends BaseStateMachine implements Replica.Owner {
     /** Adds the time to a new entry on the leader. Refuses invalid entries, which would stop every member. */
     @Override
     public TransactionContext startTransaction(RaftClientRequest request) {
-        byte[] stamped = replica.stamped(request.getMessage().getContent().asReadOnlyByteBuffer());
-        TransactionContext transaction = TransactionContext.newBuilder()
-                .setStateMachine(this)
-                .setClientRequest(request)
-                .setLogData(UnsafeByteOperations.unsafeWrap(stamped))
-                .build();
+        TransactionContext.Builder transaction =
+                TransactionContext.newBuilder().setStateMachine(this).setClientRequest(request);
         try {
-            transaction.setStateMachineContext(MetaCodec.ENTRY.decode(stamped));
+            byte[] stamped = replica.stamped(request.getMessage().getContent().asReadOnlyByteBuffer());
+            return transaction
+                    .setLogData(UnsafeByteOperations.unsafeWrap(stamped))
+                    .build()
+                    .setStateMachineContext(MetaCodec.ENTRY.decode(stamped));
         } catch (IllegalArgumentException e) {
             LOG.warn("an entry cannot be read, it is refused client={}", request.getClientId(), e);
-            transaction.setException(e);
+            return transaction.build().setException(e);
         }
-        return transaction;
     }
 
     /** See {@link LiveState#clockMillis}. */

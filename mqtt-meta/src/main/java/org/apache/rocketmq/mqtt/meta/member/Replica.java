@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.meta.member;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.rocketmq.mqtt.common.internal.Codec;
@@ -11,6 +12,7 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
+import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.MetaCodec;
 import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.state.MetaState;
@@ -36,14 +38,18 @@ public final class Replica implements AutoCloseable {
         Answer complete(Query query, Answer ofState);
     }
 
+    private static final long LAG_TOLERANCE_MILLIS = 100;
+
     final Leadership leadership;
     final RoutePolls routePolls;
 
     private final Owner owner;
+    private final Host host;
     private final QueryThreads readers;
 
     public Replica(Owner owner, Scheduler scheduler, Host host) {
         this.owner = owner;
+        this.host = host;
         this.leadership = new Leadership(host);
         this.readers = new QueryThreads(host);
         this.routePolls = new RoutePolls(query -> state().query(query), scheduler, host);
@@ -82,9 +88,26 @@ public final class Replica implements AutoCloseable {
         return leadership.clockMillis(state().clockMillis());
     }
 
-    /** Adds the time to an entry, before the leader appends it. */
+    /**
+     * Adds the time to an entry, before the leader appends it. The first entries after a time without a leader also get
+     * the new lag of that clock, because their commands may need it.
+     *
+     * @throws IllegalArgumentException if the entry is invalid
+     */
     public byte[] stamped(ByteBuffer entry) {
-        return MetaCodec.stamped(entry, clockMillis());
+        byte[] stamped = MetaCodec.stamped(entry, clockMillis());
+        return newClockLag()
+                .map(lag ->
+                        MetaCodec.ENTRY.encode(MetaCodec.ENTRY.decode(stamped).with(lag)))
+                .orElse(stamped);
+    }
+
+    /** The stored lag is rather too high, so that a correct time of a gateway does not seem to be in the future. */
+    Optional<Command> newClockLag() {
+        long lag = host.millis() - clockMillis() + LAG_TOLERANCE_MILLIS;
+        return Math.abs(lag - state().clockLag().orElse(lag)) > LAG_TOLERANCE_MILLIS + 1
+                ? Optional.of(new Command.SetClockLag(lag))
+                : Optional.empty();
     }
 
     /** Answers an encoded {@link MemberRequest}. */

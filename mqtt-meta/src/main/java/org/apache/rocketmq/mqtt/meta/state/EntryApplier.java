@@ -48,12 +48,17 @@ final class EntryApplier {
     }
 
     Reply apply(Entry entry) {
+        List<Command> commands = entry.commands();
+        if (!commands.isEmpty() && commands.get(commands.size() - 1) instanceof Command.SetClockLag lag) {
+            transaction.setClockLag(lag.millis());
+            return apply(entry.withoutLast());
+        }
         Reply repeated = senders.findReply(entry);
         if (repeated != null) {
             return repeated;
         }
-        List<Result> results = new ArrayList<>(entry.commands().size());
-        for (Command command : entry.commands()) {
+        List<Result> results = new ArrayList<>(commands.size());
+        for (Command command : commands) {
             results.add(apply(command, entry.sender()));
         }
         Reply reply = new Reply(transaction.head.revision, results);
