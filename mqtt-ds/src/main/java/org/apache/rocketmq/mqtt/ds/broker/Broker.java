@@ -100,7 +100,7 @@ public final class Broker {
         this.replicas = new ReplicaChoice(host);
         this.interruptedSends = new InterruptedSends(host);
         this.name = name;
-        this.servers = new AtomicValue<>(new BrokerServers(address, true, List.of(), host.nanos(), host.nanos()));
+        this.servers = new AtomicValue<>(new BrokerServers(address, true, true, List.of(), host.nanos(), host.nanos()));
         this.commitLog = new AtomicValue<>(stored == null ? CommitLogState.UNKNOWN : stored);
         this.lastRunMark = stored == null ? -1 : stored.mark();
         if (stored != null) {
@@ -166,8 +166,8 @@ public final class Broker {
 
     /** The master was missing before this gateway started. */
     void missingFor(long nanos) {
-        servers.update(now ->
-                new BrokerServers(now.master(), now.hasMaster(), now.slaves(), host.nanos() - nanos, host.nanos()));
+        servers.update(now -> new BrokerServers(
+                now.master(), now.hasMaster(), false, now.slaves(), host.nanos() - nanos, host.nanos()));
     }
 
     /** Whether the name server lists a slave. */
