@@ -322,11 +322,11 @@ public final class DataServer implements AutoCloseable {
         long refreshMillis = settings.refreshInterval().toMillis();
         buckets.start();
         try {
-            host.await(
-                    cluster.openTopics()
-                            .start(settings.namedTopics())
-                            .thenCompose(known -> cluster.start(refreshMillis)),
-                    patience);
+            CompletionStage<Void> started = cluster.openTopics()
+                    .start(settings.namedTopics())
+                    .thenCompose(known -> cluster.start(refreshMillis));
+            host.await(started.acceptEither(cluster.whenReached(), either -> {}), patience);
+            host.await(started, Cluster.REGISTRATION_WAIT.plus(START_TIMEOUT));
             host.await(
                     Stages.all(settings.ownTopics().stream()
                             .map(this::findOrCreate)

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.ds.broker;
 
 import static org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient.IDLE_MILLIS;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -10,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -46,6 +48,9 @@ import org.slf4j.LoggerFactory;
 /** The brokers and topics of the gateway's RocketMQ cluster. Owns the connections to its servers. Thread-safe. */
 public final class Cluster implements AutoCloseable {
 
+    /** Brokers register every 30 s by default, and the scripts give a start one minute. */
+    public static final Duration REGISTRATION_WAIT = Duration.ofSeconds(40);
+
     private static final Logger LOG = LoggerFactory.getLogger(Cluster.class);
     private static final Backoff CONNECT_PAUSES = new Backoff(50, 50);
     private static final long SAVE_MILLIS = 2_000;
@@ -71,6 +76,9 @@ public final class Cluster implements AutoCloseable {
     private final LightQueueBudgets budgets;
     private final BrokerListeners listener = new BrokerListeners();
     private volatile boolean nameServerAnswers;
+
+    /** Completes with the time at which {@link #start} has found a broker. */
+    private final CompletableFuture<Long> reachedAtNanos = new CompletableFuture<>();
 
     /** The brokers that {@link #start} waits for, with their addresses. */
     private volatile List<String> unregistered = List.of();
@@ -194,9 +202,15 @@ public final class Cluster implements AutoCloseable {
         });
     }
 
+    /** Completes when {@link #start} has found a broker. It then waits up to {@link #REGISTRATION_WAIT} for others. */
+    public CompletionStage<Void> whenReached() {
+        return reachedAtNanos.thenRun(() -> {});
+    }
+
     private CompletionStage<Void> connect() {
         return refresh().handle((done, fault) -> {
             if (isReachable()) { // even if a broker did not answer
+                reachedAtNanos.complete(host().nanos());
                 return null;
             }
             unregistered = List.of();
@@ -210,7 +224,8 @@ public final class Cluster implements AutoCloseable {
 
     /**
      * Brokers register with a new name server one after another, and the topics of a late one would move and lose their
-     * order. So this fails with RETRY while an unlisted master answers at its last address.
+     * order. So this fails with RETRY while an unlisted master answers at its last address. One that does not register in
+     * time counts as failed.
      */
     private CompletionStage<Void> requireRegistrations() {
         Set<String> running = new ConcurrentSkipListSet<>();
@@ -226,9 +241,14 @@ public final class Cluster implements AutoCloseable {
         }
         return Stages.all(pings).thenRun(() -> {
             unregistered = List.copyOf(running);
-            if (!running.isEmpty()) {
+            if (running.isEmpty()) {
+                return;
+            }
+            if (host().nanos() - reachedAtNanos.join() < REGISTRATION_WAIT.toNanos()) {
                 throw new GatewayException(Category.RETRY, describeProblem());
             }
+            LOG.warn("{}, starting without", describeProblem());
+            unregistered = List.of();
         });
     }
 
@@ -276,8 +296,7 @@ public final class Cluster implements AutoCloseable {
         List<String> late = unregistered;
         String problem = late.isEmpty()
                 ? choice.describeProblem()
-                : "does not list " + String.join(", ", late)
-                        + " (expected: a running broker registers within a minute)";
+                : "does not list " + String.join(", ", late) + " (expected: a running broker registers every 30 s)";
         return "name server " + String.join(";", nameServers)
                 + (nameServerAnswers ? ": " + problem : ": does not answer");
     }

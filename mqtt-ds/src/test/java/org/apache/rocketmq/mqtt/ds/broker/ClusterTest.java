@@ -210,6 +210,34 @@ final class ClusterTest {
     }
 
     @Test
+    void startsWithoutABrokerThatAnswersButDoesNotRegister() throws Exception {
+        names.lists(Map.of("broker-a", known.address(), "broker-b", learned.address()));
+        done(cluster.start(60_000));
+        await().until(() -> !done(metadata.load("broker/broker-a/address/")).isEmpty());
+        known.queuesEndAt(0);
+        names.lists(Map.of("broker-b", learned.address()));
+        AtomicLong skippedNanos = new AtomicLong();
+        try (Cluster restarted = new Cluster(
+                aheadBy(skippedNanos),
+                Network.system(),
+                List.of(names.address()),
+                TestSettings.OPEN,
+                LightQueueBudget.DEFAULT_IN_FILES,
+                metadata,
+                scheduler,
+                new CountingMeters())) {
+            CompletionStage<Void> started = restarted.start(60_000);
+            done(restarted.whenReached());
+            await().until(() -> restarted.describeProblem().contains("does not list broker-a"));
+            assertThat(started).isNotDone();
+            skippedNanos.addAndGet(Cluster.REGISTRATION_WAIT.toNanos());
+
+            done(started);
+            assertThat(restarted.masters()).extracting(Broker::name).containsExactly("broker-b");
+        }
+    }
+
+    @Test
     void startsWithoutAnUnlistedBrokerThatDoesNotAnswer() throws Exception {
         names.lists(Map.of("broker-a", known.address(), "broker-b", learned.address()));
         done(cluster.start(60_000));
