@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.peer;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import java.io.IOException;
 import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -107,9 +108,11 @@ final class PeerClientHandler extends PeerHandler {
         return call.answer;
     }
 
+    /** Only an error in an answer has no cause: see {@link GatewayException#isRemoteRefusal}. */
     private GatewayException failure(Failure reason, Category category, String detail) {
         context.meters().failed(reason);
-        return new GatewayException(category, "peer=" + link.name + " " + detail);
+        String text = "peer=" + link.name + " " + detail;
+        return new GatewayException(category, text, reason == Failure.ANSWERED ? null : new IOException(text));
     }
 
     private void send(Service service, Payload request, Call call) {

@@ -45,9 +45,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class PeerConnections implements Peers, AutoCloseable {
 
-    /** Begins the error in the answer to a request without a handler. It is the same in all releases. */
-    public static final String UNKNOWN_SERVICE = "unknown service ";
-
     private static final Logger LOG = LoggerFactory.getLogger(PeerConnections.class);
     private static final int ACCEPT_BACKLOG = 128;
 

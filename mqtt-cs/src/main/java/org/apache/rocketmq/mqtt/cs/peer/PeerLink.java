@@ -67,8 +67,8 @@ final class PeerLink {
 
     static CompletionStage<Payload> unreachable(String name, PeerMeters meters) {
         meters.failed(Failure.UNREACHABLE);
-        return CompletableFuture.failedStage(
-                new GatewayException(Category.RETRY, "peer=" + name + " cannot be reached"));
+        String text = "peer=" + name + " cannot be reached";
+        return CompletableFuture.failedStage(new GatewayException(Category.RETRY, text, new ConnectException(text)));
     }
 
     /** Connects, unless the link is closed. */

@@ -121,8 +121,8 @@ final class PeerServerHandler extends PeerHandler {
         PortCall.call(
                 channel,
                 () -> handler == null
-                        ? CompletableFuture.failedStage(new GatewayException(
-                                Category.RETRY, PeerConnections.UNKNOWN_SERVICE + request.service()))
+                        ? CompletableFuture.failedStage(
+                                new GatewayException(Category.RETRY, "unknown service " + request.service()))
                         : handler.answer(caller, request.payload()),
                 answer -> answer(request, weight, answer.size() <= PeerFrame.MAX_BYTES, answer),
                 fault -> answer(request, weight, false, errorOf(fault)));

@@ -15,11 +15,12 @@ import org.apache.rocketmq.mqtt.common.internal.Retry;
 import org.apache.rocketmq.mqtt.common.internal.RouteCopy;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.Peers.Service;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.ChannelOwner;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.codec.InboundDecoder;
 import org.apache.rocketmq.mqtt.cs.codec.InboundFlow.HoldReason;
-import org.apache.rocketmq.mqtt.cs.peer.PeerConnections;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
 
 /** Finds out whether a client has connected elsewhere while a front held its earlier CONNECT. Safe for any thread. */
@@ -77,10 +78,11 @@ public final class LaterConnections {
                         (all, one) -> all.thenCombine(one, Boolean::logicalOr));
     }
 
-    /** A gateway of an earlier release cannot tell, so its connection is taken over. */
+    /** A gateway of an earlier release refuses the question, so its connection is taken over. */
     private CompletionStage<Boolean> ask(String node, Question question) {
         return SERVICE.ask(ports.peers(), node, question)
-                .exceptionallyCompose(fault -> fault.toString().contains(PeerConnections.UNKNOWN_SERVICE)
+                .exceptionallyCompose(fault -> GatewayException.of(fault).isRemoteRefusal()
+                                && !ports.nodes().allSupport(Feature.FLEETS)
                         ? CompletableFuture.completedStage(false)
                         : CompletableFuture.failedStage(fault));
     }

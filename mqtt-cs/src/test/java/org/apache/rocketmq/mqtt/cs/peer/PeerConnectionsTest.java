@@ -367,6 +367,26 @@ class PeerConnectionsTest {
     }
 
     @Test
+    void onlyAnAnswerIsARemoteRefusal() {
+        PeerConnections one = node(SECRET, meters);
+        PeerConnections two = node(SECRET, meters2);
+        two.serve(Service.GROUPS, (caller, request) -> new CompletableFuture<>());
+        connect(one, two);
+        CompletionStage<Payload> pending = one.ask("two", Service.GROUPS, HELLO);
+
+        assertThat(isRefused(one.ask("two", Service.LATER_CONNECTION, HELLO))).isTrue();
+        view.remove("two");
+        assertThat(isRefused(pending)).isFalse();
+        assertThat(isRefused(one.ask("three", Service.GROUPS, HELLO))).isFalse();
+    }
+
+    private static boolean isRefused(CompletionStage<Payload> failing) {
+        return failing.handle((answer, fault) -> GatewayException.of(fault).isRemoteRefusal())
+                .toCompletableFuture()
+                .join();
+    }
+
+    @Test
     void onlyTakeoversReachAGatewayWithoutALease() {
         PeerConnections one = node(SECRET, meters);
         PeerConnections two = node(SECRET, meters2);
