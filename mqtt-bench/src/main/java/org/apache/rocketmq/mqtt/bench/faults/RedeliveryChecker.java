@@ -25,8 +25,8 @@ final class RedeliveryChecker {
     static final String CHANGED = "unacknowledged messages came again without DUP or with another packet id";
     static final String FORGOTTEN = "unacknowledged messages did not come again";
 
-    /** How long an acknowledgement may be only in memory: the default of commitIntervalMs, and two seconds more. */
-    private static final long UNSTORED_NANOS = TimeUnit.SECONDS.toNanos(3);
+    /** How long an acknowledgement may be only in memory: the default of commitIntervalMs, and its way. */
+    private static final long UNSTORED_NANOS = TimeUnit.MILLISECONDS.toNanos(1_100);
 
     /** How long a gateway may need to use a broker or the metadata again after their fault. */
     private static final long RECOVERY_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -155,7 +155,7 @@ final class RedeliveryChecker {
         return republished.contains(message)
                 || faults.stream()
                         .filter(one -> one.fault.failsBroker()
-                                && one.touches(first.sinceNanos - RECOVERY_NANOS, storedBy(first, now)))
+                                && one.touches(first.sinceNanos - RECOVERY_NANOS, until(first, RECOVERY_NANOS, now)))
                         .anyMatch(one -> isUnanswered || one.touches(due - RECOVERY_NANOS, due) || one.mayCutLog());
     }
 
@@ -166,7 +166,7 @@ final class RedeliveryChecker {
             return false;
         }
         long from = delivery.sinceNanos;
-        long stored = storedBy(delivery, now);
+        long stored = until(delivery, UNSTORED_NANOS, now);
         // Without a leader the progress stays in memory, but the next gateway gets it from there.
         boolean lacksLeader =
                 faults.stream().anyMatch(one -> one.lostLeader() && one.touches(from - RECOVERY_NANOS, stored));
@@ -176,9 +176,10 @@ final class RedeliveryChecker {
                         gateways.stream().anyMatch(each -> one.lost(each) || (lacksLeader && one.stopped(each))));
     }
 
-    private static long storedBy(Delivery delivery, long now) {
+    /** The end of a time after a confirmed acknowledgement; without one, the present. */
+    private static long until(Delivery delivery, long nanos, long now) {
         long from = delivery.sinceNanos;
-        return delivery.state == State.CONFIRMED && now - from > UNSTORED_NANOS ? from + UNSTORED_NANOS : now;
+        return delivery.state == State.CONFIRMED && now - from > nanos ? from + nanos : now;
     }
 
     private boolean brokerFailed(long from, long to) {

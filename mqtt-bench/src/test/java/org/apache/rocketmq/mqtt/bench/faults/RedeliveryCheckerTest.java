@@ -150,7 +150,7 @@ class RedeliveryCheckerTest {
     @CsvSource({
         "KILL, gateway-1, 101, 110",
         "PAUSE, gateway-1, 101, 110",
-        "KILL, gateway-2, 102, 110",
+        "KILL, gateway-2, 101, 110",
         "CUT, gateway-1>meta, 95, 110",
         "SILENCE, gateway-1>gateway, 95, 110"
     })
@@ -163,7 +163,7 @@ class RedeliveryCheckerTest {
 
     @ParameterizedTest
     @CsvSource({
-        "KILL, gateway-1, 104, 110",
+        "KILL, gateway-1, 102, 110",
         "KILL, gateway-1, 90, 99",
         "KILL, gateway-3, 101, 110",
         "STOP, gateway-1, 101, 110",
