@@ -46,6 +46,8 @@ final class SharedQueueReader implements SharedQueue {
     private static final int MAX_SHARED_MESSAGES = 1_024;
     /** Before a pull, while subscribers get the messages from memory. */
     private static final long MEMORY_PAUSE_MILLIS = 250;
+
+    private static final long YOUNG_ENTRY_MILLIS = 10_000;
     /** Between pulls for a message that the broker has not indexed yet. */
     private static final Backoff INDEX_PAUSES = new Backoff(1, 2_000);
     /** Three minutes. Then the sweeps go on looking. */
@@ -224,9 +226,13 @@ final class SharedQueueReader implements SharedQueue {
 
     /** Appends the entries that follow the window without a gap. */
     private void take(List<FeedEntry> entries, long logGeneration) {
-        Start rest = window.start() == null ? queue.restAt(reader.queue().broker()) : null;
-        if (rest != null && rest.offset() == entries.get(0).offset() && rest.logGeneration() == logGeneration) {
-            begin(rest);
+        if (mayHaveEntriesOfOthers()) {
+            endTurn(false); // the offset in a bucket does not tell that the own queue has no earlier message
+            return;
+        }
+        Start known = window.start() == null ? knownStart(entries.get(0), logGeneration) : null;
+        if (known != null) {
+            begin(known);
             caughtUp();
         }
         long first = window.end();
@@ -236,12 +242,10 @@ final class SharedQueueReader implements SharedQueue {
                 next.add(each.stored());
             }
         }
-        if (mayHaveEntriesOfOthers()) {
-            endTurn(false); // the offset in a bucket does not tell that the own queue has no earlier message
-            return;
-        }
-        // A broker that cannot create a queue drops its first entry, but not that in the feed.
-        if (next.isEmpty() || first == 0 || logGeneration != reader.logGeneration() || !isStartValid()) {
+        if (next.isEmpty()
+                || (first == 0 && mayBeDropped(next.get(0)))
+                || logGeneration != reader.logGeneration()
+                || !isStartValid()) {
             step();
             return;
         }
@@ -256,6 +260,22 @@ final class SharedQueueReader implements SharedQueue {
                 endTurn(false);
             }
         });
+    }
+
+    /** The start of the reader, if it is at this entry and all later messages are announced; otherwise null. */
+    private @Nullable Start knownStart(FeedEntry first, long logGeneration) {
+        Start rest = queue.restAt(reader.queue().broker());
+        if (rest != null) {
+            return rest.offset() == first.offset() && rest.logGeneration() == logGeneration ? rest : null;
+        }
+        return first.offset() == 0 && first.position() >= earliest && !queue.hasResumedSubscriber()
+                ? new Start(0, 0, logGeneration)
+                : null;
+    }
+
+    /** A broker that cannot create a queue drops its first entry after 30 s, and then adds that of the feed. */
+    private boolean mayBeDropped(MessageExt first) {
+        return context.host().millis() - first.getStoreTimestamp() > YOUNG_ENTRY_MILLIS;
     }
 
     /** The reader and its subscribers must not wait for such a message. */

@@ -3,7 +3,9 @@ package org.apache.rocketmq.mqtt.ds.send;
 
 import io.netty.util.concurrent.EventExecutor;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 
 /** A thread that owns state of the sends. A task that is given to it on that thread runs at once. */
 final class SendLoop implements Executor {
@@ -23,6 +25,16 @@ final class SendLoop implements Executor {
             task.run();
         } else {
             post(task);
+        }
+    }
+
+    /** Like {@link #post}, after some time. */
+    void postAfter(long millis, Runnable task) {
+        try {
+            // Netty logs the exception of an executed task, but not that of a scheduled one.
+            Future<?> unused = thread.schedule(() -> post(task), millis, TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException stopped) {
+            task.run();
         }
     }
 

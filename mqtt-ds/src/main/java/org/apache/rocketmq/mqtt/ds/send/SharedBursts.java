@@ -16,18 +16,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Starts the publishers that got messages in one turn of an event loop. If there are many, they share bursts: a request
- * costs a broker several times as much as a message in a batch. No message waits for others, so bursts form only when
- * the loop is busy. Any thread; each loop owns its set of publishers.
+ * costs a broker several times as much as a message in a batch. At a high rate they {@linkplain Gathering wait} for
+ * each other. Any thread; each loop owns its publishers.
  */
 final class SharedBursts {
 
-    /** A burst takes a request for each consume queue, and one for its reference. */
+    /** Worth a burst, which takes a request for each consume queue and one for its reference. */
     static final int FEWEST_MESSAGES = 16;
+    /** Still cheaper as a burst, for messages that have waited. */
+    private static final int FEWEST_AFTER_WAIT = 8;
 
     private final Senders senders;
     private final BurstWriter writer;
     private final Meters.Counter stored;
-    private final Map<SendLoop, Set<PublisherSequence>> ready = new ConcurrentHashMap<>();
+    private final Map<SendLoop, Ready> ready = new ConcurrentHashMap<>();
 
     /** A topic or broker that cannot store must not hold back the messages for others. */
     record Destination(String parent, Broker broker) {}
@@ -48,27 +50,81 @@ final class SharedBursts {
             loop.post(sequence::run);
             return;
         }
-        Set<PublisherSequence> sequences = ready.computeIfAbsent(loop, first -> new LinkedHashSet<>());
-        if (sequences.add(sequence) && sequences.size() == 1) {
-            loop.post(() -> run(ready.remove(loop)));
+        ready.computeIfAbsent(loop, Ready::new).add(sequence);
+    }
+
+    /** The publishers of one loop whose messages are not started yet. */
+    private final class Ready {
+        private final SendLoop loop;
+        private final Gathering gathering =
+                new Gathering(senders.cluster().host().nanos());
+        private Set<PublisherSequence> sequences = new LinkedHashSet<>();
+        private boolean isTurnEnding;
+        private boolean isWaiting;
+        /** Makes the timer of an earlier wait void. */
+        private long starts;
+
+        Ready(SendLoop loop) {
+            this.loop = loop;
+        }
+
+        void add(PublisherSequence sequence) {
+            gathering.count(senders.cluster().host().nanos());
+            sequences.add(sequence);
+            if (!isTurnEnding) {
+                isTurnEnding = true;
+                loop.post(this::endTurn);
+            }
+        }
+
+        private void endTurn() {
+            isTurnEnding = false;
+            if (!gathering.isWorthAWait() || count(sequences) >= FEWEST_MESSAGES) {
+                start();
+            } else if (!isWaiting && !sequences.isEmpty()) {
+                isWaiting = true;
+                long waitsAt = starts;
+                loop.postAfter(Gathering.LONGEST_WAIT_MILLIS, () -> {
+                    if (starts == waitsAt) {
+                        start();
+                    }
+                });
+            }
+        }
+
+        private void start() {
+            Set<PublisherSequence> all = sequences;
+            boolean hasWaited = isWaiting;
+            sequences = new LinkedHashSet<>();
+            isWaiting = false;
+            starts++;
+            if (!share(all, hasWaited ? FEWEST_AFTER_WAIT : FEWEST_MESSAGES) && hasWaited) {
+                gathering.waitedInVain();
+            }
+            all.forEach(PublisherSequence::run);
         }
     }
 
-    private void run(Set<PublisherSequence> sequences) {
-        if (sequences.size() > 1
-                && count(sequences) >= FEWEST_MESSAGES
-                && senders.arrivals().allReadReferences()) {
-            Map<Destination, List<Share>> offered = new HashMap<>();
-            for (PublisherSequence each : sequences) {
-                Share share = each.offer();
-                if (share != null) {
-                    offered.computeIfAbsent(share.destination(), first -> new ArrayList<>())
-                            .add(share);
-                }
-            }
-            offered.values().forEach(this::storeIfMany);
+    /** Returns whether there is a burst. */
+    private boolean share(Set<PublisherSequence> sequences, int fewest) {
+        if (sequences.size() < 2
+                || count(sequences) < fewest
+                || !senders.arrivals().allReadReferences()) {
+            return false;
         }
-        sequences.forEach(PublisherSequence::run);
+        Map<Destination, List<Share>> offered = new HashMap<>();
+        for (PublisherSequence each : sequences) {
+            Share share = each.offer();
+            if (share != null) {
+                offered.computeIfAbsent(share.destination(), first -> new ArrayList<>())
+                        .add(share);
+            }
+        }
+        offered.values()
+                .removeIf(shares ->
+                        shares.stream().mapToInt(each -> each.messages().size()).sum() < fewest);
+        offered.values().forEach(this::storeInBursts);
+        return !offered.isEmpty();
     }
 
     private static int count(Set<PublisherSequence> sequences) {
@@ -79,10 +135,7 @@ final class SharedBursts {
         return messages;
     }
 
-    private void storeIfMany(List<Share> shares) {
-        if (shares.stream().mapToInt(each -> each.messages().size()).sum() < FEWEST_MESSAGES) {
-            return;
-        }
+    private void storeInBursts(List<Share> shares) {
         List<Share> burst = new ArrayList<>();
         BurstSize size = new BurstSize();
         for (Share share : shares) {
