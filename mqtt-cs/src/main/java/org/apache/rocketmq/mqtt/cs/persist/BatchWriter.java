@@ -10,6 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.internal.PackedWrites;
 import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
@@ -141,10 +142,10 @@ final class BatchWriter implements SessionWriter {
     }
 
     /** Writes all that a crash must not undo. */
-    void commit() {
+    void commit(PackedWrites.Pack pack) {
         isScheduled = false;
         addSentAhead();
-        writeNow();
+        writeTo(pack);
     }
 
     @Override
@@ -181,6 +182,10 @@ final class BatchWriter implements SessionWriter {
     }
 
     private void writeNow() {
+        writeTo(timer.store::writeTaken);
+    }
+
+    private void writeTo(PackedWrites.Pack pack) {
         isDue = writing || pause != null;
         if (closed || isDue || waitingForRetry) {
             return;
@@ -200,7 +205,7 @@ final class BatchWriter implements SessionWriter {
         List<SessionChange> changes = current.changes();
         PortCall.call(
                 owner,
-                () -> timer.store.writeTaken(claim, changes),
+                () -> pack.write(claim, changes),
                 refused -> {
                     notTaken.addAll(refused);
                     written();

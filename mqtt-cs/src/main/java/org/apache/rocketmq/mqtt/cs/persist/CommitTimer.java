@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.internal.PackedWrites;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
@@ -23,8 +24,8 @@ public final class CommitTimer implements Runnable {
 
     private static final int TICKS_PER_INTERVAL = 20;
 
-    /** So many sessions write together, also if most are not due yet, because each log entry costs a sync of the disk. */
-    static final int MIN_STEP = 32;
+    /** So many sessions write together, also if most are not due yet, because a log entry costs far more than a write. */
+    static final int MIN_STEP = 64;
 
     final SessionStore store;
     final EventExecutor loop;
@@ -86,7 +87,9 @@ public final class CommitTimer implements Runnable {
         if (!waiting.isEmpty()) {
             runAfter(Math.min(tickNanos, waiting.element().dueAtNanos - now));
         }
-        step.forEach(BatchWriter::commit);
+        PackedWrites.Pack pack = store instanceof PackedWrites packed ? packed.newPack() : store::writeTaken;
+        step.forEach(writer -> writer.commit(pack));
+        pack.send();
     }
 
     private List<BatchWriter> takeStep(long now) {

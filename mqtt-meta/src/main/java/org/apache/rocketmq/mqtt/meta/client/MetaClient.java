@@ -366,6 +366,7 @@ final class MetaClient implements AutoCloseable {
 
         private static final Set<Class<? extends Command>> RETRIED_BY_CALLER = Set.of(
                 Command.WriteSession.class,
+                Command.WriteProgress.class,
                 Command.Subscribe.class,
                 Command.Retain.class,
                 Command.SaveOfDuty.class,

@@ -20,6 +20,7 @@ import org.apache.rocketmq.mqtt.common.internal.DrainedWills;
 import org.apache.rocketmq.mqtt.common.internal.LargeSessions;
 import org.apache.rocketmq.mqtt.common.internal.OperatorClaims;
 import org.apache.rocketmq.mqtt.common.internal.OwnedSessions;
+import org.apache.rocketmq.mqtt.common.internal.PackedWrites;
 import org.apache.rocketmq.mqtt.common.internal.SessionParking;
 import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -54,7 +55,8 @@ final class MetaSessionStore
                 DrainedWills,
                 OperatorClaims,
                 OwnedSessions,
-                LargeSessions {
+                LargeSessions,
+                PackedWrites {
 
     private static final Logger LOG = LoggerFactory.getLogger(MetaSessionStore.class);
 
@@ -183,6 +185,11 @@ final class MetaSessionStore
                     notTaken.addAll(ofStep);
                     return notTaken;
                 }));
+    }
+
+    @Override
+    public Pack newPack() {
+        return nodes.allSupport(Feature.FLEETS) ? new ProgressPack(meta, this) : this::writeTaken;
     }
 
     private CompletionStage<Set<Integer>> writeStep(Claim claim, List<SessionChange> all) {

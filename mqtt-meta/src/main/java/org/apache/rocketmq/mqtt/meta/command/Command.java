@@ -9,6 +9,7 @@ import org.apache.rocketmq.mqtt.common.internal.OwnedSessions;
 import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -71,6 +72,33 @@ public sealed interface Command {
      * messages of shared groups were not taken.
      */
     record WriteSession(Claim claim, List<SessionChange> changes) implements Command {}
+
+    /** Writes of several sessions, which are stored together. Returns {@link Result.NotWritten} if some are refused. */
+    record WriteProgress(List<WriteSession> writes) implements Command {
+
+        public WriteProgress {
+            for (WriteSession write : writes) {
+                if (!isProgress(write.changes())) {
+                    throw new IllegalArgumentException("changes of " + write.claim() + " (expected: only progress)");
+                }
+            }
+        }
+
+        /** Whether the changes affect neither routes nor other sessions, and contain no message. */
+        public static boolean isProgress(List<SessionChange> changes) {
+            for (SessionChange change : changes) {
+                if (!(change instanceof SessionChange.Moved
+                        || change instanceof SessionChange.SentAhead
+                        || change instanceof SessionChange.Released
+                        || change instanceof SessionChange.Completed
+                        || (change instanceof SessionChange.Sent sent
+                                && sent.delivery().source() instanceof Delivery.Queued))) {
+                    return false;
+                }
+            }
+            return true;
+        }
+    }
 
     /**
      * A {@link WriteSession} with new subscriptions. Unless it is refused, it also has the effect of {@link AddRoutes}

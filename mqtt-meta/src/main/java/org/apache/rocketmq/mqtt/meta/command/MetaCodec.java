@@ -112,6 +112,9 @@ public final class MetaCodec {
             .codec()
             .list();
 
+    /** The changes of a session in a {@link Command.WriteProgress}, and in the row that stores it. */
+    public static final Codec<List<SessionChange>> PROGRESS = CHANGES_AHEAD;
+
     private static final Codec<Map<String, Long>> BOOKMARKS = map(TEXT, NUMBER);
 
     public static final Codec<AccessStore.Write> ACCESS_WRITE =
@@ -204,6 +207,10 @@ public final class MetaCodec {
             .add(36, Command.EndReplay.class, TEXT, CLIENT)
             .add(37, Command.DiscardWill.class, CLAIM)
             .add(38, Command.SetClockLag.class, I64)
+            .add(
+                    39,
+                    Command.WriteProgress.class,
+                    record(Command.WriteSession.class, CLAIM, PROGRESS).list())
             .versionedCodec();
 
     private static final Codec<Result> RESULT = result(DUE_WILL, absent(Claimed.UNKNOWN));
@@ -403,6 +410,7 @@ public final class MetaCodec {
                         record(OwnedSessions.Occupied.class, CLAIM, PERSON, STATE, WILL_5.optional(), TEXT.optional()),
                         NUMBER)
                 .add(14, Result.OverQuota.class, QUOTA_REFUSAL)
+                .add(15, Result.NotWritten.class, SMALL.list())
                 .codec();
     }
 

@@ -55,6 +55,9 @@ public sealed interface Result {
     /** All changes were made, except {@link SessionChange.Taken} for these packet ids. */
     record NotTaken(List<Integer> packetIds) implements Result {}
 
+    /** All writes of a {@link Command.WriteProgress} were made, except those with these indexes. */
+    record NotWritten(List<Integer> indexes) implements Result {}
+
     /** Nothing changed. The reason is stored with the reply, so all members must create the same text. */
     record Refused(String why) implements Result {}
 

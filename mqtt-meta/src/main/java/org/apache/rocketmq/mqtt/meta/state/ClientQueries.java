@@ -22,12 +22,18 @@ record ClientQueries(TableStore store) {
 
     static final int MAX_ROWS = 10_000;
 
-    Answer find(Query.FindClient query) {
+    Answer find(Query.FindClient query, ProgressLog progress) {
         ClientId client = query.client();
         byte[] key = Keys.of(client.value());
-        ClaimRow row = store.get(Table.CLAIMS, key);
-        byte[] stored = row == null || !row.hasState() ? null : store.get(Table.SESSIONS, key);
-        SessionRow session = stored == null ? new SessionRow(SessionState.EMPTY, 0) : SessionRow.CODEC.decode(stored);
+        ClaimRow row;
+        SessionRow session;
+        synchronized (progress) {
+            row = store.get(Table.CLAIMS, key);
+            byte[] stored = row == null || !row.hasState() ? null : store.get(Table.SESSIONS, key);
+            session = stored == null
+                    ? new SessionRow(SessionState.EMPTY, 0)
+                    : progress.complete(client, SessionRow.CODEC.decode(stored));
+        }
         return new Answer.FoundClient(
                 row == null || row.isOnlyWill() ? null : client(client.value(), row),
                 query.hasSentAhead() ? session.state() : session.state().withoutSentAhead(),

@@ -26,6 +26,7 @@ final class EntryApplier {
     private final StateTransaction transaction;
     private final RouteRows routes;
     private final DueWillRows wills;
+    private final SessionStateRows states;
     private final SessionRows sessions;
     private final TransitRows transits;
     private final SenderRows senders;
@@ -33,12 +34,12 @@ final class EntryApplier {
     private final RetainedRows retained;
     private final CountedThings counted;
 
-    EntryApplier(StateTransaction transaction, RecentChanges changes) {
+    EntryApplier(StateTransaction transaction, RecentChanges changes, ProgressLog progress) {
         this.transaction = transaction;
         routes = new RouteRows(transaction, changes);
         wills = new DueWillRows(transaction);
         ClaimRows claims = new ClaimRows(transaction);
-        SessionStateRows states = new SessionStateRows(transaction, routes);
+        states = new SessionStateRows(transaction, routes, progress);
         counted = new CountedThings(transaction, new QuotaRows(transaction), claims, states);
         sessions = new SessionRows(transaction, routes, wills, claims, states, counted);
         transits = new TransitRows(transaction, routes, claims, states, sessions);
@@ -61,6 +62,7 @@ final class EntryApplier {
         for (Command command : commands) {
             results.add(apply(command, entry.sender()));
         }
+        states.finish();
         Reply reply = new Reply(transaction.head.revision, results);
         senders.remember(entry, reply);
         return reply;
@@ -71,6 +73,8 @@ final class EntryApplier {
             return claim(claim, Claimer.CLIENT, sender);
         } else if (command instanceof Command.WriteSession write) {
             return sessions.write(write.claim(), write.changes(), List.of());
+        } else if (command instanceof Command.WriteProgress progress) {
+            return sessions.write(progress);
         } else if (command instanceof Command.Subscribe subscribe) {
             return sessions.write(subscribe.claim(), subscribe.changes(), subscribe.routes());
         } else if (command instanceof Command.ReleaseSession release) {

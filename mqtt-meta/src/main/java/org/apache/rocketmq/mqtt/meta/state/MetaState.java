@@ -39,6 +39,7 @@ public final class MetaState implements AutoCloseable {
     private final TableStore store;
     private final EarliestTimes earliest = new EarliestTimes();
     private final RecentChanges changes;
+    private final ProgressLog progress;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
     /** Callers share the read lock while they use the store; close() takes the write lock. */
@@ -55,6 +56,7 @@ public final class MetaState implements AutoCloseable {
         this.changes = new RecentChanges(keptChanges);
         try {
             head = StateTransaction.head(store);
+            progress = new ProgressLog(store);
         } catch (RuntimeException e) {
             storage.close();
             throw e;
@@ -79,11 +81,14 @@ public final class MetaState implements AutoCloseable {
             }
             try (StateTransaction transaction =
                     new StateTransaction(storage, earliest, head, term, index, entry.nowMillis())) {
-                Reply reply = new EntryApplier(transaction, changes).apply(entry);
-                if (transaction.head.format > head.format) {
-                    formatListener.accept(transaction.head.format);
+                Reply reply;
+                synchronized (progress) {
+                    reply = new EntryApplier(transaction, changes, progress).apply(entry);
+                    if (transaction.head.format > head.format) {
+                        formatListener.accept(transaction.head.format);
+                    }
+                    head = transaction.commit();
                 }
-                head = transaction.commit();
                 if (transaction.affectsPolls) {
                     listeners.forEach(Runnable::run);
                 }
@@ -137,7 +142,7 @@ public final class MetaState implements AutoCloseable {
                 return Objects.requireNonNull(search.step(Integer.MAX_VALUE));
             }
         }
-        return whileOpen(() -> new QueryHandler(store, changes, head).answer(query));
+        return whileOpen(() -> new QueryHandler(store, changes, progress, head).answer(query));
     }
 
     /** Like {@link #query}, in steps. The caller closes the search. */

@@ -23,7 +23,7 @@ import org.apache.rocketmq.mqtt.meta.command.RouteRow;
 import org.jspecify.annotations.Nullable;
 
 /** Answers one query from the committed tables. Safe for any thread. */
-record QueryHandler(TableStore store, RecentChanges recent, StateHeader head) {
+record QueryHandler(TableStore store, RecentChanges recent, ProgressLog progress, StateHeader head) {
 
     Answer answer(Query query) {
         if (query instanceof Query.FindRetained find) {
@@ -50,7 +50,7 @@ record QueryHandler(TableStore store, RecentChanges recent, StateHeader head) {
         } else if (query instanceof Query.Cluster) {
             return cluster();
         } else if (query instanceof Query.FindClient find) {
-            return new ClientQueries(store).find(find);
+            return new ClientQueries(store).find(find, progress);
         } else if (query instanceof Query.ReadParts read) {
             return SessionPartRows.page(store, read);
         } else if (query instanceof Query.ListClients list) {

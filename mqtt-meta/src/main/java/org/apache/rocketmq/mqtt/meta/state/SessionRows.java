@@ -20,6 +20,7 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Command.ClaimSession;
 import org.apache.rocketmq.mqtt.meta.command.Command.EndSession;
 import org.apache.rocketmq.mqtt.meta.command.Result;
@@ -194,6 +195,20 @@ record SessionRows(
         states.change(claim.client(), takeFromGroups(claim.client(), changes, notTaken));
         counted.sessionChanged(claim.client(), changes);
         return notTaken.isEmpty() ? Result.DONE : new Result.NotTaken(notTaken);
+    }
+
+    Result write(Command.WriteProgress command) {
+        List<Integer> refused = new ArrayList<>(0);
+        for (int i = 0; i < command.writes().size(); i++) {
+            Command.WriteSession write = command.writes().get(i);
+            ClaimRow row = claims.live(write.claim());
+            if (row == null || row.clean()) {
+                refused.add(i);
+            } else {
+                states.addProgress(write.claim().client(), write.changes());
+            }
+        }
+        return refused.isEmpty() ? Result.DONE : new Result.NotWritten(refused);
     }
 
     /**

@@ -20,7 +20,7 @@ import org.apache.rocketmq.mqtt.meta.command.SessionParts;
  * Changes the states of stored and parked sessions in a transaction, together with their routes. A session that has
  * become large is stored in {@link SessionParts} from then on, so that a change costs the same in all sessions.
  */
-record SessionStateRows(StateTransaction transaction, RouteRows routes) {
+record SessionStateRows(StateTransaction transaction, RouteRows routes, ProgressLog progress) {
 
     void create(ClientId client, SessionState withoutSubscriptions) {
         put(client, new SessionRow(withoutSubscriptions, 0));
@@ -32,7 +32,7 @@ record SessionStateRows(StateTransaction transaction, RouteRows routes) {
         if (row == null) {
             throw new IllegalStateException("stored session of " + client + " is not there");
         }
-        return SessionRow.CODEC.decode(row);
+        return progress.complete(client, SessionRow.CODEC.decode(row));
     }
 
     boolean subscribes(ClientId client, TopicFilter filter) {
@@ -56,6 +56,22 @@ record SessionStateRows(StateTransaction transaction, RouteRows routes) {
                     changes.stream().flatMap(change -> SessionParts.namesIn(change).stream()),
                     state -> state.after(changes));
         }
+    }
+
+    /** Like {@link #change}, but usually leaves the row as it is. Queries read the parts of a session without the log. */
+    void addProgress(ClientId client, List<SessionChange> changes) {
+        int writes = progress.writesOf(client);
+        if (writes >= ProgressLog.MAX_WRITES_OF_SESSION
+                || (writes == 0 && get(client).hasParts())) {
+            change(client, changes);
+        } else {
+            progress.add(transaction, client, changes);
+        }
+    }
+
+    /** To be called at the end of each entry. */
+    void finish() {
+        progress.finish(transaction, client -> put(client, get(client)));
     }
 
     /** @param affected names of the parts that the change needs */
@@ -108,6 +124,7 @@ record SessionStateRows(StateTransaction transaction, RouteRows routes) {
 
     private void put(ClientId client, SessionRow row) {
         transaction.put(Table.SESSIONS, Keys.of(client.value()), SessionRow.CODEC.encode(row));
+        progress.forget(transaction, client);
     }
 
     void delete(ClientId client) {
@@ -118,6 +135,7 @@ record SessionStateRows(StateTransaction transaction, RouteRows routes) {
         filtersOnlyIn(row.state(), SessionState.EMPTY).forEach(routes::removeStored);
         routes.setClient(client, RouteRow.STORED, false);
         transaction.delete(Table.SESSIONS, Keys.of(client.value()));
+        progress.forget(transaction, client);
     }
 
     /** A large clean session has a state before and after it is parked, too: see {@link TransitRows}. */

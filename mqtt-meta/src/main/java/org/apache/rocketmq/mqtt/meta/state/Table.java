@@ -77,7 +77,7 @@ record Table<R>(String name, Codec<R> rows) {
                     NUMBER,
                     MetaCodec.PERSON));
 
-    /** Client to {@link SessionRow}, for persistent and parked sessions. Also has the {@link SessionPartRows}. */
+    /** Client to {@link SessionRow}, for persistent and parked sessions. Also has the {@link SessionPartRows} and the {@link ProgressLog}. */
     static final Table<byte[]> SESSIONS = new Table<>("sessions", Codec.BYTES);
 
     /** Time of disconnection and client, for stored sessions without a connection. */

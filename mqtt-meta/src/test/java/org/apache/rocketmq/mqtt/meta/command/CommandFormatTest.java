@@ -77,6 +77,15 @@ final class CommandFormatTest {
     }
 
     @Test
+    void readsAndWritesTheProgressOfSeveralSessions() {
+        Command.WriteSession write =
+                new Command.WriteSession(new Claim(new ClientId("c"), 9), List.of(new SessionChange.Released(8)));
+        assertBytes(
+                new Command.WriteProgress(List.of(write, write)),
+                "2701" + "02" + ("01630000000000000009" + "010508").repeat(2));
+    }
+
+    @Test
     void readsAndWritesTheCommandsOfTimetables() {
         Message message = new Message(new TopicName("t"), Payload.ofUtf8("p"), Qos.AT_LEAST_ONCE, false, null);
 

@@ -93,6 +93,7 @@ final class MetaCodecTest {
                 new Result.StillEnding(),
                 new Result.NameTaken("host:7001"),
                 new Result.NotTaken(List.of(1, 65_535)),
+                new Result.NotWritten(List.of(0, 300)),
                 new Result.Ended(null),
                 new Result.Retained(0),
                 new Result.Retained(1L << 40),
@@ -291,7 +292,7 @@ final class MetaCodecTest {
 
         assertThatThrownBy(() -> MetaCodec.ENTRY.decode(changed(entry, tagAt, 99)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("command tag: 99 (expected: 1..38)");
+                .hasMessage("command tag: 99 (expected: 1..39)");
         assertThatThrownBy(() -> MetaCodec.ENTRY.decode(changed(entry, tagAt + 1, 2)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("command 11 version: 2 (expected: 1..1)");

@@ -112,6 +112,8 @@ public final class Samples {
                 new Command.Reserve(QuotaKind.GROUPS, "$share/g/t", new ClientId("c"), true),
                 new Command.DiscardWill(new Claim(new ClientId("c"), 7)),
                 new Command.SetClockLag(-5),
+                new Command.WriteProgress(List.of(new Command.WriteSession(
+                        new Claim(new ClientId("c"), 7), List.of(new SessionChange.Completed(8))))),
                 new Command.EndReplay("$stream/s/t", new ClientId("c")),
                 new Command.ParkStep(new Command.ParkSession(claim(), List.of(), seal, 9_000), true, false));
     }

@@ -2,8 +2,10 @@
 package org.apache.rocketmq.mqtt.simulation.meta;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
@@ -36,7 +38,8 @@ final class Owners {
         } else if (result instanceof Result.Retained retained && retained.revision() != 0) {
             numbered(retained.revision());
         }
-        if (!(result instanceof Result.Refused) && !(isOwnerOfSession(command) && isOwnerOfDuty(command, cluster))) {
+        if (!(result instanceof Result.Refused)
+                && !(isOwnerOfSession(command, result) && isOwnerOfDuty(command, cluster))) {
             failures.accept("two_owners", command + " was accepted, but is not of the owner");
         }
     }
@@ -53,9 +56,14 @@ final class Owners {
         epoch = next;
     }
 
-    private boolean isOwnerOfSession(Command command) {
+    private boolean isOwnerOfSession(Command command, Result result) {
         if (command instanceof Command.WriteSession write) {
             return isLatest(write.claim());
+        } else if (command instanceof Command.WriteProgress progress) {
+            List<Integer> refused = result instanceof Result.NotWritten not ? not.indexes() : List.of();
+            return IntStream.range(0, progress.writes().size())
+                    .allMatch(i -> refused.contains(i)
+                            || isLatest(progress.writes().get(i).claim()));
         } else if (command instanceof Command.Subscribe subscribe) {
             return isLatest(subscribe.claim());
         } else if (command instanceof Command.ParkSession park) {
