@@ -17,10 +17,11 @@ import org.apache.rocketmq.mqtt.simulation.faults.Target;
 import org.apache.rocketmq.mqtt.simulation.history.Profile;
 import org.apache.rocketmq.mqtt.simulation.kernel.Plan;
 import org.apache.rocketmq.mqtt.simulation.kernel.Step;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A process is killed while publishers have reserved packet ids, and messages of a backlog are recorded ahead. */
+/** A process is killed or slow while publishers have reserved packet ids, and messages of a backlog are recorded ahead. */
 final class ExactlyOnceTest {
 
     private static final Duration FAULT_AT = Duration.ofSeconds(8);
@@ -39,6 +40,27 @@ final class ExactlyOnceTest {
     @ValueSource(ints = {0, 7})
     void theLeadingMemberIsKilled(int millis) {
         assertEachArrivesOnce(new MemberFault(FAULT_AT.plusMillis(millis), Target.LEADER, MemberFault.How.CRASH, DOWN));
+    }
+
+    @Test
+    void aFullWindowWaitsForOneSlowWrite() {
+        int windows = 10;
+        Profile reader = Profile.of("reader", Profile.Protocol.MQTT5, 0, Profile.LASTING);
+        Action publish = new Action.Publish(Profile.of("other", Profile.Protocol.MQTT5, 1, 0), Content.of("a/x", 2));
+        List<Step> steps = new ArrayList<>();
+        steps.add(new ClientStep(Plans.BEGIN, new Action.Subscribe(reader, "a/x", 2, List.of())));
+        for (int i = 0; i < windows; i++) {
+            steps.add(new ClientStep(FAULT_AT, new Action.Together(Collections.nCopies(reader.window(), publish))));
+        }
+        for (int i = 0; i < 15; i++) { // a sync takes 140 ms
+            steps.add(new MemberFault(
+                    FAULT_AT.plusMillis(421L * i), Target.MEMBERS, MemberFault.How.SLOW_DISK, Duration.ofMillis(560)));
+        }
+
+        Outcome outcome = Run.of(new Plan<>(1, Variant.plain(), steps));
+
+        assertThat(outcome.findings()).isEmpty();
+        assertThat(outcome.counts().get("mqtt_meta_commands kind WriteSession")).isLessThanOrEqualTo(windows + 5L);
     }
 
     private static void assertEachArrivesOnce(Step fault) {
