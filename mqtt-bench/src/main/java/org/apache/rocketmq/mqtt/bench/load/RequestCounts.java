@@ -21,7 +21,7 @@ record RequestCounts(MetricsPage before, MetricsPage after) {
             put.accept("pulls", growth(PULLS)); // earlier releases count only these
         }
         if (after.has(COMMANDS)) {
-            double sessionWrites = growth(COMMANDS, "WriteSession");
+            double sessionWrites = growth(COMMANDS, "WriteSession") + growth(COMMANDS, "WriteProgress");
             put.accept("session_writes", sessionWrites);
             put.accept("other_metadata_changes", growth(COMMANDS) - sessionWrites);
         }
