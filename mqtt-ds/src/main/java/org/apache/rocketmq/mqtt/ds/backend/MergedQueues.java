@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 
@@ -18,15 +17,6 @@ import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
  * <p>Owned by a {@link MergingReader}, which drops it after a failure.
  */
 final class MergedQueues {
-
-    /** Services send regularly if the topic has had one of their messages within this time. */
-    static final long REGULAR_NANOS = TimeUnit.MINUTES.toNanos(1);
-
-    /** The pause between pulls that find only messages of devices, while services send regularly. */
-    static final long SHORT_GATHER_MILLIS = 5;
-
-    /** The longest such pause while they do not. It delays only their first message. */
-    static final long LONG_GATHER_MILLIS = 250;
 
     private final List<PulledQueue> queues;
     private final ShardContext context;
@@ -83,22 +73,13 @@ final class MergedQueues {
         if (!isAskingForEnds && queues.stream().anyMatch(queue -> queue.holdsBack(earliest) && queue.seemsAtEnd())) {
             started.add(askForEnds(seen));
         }
-        long gatherMillis = gatherMillis();
         for (PulledQueue queue : queues) {
-            CompletionStage<Runnable> pull = queue.request(earliest, seen, gatherMillis);
+            CompletionStage<Runnable> pull = queue.request(earliest, seen);
             if (pull != null) {
                 started.add(pull);
             }
         }
         return started;
-    }
-
-    /** Long pauses end at the same times, so that the two readers of a topic go on sharing their pulls. */
-    private long gatherMillis() {
-        long now = queues.get(0).address.broker().host().nanos();
-        return queues.stream().anyMatch(queue -> queue.nanosWithoutService(now) < REGULAR_NANOS)
-                ? SHORT_GATHER_MILLIS
-                : LONG_GATHER_MILLIS - Math.floorMod(TimeUnit.NANOSECONDS.toMillis(now), LONG_GATHER_MILLIS);
     }
 
     /** If the answer lacks the end of a queue, that queue is pulled. */

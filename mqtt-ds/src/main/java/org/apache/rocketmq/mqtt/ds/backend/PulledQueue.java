@@ -23,11 +23,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class PulledQueue {
 
-    /**
-     * Without a filter, a broker answers a pull for almost each message of a device, which costs as much as storing it.
-     * After so many of them in a row, the reader lets a few gather between its pulls.
-     */
-    static final int OWN_MESSAGES_BEFORE_PAUSES = 64;
+    /** After so many messages in a row that it does not need, the reader {@linkplain PullPauses pauses} between its pulls. */
+    static final int SKIPPED_BEFORE_PAUSES = 64;
 
     private static final int MAX_MESSAGES_PER_PULL = 32;
 
@@ -41,6 +38,7 @@ final class PulledQueue {
     private final ConsumeQueue source;
     private final BackendMessageHandler handler;
     private final ShardContext context;
+    private final PullPauses.Reader pauses;
     private final Deque<MessageExt> waiting = new ArrayDeque<>(1);
     private long next; // offset of the next pull
     private long end; // the queue reaches at least this offset
@@ -52,8 +50,8 @@ final class PulledQueue {
     private boolean isAnswered;
     private boolean hasLostMessages;
     private long ownMessagesInARow;
+    private long skippedInARow;
     private boolean letsGather;
-    private long serviceNanos; // when a message of a service was last pulled
 
     PulledQueue(
             QueueAddress address,
@@ -66,7 +64,7 @@ final class PulledQueue {
         this.next = offset;
         this.handler = handler;
         this.context = context;
-        this.serviceNanos = address.broker().host().nanos() - MergedQueues.REGULAR_NANOS;
+        this.pauses = context.pauses().of(address, handler);
     }
 
     /** The commit-log offset of the first waiting message; the highest number if there is none. */
@@ -85,10 +83,6 @@ final class PulledQueue {
 
     long seenTo() {
         return seenTo;
-    }
-
-    long nanosWithoutService(long now) {
-        return now - serviceNanos;
     }
 
     boolean isAnswered() {
@@ -129,18 +123,17 @@ final class PulledQueue {
      *
      * @param earliest commit-log offset of the first waiting message of all queues
      * @param seen that of the latest message that was seen
-     * @param gatherMillis the pause of a queue that has only messages of devices
      * @return completes with the change of this object, which its owner applies
      */
     @Nullable
-    CompletionStage<Runnable> request(long earliest, long seen, long gatherMillis) {
+    CompletionStage<Runnable> request(long earliest, long seen) {
         if (isFetching) {
             return null;
         }
         if (holdsBack(earliest) ? !seemsAtEnd() : next < end && runsOut()) {
             return fetch(seen);
         }
-        return waiting.isEmpty() && !isHolding ? hold(gatherMillis) : null;
+        return waiting.isEmpty() && !isHolding ? hold() : null;
     }
 
     private boolean runsOut() {
@@ -150,16 +143,13 @@ final class PulledQueue {
     }
 
     /** Its answer proves nothing about the end of the queue: it may be that to an earlier request of another reader. */
-    private CompletionStage<Runnable> hold(long gatherMillis) {
+    private CompletionStage<Runnable> hold() {
         long from = next;
         isHolding = true;
-        CompletableFuture<Void> gathered = new CompletableFuture<>();
-        if (letsGather) {
-            letsGather = false;
-            context.scheduler().after(gatherMillis, () -> gathered.complete(null));
-        } else {
-            gathered.complete(null);
-        }
+        CompletionStage<Void> gathered = letsGather
+                ? pauses.pause(ownMessagesInARow >= SKIPPED_BEFORE_PAUSES)
+                : CompletableFuture.completedStage(null);
+        letsGather = false;
         int max = nextSize();
         return gathered.thenCompose(done -> {
                     context.pullTerms().pulls().increment();
@@ -218,15 +208,16 @@ final class PulledQueue {
             }
         }
         next = Math.max(next, response.next());
-        letsGather = !messages.isEmpty() && ownMessagesInARow >= OWN_MESSAGES_BEFORE_PAUSES && next >= response.max();
+        letsGather = !messages.isEmpty() && skippedInARow >= SKIPPED_BEFORE_PAUSES && next >= response.max();
     }
 
     private void add(MessageExt message) {
         seenTo = Math.max(seenTo, message.getCommitLogOffset()); // tiered storage shows offsets that do not rise
         boolean isOwn = MessageCodec.isFromGateway(message); // some brokers cannot filter them
         ownMessagesInARow = isOwn ? ownMessagesInARow + 1 : 0;
-        serviceNanos = isOwn ? serviceNanos : address.broker().host().nanos();
-        if (!isOwn && handler.needs(message)) {
+        boolean isNeeded = !isOwn && pauses.onPulled(message);
+        skippedInARow = isNeeded ? 0 : skippedInARow + 1;
+        if (isNeeded) {
             waiting.add(message);
         }
     }

@@ -24,4 +24,5 @@ record ShardContext(
         ShardAssignment assignment,
         Scheduler scheduler,
         Executor owner,
-        BackendContext.PullTerms pullTerms) {}
+        BackendContext.PullTerms pullTerms,
+        PullPauses pauses) {}

@@ -71,7 +71,8 @@ final class ShardReader implements ShardAssignment {
                 this,
                 context.scheduler(),
                 context.owner(),
-                context.pullTerms());
+                context.pullTerms(),
+                new PullPauses(context.scheduler()));
         Predicate<String> allowed = inShard.and(context.allowed());
         routed = new TopicReaders(context.cluster(), allowed, shard, context.routedHandler());
         direct = new TopicReaders(context.cluster(), allowed.and(context.direct()), shard, context.directHandler());

@@ -122,7 +122,8 @@ public final class TopicFollower implements Duty {
                     this,
                     scheduler,
                     owner,
-                    pullTerms);
+                    pullTerms,
+                    new PullPauses(scheduler));
             this.readers = new TopicReaders(cluster, topic::equals, context, handler);
         }
 

@@ -67,7 +67,7 @@ final class MergingReaderTest {
     @Test
     void pausesBetweenPullsOnlyWhileAllMessagesAreFromDevices() {
         MergingReader reader = started();
-        for (int i = 0; i < PulledQueue.OWN_MESSAGES_BEFORE_PAUSES; i++) {
+        for (int i = 0; i < PulledQueue.SKIPPED_BEFORE_PAUSES; i++) {
             assertThat(delayed.isEmpty()).isTrue();
             queue.storeOfDevice();
         }
@@ -347,8 +347,15 @@ final class MergingReaderTest {
                 meters.counter("mqtt_feed_failures"),
                 meters.discard("feed_not_handled"),
                 warnings);
-        ShardContext context =
-                new ShardContext(sources, this::askForEnds, checkpoints, assignment, delayed, Runnable::run, pullTerms);
+        ShardContext context = new ShardContext(
+                sources,
+                this::askForEnds,
+                checkpoints,
+                assignment,
+                delayed,
+                Runnable::run,
+                pullTerms,
+                new PullPauses(delayed));
         MergingReader reader = new MergingReader(
                 addresses,
                 addresses.stream().map(each -> checkpoints.open("h", each)).toList(),

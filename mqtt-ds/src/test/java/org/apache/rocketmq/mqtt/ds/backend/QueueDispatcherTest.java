@@ -437,7 +437,8 @@ final class QueueDispatcherTest {
                 new FakeAssignment(),
                 delayed,
                 Runnable::run,
-                terms);
+                terms,
+                new PullPauses(delayed));
         new MergingReader(
                         queueIds.stream()
                                 .map(id -> new QueueAddress(broker, "t", id))
