@@ -149,6 +149,25 @@ final class ArrivalExchangeTest {
         }
     }
 
+    @Test
+    void aRestartedGatewayDoesNotReadTheFeedOfItsFormerRun() throws Exception {
+        try (TestGateways own = new TestGateways()) {
+            try (Gateway former = own.start(topic);
+                    Subscriber subscriber = former.subscribe(topic + "/x")) {
+                publish(former, topic + "/x", "old");
+                await().atMost(20, SECONDS).until(() -> subscriber.received().size() == 1);
+            }
+            own.cluster().kill(topic);
+            Gateway restarted = own.start(topic);
+            try (Subscriber subscriber = restarted.subscribe(topic + "/x")) {
+                publish(restarted, topic + "/x", "new");
+                await().atMost(20, SECONDS).until(() -> subscriber.payloads().equals(List.of("new")));
+            }
+            assertThat(restarted.meters.count("mqtt_pull_messages", "kind", "feed"))
+                    .isOne();
+        }
+    }
+
     private static long found() {
         return List.of(a, b, c).stream()
                 .mapToLong(each -> each.meters.count("mqtt_sweep_found"))

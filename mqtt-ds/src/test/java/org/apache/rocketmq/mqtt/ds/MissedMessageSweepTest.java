@@ -32,7 +32,7 @@ final class MissedMessageSweepTest {
     }
 
     @Test
-    void checksAllSubscribedQueuesAfterAReconnect() throws Exception {
+    void checksNewSubscriptionsAfterAReconnect() throws Exception {
         Gateway a = gateways.start("gateway-a");
         Gateway b = gateways.start("gateway-b");
         gateways.cluster().cut("gateway-a", "gateway-b");

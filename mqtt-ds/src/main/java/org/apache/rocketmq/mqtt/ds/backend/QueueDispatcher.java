@@ -17,6 +17,7 @@ import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.format.DispatchKeys;
 import org.apache.rocketmq.mqtt.ds.format.InnerBatches;
+import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.apache.rocketmq.mqtt.ds.send.ReferenceStore;
 import org.apache.rocketmq.mqtt.ds.send.ReferenceStore.Form;
@@ -77,7 +78,12 @@ final class QueueDispatcher implements QueueHandler {
             blocks = new HashMap<>(blocks);
             blocks.put(stored.getQueueId(), block);
         }
-        return router.handle(stored, again, this);
+        CompletionStage<Void> handled = router.handle(stored, again, this);
+        Set<QueueName> named = MessageCodec.queueOffsets(stored).keySet();
+        // The message is in no feed. If this gateway ends before the others know of it, the next reader must tell them.
+        return named.isEmpty()
+                ? handled
+                : handled.thenCombine(store.references().whenKnownToPeers(named), (done, known) -> null);
     }
 
     /**

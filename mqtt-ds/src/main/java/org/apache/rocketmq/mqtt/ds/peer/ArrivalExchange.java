@@ -50,8 +50,6 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
 
     /** Bytes of a message that is sent to other gateways: 8 KB of payload, with the topic and some properties. */
     private static final int MOST_SENT = 9_000;
-    /** In one message, whose properties share 32,767 bytes. Further gateways pull it from its queues. */
-    private static final int MOST_FEEDS = 32;
 
     private final Nodes nodes;
     private final Peers peers;

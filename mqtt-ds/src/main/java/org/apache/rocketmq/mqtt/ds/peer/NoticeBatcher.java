@@ -99,6 +99,16 @@ final class NoticeBatcher {
         return waiters.getLast().answered;
     }
 
+    /** Completes the results of {@link #whenAnswered} now. */
+    void endWaits() {
+        List<Waiter> ended;
+        synchronized (this) {
+            ended = List.copyOf(waiters);
+            waiters.clear();
+        }
+        ended.forEach(each -> each.answered.complete(null));
+    }
+
     /** @param notices waits until so many are answered, counted from the first request on */
     private record Waiter(long notices, CompletableFuture<Void> answered) {}
 

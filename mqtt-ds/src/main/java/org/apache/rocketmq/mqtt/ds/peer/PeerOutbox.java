@@ -49,6 +49,8 @@ final class PeerOutbox {
 
     /** From a failed request until the gateway answers again, so that publishers do not wait for it a second time. */
     private volatile boolean isLinkFailing;
+
+    private volatile boolean isStoreFailing;
     /** Counts the notices of messages that are not in the gateway's feed. */
     private final AtomicLong unfed = new AtomicLong();
     /** So many of them are confirmed or stored. */
@@ -132,14 +134,19 @@ final class PeerOutbox {
         }
         CompletionStage<Void> answered = link.whenAnswered();
         CompletionStage<Void> stored = answered == null
-                ? topic.whenAnswered()
-                : answered.thenCompose(done ->
-                        Objects.requireNonNullElse(topic.whenAnswered(), CompletableFuture.completedStage(null)));
+                ? whenStored()
+                : answered.thenCompose(
+                        done -> Objects.requireNonNullElse(whenStored(), CompletableFuture.completedStage(null)));
         if (stored == null) {
             known.accumulateAndGet(notices, Math::max);
             return null;
         }
         return stored.thenRun(() -> known.accumulateAndGet(notices, Math::max));
+    }
+
+    /** The order of topics does not outlast a broker that stores nothing, but publishers must. */
+    private @Nullable CompletionStage<Void> whenStored() {
+        return isStoreFailing ? null : topic.whenAnswered();
     }
 
     /** Takes longer, so that later notices over the link could overtake this one: they need a new stream. */
@@ -198,11 +205,13 @@ final class PeerOutbox {
                 .thenCompose(each -> store.store(node, broker, each)) // in a stage, to retry after exceptions, too
                 .whenComplete((stored, fault) -> {
                     GatewayException cause = fault == null ? null : GatewayException.of(fault);
+                    isStoreFailing = cause != null;
                     if (cause == null) {
                         sent.byTopic().add(count);
                         done.complete(null);
                     } else if (cause.category() == Category.RETRY) {
                         LOG.debug("node={} notices={} not stored yet: {}", node, count, cause.toString());
+                        topic.endWaits();
                         scheduler.after(PAUSE_MILLIS, () -> attempt(broker, count, notices, done));
                     } else {
                         LOG.error("node={} notices={} cannot be stored", node, count, cause);

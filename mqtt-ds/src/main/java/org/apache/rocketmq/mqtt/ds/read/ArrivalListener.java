@@ -16,6 +16,9 @@ public interface ArrivalListener {
     /** Position of a message that may have been stored. */
     long UNKNOWN = -1;
 
+    /** In one message, whose properties share 32,767 bytes. Further gateways pull it from its queues. */
+    int MOST_FEEDS = 32;
+
     /**
      * @param position the message's log position, see {@link Broker#positionOf}, or {@link #UNKNOWN}
      * @param content null if subscribers must read the message from the broker

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
@@ -19,6 +20,7 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
+import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch;
@@ -37,6 +39,8 @@ final class Feed {
 
     private static final Logger LOG = LoggerFactory.getLogger(Feed.class);
     private static final int MOST_PER_PULL = 256;
+    /** Otherwise the round trip to the broker would limit all messages of the gateway. */
+    private static final int MOST_PULLS = 8;
     /** A default broker returns 32 entries for a pull, so a longer pause saves little at 1,000 messages a second. */
     private static final long PAUSE_MILLIS = 25;
     /** A broker can forget a held pull, or miss the message that it indexes while it begins to hold one. */
@@ -50,6 +54,7 @@ final class Feed {
     private final BrokerCalls calls;
     private final QueueAddress queue;
     private final Broker broker;
+    private final LongSupplier start;
     private final Listener listener;
     private final QueueReaderContext context;
 
@@ -77,6 +82,8 @@ final class Feed {
     private long generation;
     private long lastEntry = -1;
     private int failures;
+    /** Pulls for the next entries, while the feed is behind. */
+    private final ArrayDeque<Pull> ahead = new ArrayDeque<>();
 
     private enum State {
         WORKING,
@@ -95,10 +102,15 @@ final class Feed {
 
     private record Waiter(long position, long sinceNanos, LongConsumer onEnd) {}
 
-    Feed(BrokerCalls calls, QueueAddress queue, Listener listener, QueueReaderContext context) {
+    /** @param indexed log position up to which the feed was complete before the request */
+    private record Pull(long offset, long indexed, CompletionStage<PullResponse> response) {}
+
+    /** @param start log position of the first entry to read; -1 while it is not known */
+    Feed(BrokerCalls calls, QueueAddress queue, LongSupplier start, Listener listener, QueueReaderContext context) {
         this.calls = calls;
         this.queue = queue;
         this.broker = queue.broker();
+        this.start = start;
         this.listener = listener;
         this.context = context;
     }
@@ -185,7 +197,7 @@ final class Feed {
         if (isClosed()) {
             return;
         }
-        if (!broker.hasFirstMark() || !broker.capabilities().hasLightQueues()) {
+        if (start.getAsLong() < 0 || !broker.capabilities().hasLightQueues()) {
             pause(RETRIES.longestMillis());
         } else if (offset < 0 || generation != broker.logGeneration()) {
             locate();
@@ -194,11 +206,12 @@ final class Feed {
         }
     }
 
-    /** Subscribers that need earlier messages than the gateway has seen at the broker search their own queues. */
+    /** Subscribers that need messages from before the start search their own queues. */
     private void locate() {
         offset = -1;
+        ahead.clear();
         generation = broker.logGeneration();
-        long from = Math.max(broker.firstMark(), lastEntry + 1);
+        long from = Math.max(start.getAsLong(), lastEntry + 1);
         CompletionStage<Long> end = Stages.start(() -> calls.readableEnd(queue), Runnable::run);
         handle(end.thenCompose(new QueueOffsetSearch(calls, queue, from)::runBefore), found -> {
             offset = found.offset();
@@ -208,7 +221,12 @@ final class Feed {
     }
 
     private void pull(boolean mayHold) {
-        context.meters().feedPulls.increment();
+        Pull early = ahead.pollFirst();
+        if (early != null && early.offset == offset) {
+            handle(early.response, pulled -> onPulled(pulled, early.indexed));
+            return;
+        }
+        ahead.clear();
         long from = offset;
         long indexed;
         long offered;
@@ -216,9 +234,7 @@ final class Feed {
             indexed = indexedTo;
             offered = mayHold && indexed <= readTo ? offerTurn(State.HOLDING) : NO_TURN;
         }
-        long holdMillis = offered == NO_TURN ? 0 : context.holdMillis();
-        CompletionStage<PullResponse> pull =
-                Stages.start(() -> calls.pullLatest(queue, from, MOST_PER_PULL, holdMillis), Runnable::run);
+        CompletionStage<PullResponse> pull = request(from, MOST_PER_PULL, offered != NO_TURN);
         pull.whenComplete((response, fault) -> {
             if (offered == NO_TURN || resume(offered)) {
                 handle(pull, pulled -> onPulled(pulled, indexed));
@@ -226,11 +242,34 @@ final class Feed {
         });
     }
 
+    /** A held pull joins the one that was given up at its offset, so that these do not pile up at the broker. */
+    private CompletionStage<PullResponse> request(long from, int most, boolean isHeld) {
+        context.meters().feedPulls.increment();
+        return Stages.start(
+                () -> isHeld
+                        ? calls.pullTogether(queue, PullFilter.ALL, from, most, context.holdMillis())
+                        : calls.pullLatest(queue, from, most, 0),
+                Runnable::run);
+    }
+
+    /** @param perPull as many entries as the broker has returned last. If it returns fewer, the later pulls are wasted */
+    private void pullAhead(long end, int perPull) {
+        if (!ahead.isEmpty() || end - offset <= perPull) {
+            return;
+        }
+        long indexed;
+        synchronized (this) {
+            indexed = indexedTo;
+        }
+        for (long from = offset; from < end && ahead.size() < MOST_PULLS; from += perPull) {
+            ahead.addLast(new Pull(from, indexed, request(from, perPull, false)));
+        }
+    }
+
     private <T> void handle(CompletionStage<T> request, Consumer<T> then) {
         request.thenAccept(then).exceptionally(this::pauseAfter);
     }
 
-    /** @param indexed log position up to which the feed was complete before the pull */
     private void onPulled(PullResponse response, long indexed) {
         List<MessageExt> entries = response.messages();
         if (generation != broker.logGeneration()) {
@@ -239,6 +278,7 @@ final class Feed {
             onEntries(response);
             if (offset < response.max()) {
                 pass(lastEntry);
+                pullAhead(response.max(), entries.size());
                 step(false);
             } else {
                 onEnd(indexed);
@@ -271,6 +311,7 @@ final class Feed {
         }
         failures = 0;
         offset = first + entries.size();
+        context.meters().feedEntries.add(entries.size());
         try {
             listener.onEntries(queue, first, response, generation);
         } catch (RuntimeException e) {

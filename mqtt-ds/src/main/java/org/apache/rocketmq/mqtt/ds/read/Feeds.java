@@ -32,6 +32,9 @@ final class Feeds implements Feed.Listener {
     private final OffsetFillers fillers;
     private final QueueReaderContext context;
     private final Map<Broker, Feed> feeds = new ConcurrentHashMap<>();
+    /** The end of each log when this process first saw it. Earlier entries were for a former one. */
+    private final Map<Broker, Long> starts = new ConcurrentHashMap<>();
+
     private volatile Consumer<Payload> onNotices = notices -> {};
     private volatile Runnable onGap = () -> {};
     private volatile boolean closed;
@@ -69,7 +72,8 @@ final class Feeds implements Feed.Listener {
         if (known != null) {
             return known;
         }
-        Feed fresh = new Feed(cluster.calls(), QueueAddress.ofLightQueue(broker, name.value()), this, context);
+        Feed fresh = new Feed(
+                cluster.calls(), QueueAddress.ofLightQueue(broker, name.value()), () -> startAt(broker), this, context);
         known = feeds.putIfAbsent(broker, fresh);
         if (known == null && !closed) {
             cluster.onLightQueueUse(name.value());
@@ -78,7 +82,15 @@ final class Feeds implements Feed.Listener {
         return known == null ? fresh : known;
     }
 
+    /** -1 until the end of the log is known. */
+    private long startAt(Broker broker) {
+        Long start = starts.computeIfAbsent(broker, first -> first.mark() < 0 ? null : first.mark());
+        return start == null ? -1 : start;
+    }
+
+    /** A broker has become available, or has another log. */
     void restartAt(Broker broker) {
+        startAt(broker);
         Feed feed = feeds.get(broker);
         if (feed != null) {
             feed.restart();

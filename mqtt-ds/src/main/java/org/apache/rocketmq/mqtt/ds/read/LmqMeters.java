@@ -8,6 +8,7 @@ final class LmqMeters {
 
     final Meters.Counter pulls;
     final Meters.Counter feedPulls;
+    final Meters.Counter feedEntries;
     final Meters.Counter pullsWithMessages;
     final Meters.Counter messages;
     final Meters.Counter confirmed;
@@ -29,6 +30,7 @@ final class LmqMeters {
     LmqMeters(Meters meters) {
         pulls = meters.counter("mqtt_pulls", "kind", "tail");
         feedPulls = meters.counter("mqtt_pulls", "kind", "feed");
+        feedEntries = meters.counter("mqtt_pull_messages", "kind", "feed");
         pullsWithMessages = meters.counter("mqtt_pulls_found", "kind", "tail");
         messages = meters.counter("mqtt_pull_messages", "kind", "tail");
         confirmed = meters.counter("mqtt_pull_confirmed");

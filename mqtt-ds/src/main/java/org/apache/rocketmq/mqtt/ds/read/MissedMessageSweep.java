@@ -2,8 +2,10 @@
 package org.apache.rocketmq.mqtt.ds.read;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.internal.WillBacklog;
@@ -11,18 +13,21 @@ import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.Nodes.Node;
 import org.apache.rocketmq.mqtt.common.port.Peers;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler.RepeatingTask;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.read.SweepPlan.Check;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks for messages in the subscribed queues that no gateway announced. Checks all queues when notices may have been
- * lost: after a link was restored, a gateway died or dropped notices, or others may have declared this one dead. Otherwise
- * it follows a {@link SweepPlan}. One round runs at a time, with a limited number of requests. After its first
- * checks, it respects the {@link WillPriority}. Owned by the scheduler's thread.
+ * Looks for messages in the subscribed queues that are in no feed, and that no gateway has announced. Checks all queues if
+ * others may have declared this gateway dead, or have dropped notices. When a gateway ends or is linked again, only
+ * subscriptions that it may not have known are checked. Otherwise it follows a {@link SweepPlan}. One round runs at a time,
+ * with a limited number of requests. After its first checks, it respects the {@link WillPriority}. Owned by the scheduler's
+ * thread.
  */
 public final class MissedMessageSweep implements AutoCloseable {
 
@@ -51,6 +56,10 @@ public final class MissedMessageSweep implements AutoCloseable {
     private int requestsPerStep;
     private boolean isUrgentDue; // after the running round
     private List<Node> knownNodes = List.of();
+    /** When each gateway was last linked, or else first listed. */
+    private final Map<String, Long> seenAtNanos = new HashMap<>();
+
+    private boolean namedFeeds;
     private boolean leaseWasSure = true;
 
     public MissedMessageSweep(SubscribedQueues queues, Cluster cluster, Scheduler scheduler, Meters meters) {
@@ -69,9 +78,9 @@ public final class MissedMessageSweep implements AutoCloseable {
         }
         tasks = List.of(
                 scheduler.every(everyMillis, this::startRegularRound),
-                scheduler.every(LEASE_MILLIS, () -> onLease(nodes.isLeaseSure())));
+                scheduler.every(LEASE_MILLIS, () -> observe(nodes, peers)));
         queues.onGapInFeed(this::checkAll);
-        peers.onLink(node -> checkAll());
+        peers.onLink(node -> scheduler.after(0, () -> checkWhatItMayHaveMissed(node)));
         nodes.listen(() -> scheduler.after(0, () -> onNodes(nodes.living())));
     }
 
@@ -88,12 +97,37 @@ public final class MissedMessageSweep implements AutoCloseable {
 
     /** A node that died may not have announced its last messages. */
     private void onNodes(List<Node> living) {
-        boolean isAnyGone = !living.containsAll(knownNodes);
+        List<Node> gone = new ArrayList<>(knownNodes);
+        gone.removeAll(living);
         knownNodes = List.copyOf(living);
-        if (isAnyGone) {
+        if (!gone.isEmpty()) {
             wills.onGatewayDeath(cluster.host().nanos(), running);
+        }
+        gone.forEach(node -> checkWhatItMayHaveMissed(node.name()));
+        seenAtNanos.keySet().retainAll(living.stream().map(Node::name).toList());
+    }
+
+    /** Its messages for the subscriptions that it knew are in the feeds, unless it had to leave these out. */
+    private void checkWhatItMayHaveMissed(String node) {
+        if (namedFeeds) {
+            plan.checkSince(seenAtNanos.getOrDefault(node, cluster.host().nanos()));
+            startUrgentRound();
+        } else {
             checkAll();
         }
+    }
+
+    private void observe(Nodes nodes, Peers peers) {
+        long now = cluster.host().nanos();
+        List<Node> living = nodes.living();
+        for (Node node : living) {
+            boolean isLinked = !node.name().equals(nodes.self()) && peers.isLinked(node.name());
+            seenAtNanos.merge(node.name(), now, (before, same) -> isLinked ? now : before);
+        }
+        namedFeeds = nodes.allSupport(Feature.FLEETS)
+                && living.size() <= ArrivalListener.MOST_FEEDS
+                && cluster.brokers().stream().noneMatch(Broker::hasReachedQuota);
+        onLease(nodes.isLeaseSure());
     }
 
     /** While the lease was not sure, other nodes may have stopped announcing messages to this one. */

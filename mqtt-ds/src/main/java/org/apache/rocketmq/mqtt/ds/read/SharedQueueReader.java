@@ -47,7 +47,6 @@ final class SharedQueueReader implements SharedQueue {
     /** Before a pull, while subscribers get the messages from memory. */
     private static final long MEMORY_PAUSE_MILLIS = 250;
 
-    private static final long YOUNG_ENTRY_MILLIS = 10_000;
     /** Between pulls for a message that the broker has not indexed yet. */
     private static final Backoff INDEX_PAUSES = new Backoff(1, 2_000);
     /** Three minutes. Then the sweeps go on looking. */
@@ -242,8 +241,9 @@ final class SharedQueueReader implements SharedQueue {
                 next.add(each.stored());
             }
         }
+        // A broker that cannot open the file of a new queue drops its entry, but not that of the feed.
         if (next.isEmpty()
-                || (first == 0 && mayBeDropped(next.get(0)))
+                || (first == 0 && reader.queue().broker().opensFilesForLightQueues())
                 || logGeneration != reader.logGeneration()
                 || !isStartValid()) {
             step();
@@ -271,11 +271,6 @@ final class SharedQueueReader implements SharedQueue {
         return first.offset() == 0 && first.position() >= earliest && !queue.hasResumedSubscriber()
                 ? new Start(0, 0, logGeneration)
                 : null;
-    }
-
-    /** A broker that cannot create a queue drops its first entry after 30 s, and then adds that of the feed. */
-    private boolean mayBeDropped(MessageExt first) {
-        return context.host().millis() - first.getStoreTimestamp() > YOUNG_ENTRY_MILLIS;
     }
 
     /** The reader and its subscribers must not wait for such a message. */
@@ -522,9 +517,6 @@ final class SharedQueueReader implements SharedQueue {
         context.meters().pullsWithMessages.increment();
         append(result.messages(), result.isAtEnd(), keptMillis(result));
         if (result.isAtEnd()) {
-            if (window.end() == 1) {
-                reader.watchForDeadLetter(context.holdMillis());
-            }
             onEnd(wanted > demand.readTo());
         } else if (isChecking || window.isCatchingUp() || demand.wanted() >= 0) {
             step();
@@ -564,6 +556,9 @@ final class SharedQueueReader implements SharedQueue {
             readsWithMessages.incrementAndGet();
         }
         context.quietWindows().keep(window, keptMillis);
+        if (window.end() == 1) {
+            reader.watchForDeadLetter(context.holdMillis());
+        }
     }
 
     private void after(long millis, Runnable task) {

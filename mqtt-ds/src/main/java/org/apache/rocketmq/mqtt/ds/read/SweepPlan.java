@@ -40,6 +40,7 @@ final class SweepPlan {
     private Iterator<SubscribedQueue> unsampled = Collections.emptyIterator();
     private List<Broker> sampledBrokers = List.of();
     private @Nullable Long newSinceNanos;
+    private @Nullable Long urgentSinceNanos;
 
     /** @param isSample nothing suggests that the queue has messages without a notice */
     record Check(SubscribedQueue queue, Broker broker, boolean isSample) {}
@@ -64,8 +65,15 @@ final class SweepPlan {
         }
     }
 
+    /** Another gateway may not have known the subscriptions from shortly before a time on. */
+    synchronized void checkSince(long nanos) {
+        if (urgentSinceNanos == null || nanos - RECENT_NANOS - urgentSinceNanos < 0) {
+            urgentSinceNanos = nanos - RECENT_NANOS;
+        }
+    }
+
     /**
-     * All queues at the suspect brokers, the likeliest first: those that had messages there, then those of filters, then
+     * All queues at the suspect brokers and the suspect ones at the others, the likeliest first: those that had messages there, then those of filters, then
      * those of clients. Brokers that cannot be asked yet stay suspect.
      */
     synchronized List<Check> takeUrgent(Collection<Broker> brokers) {
@@ -73,14 +81,25 @@ final class SweepPlan {
         List<Check> checks = new ArrayList<>();
         List<Check> ofFilters = new ArrayList<>();
         List<Check> ofClients = new ArrayList<>();
+        Long since = urgentSinceNanos;
+        List<SubscribedQueue> recent = since == null
+                ? List.of()
+                : queues.stream()
+                        .filter(queue -> queue.checks.hasSubscriberSince(since))
+                        .toList();
         for (Broker broker : brokers) {
-            if (broker.isKnown() && suspect.remove(broker)) {
-                for (SubscribedQueue queue : queues) {
-                    List<Check> quiet = LmqNames.isOfClient(queue.name().value()) ? ofClients : ofFilters;
-                    (queue.readers().containsKey(broker) ? checks : quiet).add(new Check(queue, broker, false));
+            if (!broker.isKnown()) {
+                if (urgentSinceNanos != null) {
+                    suspect.add(broker);
                 }
+                continue;
+            }
+            for (SubscribedQueue queue : suspect.remove(broker) ? queues : recent) {
+                List<Check> quiet = LmqNames.isOfClient(queue.name().value()) ? ofClients : ofFilters;
+                (queue.readers().containsKey(broker) ? checks : quiet).add(new Check(queue, broker, false));
             }
         }
+        urgentSinceNanos = null;
         checks.addAll(ofFilters);
         checks.addAll(ofClients);
         return checks;

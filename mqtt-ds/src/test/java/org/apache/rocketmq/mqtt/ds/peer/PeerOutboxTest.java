@@ -220,6 +220,21 @@ final class PeerOutboxTest {
         assertThat(stored).containsExactly(notice(1).withoutMessage(), notice(2).withoutMessage());
     }
 
+    @Test
+    void nothingWaitsForANoticeThatNoBrokerStores() {
+        other.isLinked = false;
+        storing = new CompletableFuture<>();
+        PeerOutbox outbox = outbox();
+        outbox.offer(notice(1));
+        CompletionStage<Void> known = outbox.whenKnown();
+
+        storing.completeExceptionally(new GatewayException(Category.RETRY, "quota of light queues"));
+        outbox.offer(notice(2));
+
+        assertThat(known).isCompleted();
+        assertThat(outbox.whenKnown()).isNull();
+    }
+
     private static ArrivalNotice notice(long position) {
         Message message = new Message(new TopicName("a"), Payload.ofUtf8("m"), Qos.AT_LEAST_ONCE, false, null);
         return new ArrivalNotice(new QueueName("%LMQ%a"), "broker-a", position, message);

@@ -75,6 +75,19 @@ final class SweepPlanTest {
     }
 
     @Test
+    void checksOnlyTheSubscriptionsThatAGatewayMayNotHaveKnown() {
+        subscribeToClient("old").checks.subscribed(now - 2 * MINUTE);
+        SubscribedQueue recent = subscribeToClient("recent");
+        recent.checks.subscribed(now - MINUTE - 1);
+
+        plan.checkSince(now - MINUTE);
+        plan.checkSince(now);
+
+        assertThat(plan.takeUrgent(brokers)).extracting(Check::queue).containsExactly(recent);
+        assertThat(plan.takeUrgent(brokers)).isEmpty();
+    }
+
+    @Test
     void checksTheQueuesOfFiltersBeforeThoseOfClients() {
         SubscribedQueue direct = subscribeToClient("a");
         SubscribedQueue ofFilter = subscribe(new QueueName("%LMQ%a"));
