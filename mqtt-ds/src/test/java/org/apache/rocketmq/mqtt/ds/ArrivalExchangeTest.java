@@ -163,7 +163,7 @@ final class ArrivalExchangeTest {
                 publish(restarted, topic + "/x", "new");
                 await().atMost(20, SECONDS).until(() -> subscriber.payloads().equals(List.of("new")));
             }
-            assertThat(restarted.meters.count("mqtt_pull_messages", "kind", "feed"))
+            assertThat(restarted.meters.count("mqtt_pull_messages", "kind", "gateway"))
                     .isOne();
         }
     }

@@ -29,8 +29,8 @@ final class LmqMeters {
 
     LmqMeters(Meters meters) {
         pulls = meters.counter("mqtt_pulls", "kind", "tail");
-        feedPulls = meters.counter("mqtt_pulls", "kind", "feed");
-        feedEntries = meters.counter("mqtt_pull_messages", "kind", "feed");
+        feedPulls = meters.counter("mqtt_pulls", "kind", "gateway");
+        feedEntries = meters.counter("mqtt_pull_messages", "kind", "gateway");
         pullsWithMessages = meters.counter("mqtt_pulls_found", "kind", "tail");
         messages = meters.counter("mqtt_pull_messages", "kind", "tail");
         confirmed = meters.counter("mqtt_pull_confirmed");

@@ -114,7 +114,7 @@ final class FeedTest {
         startAndHold();
 
         done(feed.reach(100));
-        await("the next held pull").atMost(20, SECONDS).until(() -> meters.count("mqtt_pulls", "kind", "feed") >= 3);
+        await("the next held pull").atMost(20, SECONDS).until(() -> meters.count("mqtt_pulls", "kind", "gateway") >= 3);
         done(feed.reach(200));
 
         assertThat(heldPulls).hasValue(1);

@@ -53,7 +53,7 @@ final class FeedTest {
 
     private static long pullsOf(Outcome outcome) {
         return outcome.counts().entrySet().stream()
-                .filter(count -> count.getKey().matches("mqtt_pulls kind (tail|feed|laggard)"))
+                .filter(count -> count.getKey().matches("mqtt_pulls kind (tail|gateway|laggard)"))
                 .mapToLong(Map.Entry::getValue)
                 .sum();
     }
