@@ -212,7 +212,7 @@ public final class UnreadMessages {
 
     /**
      * The next entries of the queue as a reader would find them, up to the first that is not completely {@linkplain
-     * #early available}. Their time is that of the announcement.
+     * #early available}. Their time is that of the announcement. Only plug-ins use this.
      *
      * @param offset of the first entry in the queue
      * @param starts where the broker has stored the entries in its commit log

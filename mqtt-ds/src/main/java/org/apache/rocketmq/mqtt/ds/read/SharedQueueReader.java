@@ -536,12 +536,6 @@ final class SharedQueueReader implements SharedQueue {
 
     /** @param keptMillis subscribers that have not taken the messages by then fetch them on their own */
     private void append(List<StoredMessage> messages, boolean isAtEnd, long keptMillis) {
-        long waited = demand.readTo(
-                messages.get(messages.size() - 1).commitLogOffset(),
-                context.host().nanos());
-        if (waited >= 0) {
-            context.meters().arrivalToRead.recordNanos(waited);
-        }
         emptyPulls = 0;
         context.meters().messages.add(messages.size());
         if (messages.get(0).offset() > window.end()) {
@@ -550,6 +544,13 @@ final class SharedQueueReader implements SharedQueue {
         window.append(messages);
         if (isAtEnd) {
             window.caughtUp();
+        }
+        // Only now: until the window has a message, its announcement must hold back the other queues of a session.
+        long waited = demand.readTo(
+                messages.get(messages.size() - 1).commitLogOffset(),
+                context.host().nanos());
+        if (waited >= 0) {
+            context.meters().arrivalToRead.recordNanos(waited);
         }
         queue.signal(this);
         if (messages.stream().anyMatch(each -> each.firstMessage().isDeliverable())) {
