@@ -39,16 +39,10 @@ record DispatchStep(List<Dispatch> messages, Form form) {
     /** Brokers delete a message that much before its reference, which shortens the time for which devices can get it. */
     private static final long OLDEST_MILLIS = 3_600_000;
 
-    /**
-     * Messages that keep their order: those for one broker. If pulls show no log offsets, the next reader may merge the
-     * consume queues differently, so each has a lane of its own.
-     */
-    private record Lane(Broker home, int queueId) {}
-
     /** @param needed messages that queues lack, in their order */
     static List<DispatchStep> plan(List<Dispatch> needed, Broker broker, ReferenceStore references) {
         List<Row> rows = new ArrayList<>();
-        Map<Lane, Row> open = new HashMap<>();
+        Map<Broker, Row> open = new HashMap<>(); // only messages for the same broker keep their order
         for (Dispatch each : needed) {
             Broker home = references.homeOf(each.message());
             Form form = formOf(each, home, broker, references);
@@ -57,15 +51,13 @@ record DispatchStep(List<Dispatch> messages, Form form) {
                 rows.add(new Row(Form.COPY, each));
                 continue;
             }
-            boolean isMerged = references.showsLogOffsets(broker, each.stored().getTopic());
-            Lane lane = new Lane(home, isMerged ? 0 : each.queueId());
-            Row row = open.get(lane);
-            if (row != null && row.form == form && row.hasRoomFor(each, references)) {
+            Row row = open.get(home);
+            if (row != null && row.form == form && row.hasRoomFor(each, broker, references)) {
                 row.add(each);
             } else {
                 row = new Row(form, each);
                 rows.add(row);
-                open.put(lane, row);
+                open.put(home, row);
             }
         }
         return rows.stream().flatMap(row -> row.steps(references).stream()).toList();
@@ -90,7 +82,7 @@ record DispatchStep(List<Dispatch> messages, Form form) {
         return canBeNamed ? Form.REFERENCE : references.canSpanQueues() ? Form.BURST : Form.COPY;
     }
 
-    /** Consecutive messages of a lane that one entry can add. */
+    /** Consecutive messages for one broker that one entry can add. */
     private static final class Row {
         private final Form form;
         private final List<Dispatch> all = new ArrayList<>();
@@ -102,13 +94,16 @@ record DispatchStep(List<Dispatch> messages, Form form) {
             add(first);
         }
 
-        boolean hasRoomFor(Dispatch next, ReferenceStore references) {
+        boolean hasRoomFor(Dispatch next, Broker broker, ReferenceStore references) {
             Dispatch first = all.get(0);
             Set<QueueName> named = new HashSet<>(queues);
+            // Without log offsets, the next reader may merge the consume queues differently.
+            boolean canSpanQueues = references.canSpanQueues()
+                    && references.showsLogOffsets(broker, next.stored().getTopic());
             return all.size() < Reference.MOST
                     && bytes + next.message().weight() <= MOST_BYTES
                     && next.isInBlockOf(first)
-                    && (next.queueId() == first.queueId() || references.canSpanQueues())
+                    && (next.queueId() == first.queueId() || canSpanQueues)
                     && (!named.addAll(next.queues()) || ReferenceStore.canName(named));
         }
 

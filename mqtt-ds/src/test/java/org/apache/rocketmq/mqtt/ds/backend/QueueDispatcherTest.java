@@ -244,6 +244,20 @@ final class QueueDispatcherTest {
         assertThat(lightQueues.stored).containsExactly("0", "1");
     }
 
+    /** A broker with tiered storage shows the true offsets of fresh messages. */
+    @Test
+    void keepsTheOrderAcrossQueuesIfPullsMayShowOtherLogOffsets() {
+        useQueues(4);
+        subscribe("t/a");
+        lightQueues.showsLogOffsets = false;
+        start();
+
+        Stream.of(0, 1, 2, 3, 0, 0, 0, 1).forEach(queue -> send("t/a", 10, queue));
+        dispatch();
+
+        assertThat(lightQueues.stored).containsExactly("0", "1", "2", "3", "burst[4, 5, 6]", "7");
+    }
+
     @Test
     void keepsTheOrderOfCopiesAndReferences() {
         subscribe("t/+");
