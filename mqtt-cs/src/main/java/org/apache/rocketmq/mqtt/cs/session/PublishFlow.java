@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.session;
 
 import static org.apache.rocketmq.mqtt.cs.ProtocolOptions.MAX_UNRELEASED;
 
+import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -13,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.zip.CRC32C;
 import org.apache.rocketmq.mqtt.common.internal.DelayedTopic;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 import org.apache.rocketmq.mqtt.common.internal.TrafficObserver;
@@ -28,6 +30,7 @@ import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.PublishHistory;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
@@ -60,6 +63,9 @@ import org.jspecify.annotations.Nullable;
 final class PublishFlow {
 
     private static final int LAST_PACKET_ID = 65_535;
+
+    /** Ends the key of a reservation, which its message {@linkplain #completeKey completes}. */
+    private static final String RESERVED = "-";
 
     private final ClientConnection connection;
     private final SessionWriter writer;
@@ -408,7 +414,7 @@ final class PublishFlow {
         }
         unreleased.set(packetId);
         Reservation reserved = isNew ? takeReservation(packetId) : null;
-        String key = earlierKey != null ? earlierKey : reserved != null ? reserved.key : newKey();
+        String key = completeKey(earlierKey != null ? earlierKey : reserved != null ? reserved.key : newKey(), publish);
         StoreAttempt attempt = permit.attempt(key, !isNew, pauses.now(), () -> hasJustLeft(Qos.EXACTLY_ONCE));
         PendingAck ack = pubRecs.add(packetId);
         if (writer.isStored()) {
@@ -444,6 +450,24 @@ final class PublishFlow {
         return origin.claim().epoch() + "-" + keys++; // epochs are unique
     }
 
+    /**
+     * Adds a checksum of the message to a reserved key. A restored backup can have a reservation that another message has
+     * used since, and DUP does not tell them apart: some clients never set it.
+     */
+    private String completeKey(String key, Publish publish) {
+        if (!key.endsWith(RESERVED)) {
+            return key;
+        }
+        CRC32C checksum = new CRC32C();
+        checksum.update(publish.topic().value().getBytes(StandardCharsets.UTF_8));
+        checksum.update(0); // no topic contains it
+        checksum.update(publish.payload().bytes());
+        String complete = key + Long.toHexString(checksum.getValue());
+        writer.add(
+                new SessionChange.Received(publish.packetId(), complete)); // usually the PUBREL replaces it unwritten
+        return complete;
+    }
+
     private CompletionStage<Void> record(int packetId, String key) {
         writer.add(new SessionChange.Received(packetId, key));
         return writer.flush();
@@ -463,16 +487,27 @@ final class PublishFlow {
         return null;
     }
 
-    /** None is made while packet ids of earlier connections are left, so crashes leave at most one that is never used. */
+    /** None is made while packet ids of earlier connections are left: the expected one may be among them. */
     private void reserve() {
         if (writer.isStored()
                 && reservation == null
                 && expectedPacketId != 0
                 && !unreleased.get(expectedPacketId)
-                && earlierUnreleased.isEmpty()) {
-            String key = newKey();
+                && earlierUnreleased.isEmpty()
+                && nodes.allSupport(Feature.FLEETS)) { // earlier releases do not complete the key
+            String key = newKey() + RESERVED;
             reservation = new Reservation(expectedPacketId, key, record(expectedPacketId, key));
         }
+    }
+
+    /** A client repeats its messages before it sends new ones [MQTT-4.6.0-1], so these reservations were not used. */
+    private void forgetEarlierReservations() {
+        earlierUnreleased.forEach((packetId, key) -> {
+            if (key.endsWith(RESERVED)) {
+                writer.add(new SessionChange.Forgotten(packetId));
+            }
+        });
+        earlierUnreleased.values().removeIf(key -> key.endsWith(RESERVED));
     }
 
     /** Returns the change that frees a reserved packet id. No message was stored with its key. */
@@ -506,6 +541,9 @@ final class PublishFlow {
 
     /** Frees the packet id [MQTT-4.3.3-2]. An unknown id is answered too, because the first PUBCOMP may be lost. */
     void onPubRel(int packetId) {
+        if (lastPacketId != -1 && unreleased.get(packetId)) {
+            forgetEarlierReservations();
+        }
         boolean isKnown = earlierUnreleased.containsKey(packetId) || unreleased.get(packetId);
         Ack answer =
                 new Ack(PacketType.PUBCOMP, packetId, isKnown ? ReasonCode.SUCCESS : ReasonCode.PACKET_ID_NOT_FOUND);

@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Set;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.SessionChange;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
@@ -18,11 +20,13 @@ import org.apache.rocketmq.mqtt.cs.TestGateway;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The write of a PUBREL reserves the packet id of the client's next message of QoS 2. */
 final class ReservedPacketIdTest {
 
+    private static final ClientId DEVICE = new ClientId("device");
     private static final byte[] CONNECT = Bytes.connect("MQTT", 4, 0, 0, Bytes.text("device"));
 
     private final FakePorts fakes = new FakePorts();
@@ -62,7 +66,7 @@ final class ReservedPacketIdTest {
     }
 
     private Set<Integer> recordedIds() {
-        return fakes.metadata.state(new ClientId("device")).received().keySet();
+        return fakes.metadata.state(DEVICE).received().keySet();
     }
 
     @ParameterizedTest
@@ -111,6 +115,15 @@ final class ReservedPacketIdTest {
     }
 
     @Test
+    void nothingIsReservedWhileAGatewayOfAnEarlierReleaseMayTakeOver() {
+        fakes.cluster.join("earlier", Feature.compatibleWith("9dc8cae3"));
+
+        connectAndComplete(1, 2);
+
+        assertThat(recordedIds()).isEmpty();
+    }
+
+    @Test
     void theEndOfTheConnectionLeavesNoReservation() {
         connectAndComplete(1, 2);
         assertThat(recordedIds()).containsExactly(3);
@@ -156,12 +169,59 @@ final class ReservedPacketIdTest {
     }
 
     @Test
-    void noReservationJoinsOneThatACrashHasLeft() {
+    void aMessageThatComesAgainWithoutDupIsStoredOnceThroughACrash() {
+        connectAndComplete(1, 2);
+        device.send(publish("a", "m", 2, 3));
+
+        crash();
+        device.send(CONNECT, publish("a", "new", 2, 4), publish("a", "m", 2, 3));
+
+        assertThat(stored()).containsExactly("m", "new");
+    }
+
+    @Test
+    void aMessageMayComeAgainAfterLaterOnesIfNoGatewayHasCrashed() {
+        connectAndComplete(1, 2);
+        device.send(publish("a", "m", 2, 3));
+        device.drop();
+
+        device = old.open();
+        connectAndComplete(4, 5);
+        device.send(publishAgain("a", "m", 2, 3));
+
+        assertThat(device.received()).containsExactly("PUBREC 3");
+        assertThat(stored()).containsExactly("m");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a, new, false", "a, new, true", "b, m, false"})
+    void aReservationInARestoredBackupHidesNoNewMessage(String topic, String payload, boolean dup) {
+        connectAndComplete(1, 2);
+        SessionChange backup = new SessionChange.Received(
+                3, fakes.metadata.state(DEVICE).received().get(3));
+        device.send(publish("a", "m", 2, 3));
+        device.send(pubRel(3));
+        crash();
+        fakes.metadata
+                .claim(DEVICE, false, null)
+                .thenCompose(claimed ->
+                        fakes.metadata.release(claimed.claim(), List.of(new SessionChange.Forgotten(4), backup)))
+                .toCompletableFuture()
+                .join();
+
+        device.send(CONNECT, dup ? publishAgain(topic, payload, 2, 3) : publish(topic, payload, 2, 3));
+
+        assertThat(device.received()).containsExactly("CONNACK 0 present", "PUBREC 3");
+        assertThat(stored()).containsExactly("m", payload);
+    }
+
+    @Test
+    void aReservationThatACrashHasLeftEndsWhenANewMessageIsReleased() {
         connectAndComplete(7, 8);
 
         crash();
         connectAndComplete(1, 2);
 
-        assertThat(recordedIds()).containsExactly(9);
+        assertThat(recordedIds()).containsExactly(3);
     }
 }
