@@ -97,8 +97,9 @@ final class WillChecker {
                     if (first != null && first - deadline.due > 0) {
                         late++;
                         long millis = TimeUnit.NANOSECONDS.toMillis(deadline.from - circumstances.times.warm);
-                        report.note("the connection of a late will ended " + millis + " ms after the warm-up; the will missed its limit by "
- + TimeUnit.NANOSECONDS.toMillis(first - deadline.due) + " ms");
+                        report.note("the connection of a late will ended " + millis
+                                + " ms after the warm-up; the will missed its limit by "
+                                + TimeUnit.NANOSECONDS.toMillis(first - deadline.due) + " ms");
                     }
                     took.add(first == null ? NEVER : TimeUnit.NANOSECONDS.toMillis(first - deadline.from));
                 }

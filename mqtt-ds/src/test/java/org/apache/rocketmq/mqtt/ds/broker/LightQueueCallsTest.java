@@ -176,6 +176,7 @@ final class LightQueueCallsTest {
 
         assertThat(done(queue.locate(100)).isAtEnd()).isTrue();
         assertThat(done(queue.pull(0, 1)).outcome()).isEqualTo(PullResponse.Outcome.NOTHING_NEW);
+        done(calls.pullLatest(queue.parts().get(0), 0, 1, 0)); // as for a queue with entries
 
         assertThat(master.asked()).contains(RequestCode.GET_MAX_OFFSET, RequestCode.PULL_MESSAGE);
         assertThat(slave.asked()).isEmpty();

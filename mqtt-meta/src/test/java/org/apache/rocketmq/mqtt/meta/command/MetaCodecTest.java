@@ -304,7 +304,7 @@ final class MetaCodecTest {
         assertThatThrownBy(() -> MetaCodec.ANSWER.decode(new byte[] {0, 1}))
                 .hasMessage("answer tag: 0 (expected: 1..15)");
         assertThatThrownBy(() -> MetaCodec.REPLY.decode(new byte[] {1, 0, 1, 99}))
-                .hasMessage("result tag: 99 (expected: 1..14)");
+                .hasMessage("result tag: 99 (expected: 1..15)");
     }
 
     @Test
