@@ -109,7 +109,7 @@ final class EveryWayTest extends AccessFixture {
     }
 
     @Test
-    @Way({"QueueDelivery.send", "SessionOutput.send", "SessionHandler.newDelivery"})
+    @Way({"QueueDelivery.send", "RecordedAhead.sendAtMostOnce", "SessionOutput.send", "SessionHandler.newDelivery"})
     void liveSubscription() throws Throwable {
         PacketClient device = subscribed(connect(USER), secret, open);
         counted(denied("resume"), this::denySecret);
