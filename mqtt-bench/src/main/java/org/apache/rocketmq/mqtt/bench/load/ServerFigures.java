@@ -32,7 +32,7 @@ public final class ServerFigures {
     private final List<Long> pids;
     private final List<Long> brokerPids;
 
-    /** The process whose memory is read; 0 if none is known. */
+    /** The process ID for the memory figures; 0 if it is not known. */
     private final long pid;
 
     private MetricsPage pageBefore = MetricsPage.EMPTY;

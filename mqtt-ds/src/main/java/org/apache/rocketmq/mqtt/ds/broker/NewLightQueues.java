@@ -186,7 +186,7 @@ final class NewLightQueues {
         givenUp.forEach(each -> each.exists().complete(false));
     }
 
-    /** The broker has passed the other queues of a message whose last queue is there. */
+    /** If the last queue of a message exists, the broker has handled its other queues, too. */
     private int nextCountAfter(List<Waiting> found) {
         long position = found.get(found.size() - 1).position();
         long passed = waiting.stream()

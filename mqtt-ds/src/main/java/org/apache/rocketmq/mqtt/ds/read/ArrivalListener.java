@@ -16,7 +16,7 @@ public interface ArrivalListener {
     /** Position of a message that may have been stored. */
     long UNKNOWN = -1;
 
-    /** In one message, whose properties share 32,767 bytes. Further gateways pull it from its queues. */
+    /** The most feeds that one message names, because its properties may have only 32,767 bytes. */
     int MOST_FEEDS = 32;
 
     /**

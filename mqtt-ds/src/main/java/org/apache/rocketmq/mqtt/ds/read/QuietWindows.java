@@ -6,8 +6,8 @@ import java.util.List;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 
 /**
- * Empties the windows of queues that have become quiet, with one timer for all. Messages that stay for long are copied
- * by the garbage collector, whose pauses then delay all clients. Thread-safe.
+ * Empties the windows of queues that have become quiet, with one timer for all. Messages that stay for long make the
+ * pauses of the garbage collector longer. Thread-safe.
  */
 final class QuietWindows {
 

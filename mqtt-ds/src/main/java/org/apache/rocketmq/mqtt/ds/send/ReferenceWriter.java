@@ -56,12 +56,6 @@ final class ReferenceWriter implements ReferenceStore {
     /** Above this number, subscribers read the next message of each queue from the broker again. */
     private static final int MOST_ANNOUNCED = 200_000;
 
-    /** Bytes of a message that subscribers get from memory. */
-    private static final int MOST_IN_MEMORY = 64 << 10;
-
-    /** See {@link Content#stream}. */
-    private static final long OWN_STREAM = 0;
-
     private final Senders senders;
     private final RecentBursts recent;
     private final Tracer tracer;
@@ -304,14 +298,15 @@ final class ReferenceWriter implements ReferenceStore {
         Reference reference = entry.reference();
         for (int number = 0; number < entries.size(); number++) {
             Message message = entries.get(number).message();
-            boolean isInMemory = !mustBeRead && message.qos() != Qos.EXACTLY_ONCE && message.weight() <= MOST_IN_MEMORY;
+            boolean isInMemory =
+                    !mustBeRead && message.qos() != Qos.EXACTLY_ONCE && message.weight() <= Senders.MAX_IN_MEMORY;
             for (QueueName queue : entries.get(number).queues()) {
                 String name = step.run() + " " + broker.name() + queue.value();
                 boolean isFirst = announced.add(DistinctNames.hash(name, 0, name.length()));
                 Part part = reference == null
                         ? Part.WHOLE
                         : new Part(number, reference.countIn(queue.value()), entries.size());
-                Content content = isInMemory && !isFirst ? new Content(message, OWN_STREAM, part) : null;
+                Content content = isInMemory && !isFirst ? new Content(message, Senders.OWN_STREAM, part) : null;
                 senders.announce(List.of(queue), stored, stored.position() + number, content);
             }
         }

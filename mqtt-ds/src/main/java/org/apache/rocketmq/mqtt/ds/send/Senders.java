@@ -44,10 +44,10 @@ record Senders(
     private static final Logger LOG = LoggerFactory.getLogger(Senders.class);
 
     /** Bytes of a message that subscribers get from memory. Larger ones are read when a subscriber can take them. */
-    private static final int MAX_IN_MEMORY = 64 << 10;
+    static final int MAX_IN_MEMORY = 64 << 10;
 
     /** See {@link Content#stream}: announcing to this gateway's own subscribers never fails. */
-    private static final long OWN_STREAM = 0;
+    static final long OWN_STREAM = 0;
 
     /** Gives the message a new unique key. */
     MessageCodec.Encoded encode(Message message) {

@@ -53,7 +53,7 @@ final class SharedBursts {
         ready.computeIfAbsent(loop, Ready::new).add(sequence);
     }
 
-    /** The publishers of one loop whose messages are not started yet. */
+    /** The publishers on one event loop that wait to store a message. */
     private final class Ready {
         private final SendLoop loop;
         private final Gathering gathering =
