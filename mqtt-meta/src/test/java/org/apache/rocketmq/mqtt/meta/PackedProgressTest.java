@@ -36,7 +36,7 @@ final class PackedProgressTest {
 
             CompletionStage<Set<Integer>> refused = pack.write(fenced, MOVED);
             CompletionStage<Set<Integer>> written = pack.write(latest, MOVED);
-            done(pack.write(publisher, List.of(new SessionChange.Forgotten(1))));
+            done(pack.write(publisher, List.of(new SessionChange.ExpiresAfter(1))));
             pack.send();
 
             assertThat(done(written)).isEmpty();

@@ -181,8 +181,11 @@ final class BatchWriter implements SessionWriter {
         return new GatewayException(Category.REFUSED, "client=" + claim.client() + " session has ended");
     }
 
+    /** A pack of one write still saves the store from writing the whole session. */
     private void writeNow() {
-        writeTo(timer.store::writeTaken);
+        PackedWrites.Pack pack = timer.newPack();
+        writeTo(pack);
+        pack.send();
     }
 
     private void writeTo(PackedWrites.Pack pack) {

@@ -87,9 +87,13 @@ public final class CommitTimer implements Runnable {
         if (!waiting.isEmpty()) {
             runAfter(Math.min(tickNanos, waiting.element().dueAtNanos - now));
         }
-        PackedWrites.Pack pack = store instanceof PackedWrites packed ? packed.newPack() : store::writeTaken;
+        PackedWrites.Pack pack = newPack();
         step.forEach(writer -> writer.commit(pack));
         pack.send();
+    }
+
+    PackedWrites.Pack newPack() {
+        return store instanceof PackedWrites packed ? packed.newPack() : store::writeTaken;
     }
 
     private List<BatchWriter> takeStep(long now) {

@@ -91,6 +91,8 @@ public sealed interface Command {
                         || change instanceof SessionChange.SentAhead
                         || change instanceof SessionChange.Released
                         || change instanceof SessionChange.Completed
+                        || change instanceof SessionChange.Received
+                        || change instanceof SessionChange.Forgotten
                         || (change instanceof SessionChange.Sent sent
                                 && sent.delivery().source() instanceof Delivery.Queued))) {
                     return false;

@@ -60,7 +60,9 @@ final class ExactlyOnceTest {
         Outcome outcome = Run.of(new Plan<>(1, Variant.plain(), steps));
 
         assertThat(outcome.findings()).isEmpty();
-        assertThat(outcome.counts().get("mqtt_meta_commands kind WriteSession")).isLessThanOrEqualTo(windows + 5L);
+        assertThat(outcome.counts().get("mqtt_meta_commands kind WriteProgress"))
+                .isLessThanOrEqualTo(windows + 5L);
+        assertThat(outcome.counts()).doesNotContainKey("mqtt_meta_commands kind WriteSession");
     }
 
     private static void assertEachArrivesOnce(Step fault) {
