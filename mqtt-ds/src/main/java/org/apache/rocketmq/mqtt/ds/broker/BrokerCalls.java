@@ -185,11 +185,15 @@ public final class BrokerCalls {
 
     private CompletionStage<PullResponse> checked(Broker broker, Replica server, PullResponse response) {
         List<MessageExt> messages = response.messages();
-        return messages.isEmpty() || (server.isMaster() && !broker.hasController())
+        return messages.isEmpty() || !mayShowOtherLog(broker, server)
                 ? CompletableFuture.completedStage(response)
                 : connections
                         .requireKnownLog(broker, server, messages.get(messages.size() - 1))
                         .thenApply(known -> response);
+    }
+
+    private static boolean mayShowOtherLog(Broker broker, Replica server) {
+        return !server.isMaster() || broker.hasController();
     }
 
     private PullResponse pulled(QueueAddress queue, Replica server, long offset, RemotingCommand response) {
@@ -358,8 +362,15 @@ public final class BrokerCalls {
                 });
     }
 
-    /** The message at a log position; empty if the broker does not have it any more. */
+    /**
+     * The message at a log position; empty if the broker does not have it any more. Fails with RETRY for a position of a
+     * later log generation: the known master may be a replaced one, which never had the message.
+     */
     public CompletionStage<Optional<MessageExt>> messageAt(Broker broker, long position) {
+        if (broker.isOfLaterGeneration(position)) {
+            return CompletableFuture.failedStage(
+                    new GatewayException(Category.RETRY, broker + ": another node knows a later log generation"));
+        }
         CommandCustomHeader header = RequestHeaders.messageAt(CommitLogState.offsetOf(position));
         Replica server = broker.reachable();
         return connections
@@ -372,7 +383,7 @@ public final class BrokerCalls {
                     case ResponseCode.SYSTEM_ERROR -> noMessage(broker, server, position, response);
                     default -> throw AsyncRemotingClient.refusal("message at " + position + " on " + broker, response);
                 })
-                .thenCompose(found -> found.isEmpty() || server.isMaster()
+                .thenCompose(found -> found.isEmpty() || !mayShowOtherLog(broker, server)
                         ? CompletableFuture.completedStage(found)
                         : connections
                                 .requireKnownLog(broker, server, found.get())

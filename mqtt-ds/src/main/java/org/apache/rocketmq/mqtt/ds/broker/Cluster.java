@@ -427,6 +427,21 @@ public final class Cluster implements AutoCloseable {
         return brokers.find(name);
     }
 
+    /**
+     * The broker of a log position that another gateway may have found. A later log generation is first read from the
+     * metadata. Fails with RETRY if the broker is unknown.
+     */
+    public CompletionStage<Broker> brokerAt(String name, long position) {
+        Broker broker = brokers.find(name);
+        if (broker == null) {
+            return CompletableFuture.failedStage(new GatewayException(
+                    Category.RETRY, "broker " + name + " is unknown (expected: listed by a name server)"));
+        }
+        return broker.isOfLaterGeneration(position)
+                ? commitLogs.adopt(broker).thenApply(adopted -> broker)
+                : CompletableFuture.completedStage(broker);
+    }
+
     /** The topic of answers to waiting producers, which all brokers have. */
     public String replyTopic() {
         return MixAll.getReplyTopic(choice.name());

@@ -217,19 +217,13 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
 
     @Override
     public CompletionStage<Optional<StoredMessage>> read(Delivery.Queued entry) {
-        return ask(
-                entry.broker(),
-                broker -> broker.backlogReads()
+        return cluster.brokerAt(entry.broker(), entry.place())
+                .thenCompose(broker -> broker.backlogReads()
                         .run(() -> reader(entry.queue(), broker).readAt(entry.offset(), entry.place())));
     }
 
     private <T> CompletionStage<T> ask(String name, Function<Broker, CompletionStage<T>> request) {
-        Broker broker = cluster.broker(name);
-        if (broker == null) {
-            return CompletableFuture.failedStage(new GatewayException(
-                    Category.RETRY, "broker " + name + " is unknown (expected: listed by a name server)"));
-        }
-        return request.apply(broker);
+        return cluster.brokerAt(name, UNKNOWN).thenCompose(request);
     }
 
     private SubscribedQueue join(QueueName name, SubscribedQueue.Subscriber subscriber) {

@@ -157,11 +157,10 @@ public final class LogReplays implements Replays, AutoCloseable {
 
     @Override
     public CompletionStage<Optional<StoredMessage>> read(Delivery.Queued message) {
-        Broker broker = context.cluster.broker(message.broker());
-        if (broker == null) {
-            return CompletableFuture.failedStage(new GatewayException(
-                    Category.RETRY, "broker " + message.broker() + " is unknown (expected: listed by a name server)"));
-        }
+        return context.cluster.brokerAt(message.broker(), message.place()).thenCompose(broker -> read(message, broker));
+    }
+
+    private CompletionStage<Optional<StoredMessage>> read(Delivery.Queued message, Broker broker) {
         return context.cluster
                 .calls()
                 .messageAt(broker, message.place() - message.offset())

@@ -608,6 +608,33 @@ final class MasterChangeTest {
         assertThat(broker(other).forPulls().isMaster()).isTrue();
     }
 
+    @Test
+    void takesNoMessageOfALaterGenerationForDeleted() throws Exception {
+        firstMaster(CONTROLLER);
+        Cluster one = gateway();
+        Cluster other = gateway();
+        newMaster(CONTROLLER, RUNNING, END);
+        epochs(0, 7_000);
+        long position = checked(one).positionOf(8_000);
+        shows(message(BOOT, 8_000, 1), RequestCode.VIEW_MESSAGE_BY_ID);
+
+        assertFails(other.calls().messageAt(broker(other), position), "later log generation");
+        Broker informed = done(other.brokerAt("broker-a", position));
+        assertThat(done(other.calls().messageAt(informed, position))).isPresent();
+    }
+
+    @Test
+    void takesNoCopyAtAReplacedMasterForTheMessageThatItHasLost() throws Exception {
+        firstMaster(CONTROLLER);
+        Cluster gateway = gateway();
+        server.reports(runtimeInfo(END, 1, RUNNING, END), CONTROLLER + "\nbrokerId=1");
+        broker(gateway).logEndRequest = LogEndRequest.REPLICATION_STATUS;
+        server.tellsLogEnd(0); // as a slave does
+        shows(message(BOOT, 7_000, 1), RequestCode.VIEW_MESSAGE_BY_ID);
+
+        assertFails(gateway.calls().messageAt(broker(gateway), 7_000), "from a former master");
+    }
+
     private static void assertNewFrom(long offset, Broker broker) {
         assertThat(broker.positionOf(offset - 1)).isEqualTo(offset - 1);
         assertThat(broker.positionOf(offset)).isEqualTo(CommitLogState.combine(1, offset));
