@@ -24,6 +24,7 @@ import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import org.apache.rocketmq.mqtt.meta.client.Metadata;
 import org.apache.rocketmq.mqtt.meta.member.MemberFiles;
@@ -89,14 +90,55 @@ final class EmbeddedRestartTest {
                 for (int i = 0; i < 300; i++) { // the member deletes the snapshots that are being read
                     done(embedded.metadata.bookmarks().saveIf(Map.of(), Map.of("b", (long) i)));
                 }
-                for (Map.Entry<Path, InputStream> file : files.contents().entrySet()) {
-                    Path copy = after.resolve(file.getKey());
-                    Files.createDirectories(copy.getParent());
-                    Files.copy(file.getValue(), copy);
-                }
+                restore(files, after);
             }
         }
-        check(MetaSettings.alone(after).with(OFTEN));
+        check(MetaSettings.alone(after).with(OFTEN), false);
+    }
+
+    @Test
+    void aRestoreDropsReservedKeysAndRepeatsNoEpoch() throws IOException, InterruptedException {
+        long lostEpoch;
+        try (Embedded embedded = Embedded.start(before)) {
+            Claim claim = claim(embedded).claim();
+            done(embedded.metadata
+                    .sessions()
+                    .write(
+                            claim,
+                            List.of(new SessionChange.Received(1, "1-0"), new SessionChange.Received(2, "1-1-"))));
+            try (MemberFiles files = MemberFiles.open(before)) {
+                restore(files, after);
+            }
+            lostEpoch = claim(embedded).claim().epoch();
+        }
+        try (Embedded embedded = Embedded.start(after)) {
+            Claimed resumed = claim(embedded);
+            assertThat(resumed.state().received()).containsOnlyKeys(1);
+            assertThat(resumed.claim().epoch()).isGreaterThan(lostEpoch);
+            done(embedded.metadata.sessions().write(resumed.claim(), List.of(new SessionChange.Received(3, "2-0-"))));
+        }
+        Path second = temp.resolve("second");
+        try (Embedded embedded = Embedded.start(after)) {
+            assertThat(claim(embedded).state().received()).as("after a restart").containsOnlyKeys(1, 3);
+            try (MemberFiles files = MemberFiles.open(after)) {
+                restore(files, second);
+            }
+        }
+        try (Embedded embedded = Embedded.start(second)) {
+            assertThat(claim(embedded).state().received()).containsOnlyKeys(1);
+        }
+    }
+
+    private static Claimed claim(Embedded embedded) {
+        return done(embedded.metadata.sessions().claim(new ClientId("dev"), false, null));
+    }
+
+    private static void restore(MemberFiles files, Path folder) throws IOException {
+        for (Map.Entry<Path, InputStream> file : files.contents().entrySet()) {
+            Path copy = folder.resolve(file.getKey());
+            Files.createDirectories(copy.getParent());
+            Files.copy(file.getValue(), copy);
+        }
     }
 
     @Test
@@ -269,6 +311,10 @@ final class EmbeddedRestartTest {
     }
 
     private static void check(MetaSettings settings) throws IOException, InterruptedException {
+        check(settings, true);
+    }
+
+    private static void check(MetaSettings settings, boolean continuesEpochs) throws IOException, InterruptedException {
         try (Embedded embedded = Embedded.start(settings)) {
             for (int i = 0; i < 50; i++) {
                 List<TopicFilter> found = new ArrayList<>();
@@ -276,9 +322,11 @@ final class EmbeddedRestartTest {
                 assertThat(found).containsExactly(new TopicFilter("t/" + i));
                 Claimed claimed = done(embedded.metadata.sessions().claim(new ClientId("dev-" + i), false, null));
                 assertThat(claimed.isPresent()).isTrue();
-                assertThat(claimed.claim().epoch())
-                        .as("no claim took place twice")
-                        .isEqualTo(51 + i);
+                if (continuesEpochs) {
+                    assertThat(claimed.claim().epoch())
+                            .as("no claim took place twice")
+                            .isEqualTo(51 + i);
+                }
                 assertThat(claimed.state().subscriptions())
                         .containsExactly(Map.entry(new TopicFilter("t/" + i), Qos.AT_LEAST_ONCE));
             }

@@ -17,6 +17,7 @@ import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import org.apache.rocketmq.mqtt.common.internal.DelayedTopic;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
+import org.apache.rocketmq.mqtt.common.internal.ReservedKeys;
 import org.apache.rocketmq.mqtt.common.internal.TrafficObserver;
 import org.apache.rocketmq.mqtt.common.internal.UnfinishedSends;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -63,9 +64,6 @@ import org.jspecify.annotations.Nullable;
 final class PublishFlow {
 
     private static final int LAST_PACKET_ID = 65_535;
-
-    /** Ends the key of a reservation, which its message {@linkplain #completeKey completes}. */
-    private static final String RESERVED = "-";
 
     private final ClientConnection connection;
     private final SessionWriter writer;
@@ -451,11 +449,11 @@ final class PublishFlow {
     }
 
     /**
-     * Adds a checksum of the message to a reserved key. A restored backup can have a reservation that another message has
-     * used since, and DUP does not tell them apart: some clients never set it.
+     * Adds a checksum of the message to a reserved key. An old image of a member's disk can have a reservation that
+     * another message has used since, and DUP does not tell them apart: some clients never set it.
      */
     private String completeKey(String key, Publish publish) {
-        if (!key.endsWith(RESERVED)) {
+        if (!ReservedKeys.isReserved(key)) {
             return key;
         }
         CRC32C checksum = new CRC32C();
@@ -495,7 +493,7 @@ final class PublishFlow {
                 && !unreleased.get(expectedPacketId)
                 && earlierUnreleased.isEmpty()
                 && nodes.allSupport(Feature.FLEETS)) { // earlier releases do not complete the key
-            String key = newKey() + RESERVED;
+            String key = ReservedKeys.reserve(newKey());
             reservation = new Reservation(expectedPacketId, key, record(expectedPacketId, key));
         }
     }
@@ -503,11 +501,11 @@ final class PublishFlow {
     /** A client repeats its messages before it sends new ones [MQTT-4.6.0-1], so these reservations were not used. */
     private void forgetEarlierReservations() {
         earlierUnreleased.forEach((packetId, key) -> {
-            if (key.endsWith(RESERVED)) {
+            if (ReservedKeys.isReserved(key)) {
                 writer.add(new SessionChange.Forgotten(packetId));
             }
         });
-        earlierUnreleased.values().removeIf(key -> key.endsWith(RESERVED));
+        earlierUnreleased.values().removeIf(ReservedKeys::isReserved);
     }
 
     /** Returns the change that frees a reserved packet id. No message was stored with its key. */

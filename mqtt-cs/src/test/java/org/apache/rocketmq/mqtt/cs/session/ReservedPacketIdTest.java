@@ -195,7 +195,7 @@ final class ReservedPacketIdTest {
 
     @ParameterizedTest
     @CsvSource({"a, new, false", "a, new, true", "b, m, false"})
-    void aReservationInARestoredBackupHidesNoNewMessage(String topic, String payload, boolean dup) {
+    void aReservationInAnOldImageOfTheMetadataHidesNoNewMessage(String topic, String payload, boolean dup) {
         connectAndComplete(1, 2);
         SessionChange backup = new SessionChange.Received(
                 3, fakes.metadata.state(DEVICE).received().get(3));

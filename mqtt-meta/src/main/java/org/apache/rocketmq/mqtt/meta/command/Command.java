@@ -241,6 +241,12 @@ public sealed interface Command {
      */
     record SetClockLag(long millis) implements Command {}
 
+    /**
+     * Tells that the state continues from a backup, which was made in a term of Raft. The leader adds it to its first
+     * entries like {@link SetClockLag}. It takes effect once for each term.
+     */
+    record Restored(long backupTerm) implements Command {}
+
     /** @param limit null removes it */
     record SetQuota(String user, QuotaKind kind, @Nullable Long limit) implements Command {}
 

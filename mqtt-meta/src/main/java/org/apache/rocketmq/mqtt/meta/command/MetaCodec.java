@@ -211,6 +211,7 @@ public final class MetaCodec {
                     39,
                     Command.WriteProgress.class,
                     record(Command.WriteSession.class, CLAIM, PROGRESS).list())
+            .add(40, Command.Restored.class, NUMBER)
             .versionedCodec();
 
     private static final Codec<Result> RESULT = result(DUE_WILL, absent(Claimed.UNKNOWN));

@@ -90,7 +90,7 @@ record GroupFile(RaftGroupId id, List<String> first, List<String> configured) {
         AtomicFile.write(directory.resolve(FILE), content.toByteArray());
     }
 
-    private static int formatIn(Path directory) throws IOException {
+    static int formatIn(Path directory) throws IOException {
         Path file = directory.resolve(FILE);
         return Files.exists(file) ? formatOf(read(file)) : DataFormat.PLAIN;
     }

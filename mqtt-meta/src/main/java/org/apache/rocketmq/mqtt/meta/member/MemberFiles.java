@@ -5,6 +5,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.meta.state.DataFormat;
 
 /**
  * The files of a member at one moment, for a backup, also while the member runs. They are the snapshots and the log,
@@ -62,9 +64,22 @@ public final class MemberFiles implements AutoCloseable {
                                 ? new ByteArrayInputStream(LogScan.readWhileRunning(file))
                                 : Files.newInputStream(file));
             }
+            if (!before.isEmpty()) {
+                addTerm(directory);
+            }
             return before.equals(list(directory));
         } catch (NoSuchFileException renamedOrDeleted) {
             return false;
+        }
+    }
+
+    /** Members of earlier releases do not know the command for a restore, and cannot open this format. */
+    private void addTerm(Path directory) throws IOException {
+        if (GroupFile.formatIn(directory) >= DataFormat.WITH_FLEETS) {
+            RaftLogFolder log = RaftLogFolder.of(
+                    directory, GroupFile.load(directory).orElseThrow().id());
+            byte[] term = Long.toString(log.term()).getBytes(StandardCharsets.UTF_8);
+            files.put(directory.relativize(log.backupTermFile()), new ByteArrayInputStream(term));
         }
     }
 
@@ -88,10 +103,12 @@ public final class MemberFiles implements AutoCloseable {
         return found;
     }
 
-    /** Leaves out the lock of the Raft library, and files that are still being written or received. */
+    /** Leaves out the term of an earlier backup, the lock of the Raft library, and files that are still being written or received. */
     private static boolean isNeeded(Path directory, Path file) {
         String name = directory.relativize(file).toString();
-        return Files.isRegularFile(file) && !name.matches(".*(/in_use\\.lock|\\.tmp|\\.unfinished.*|/tmp/.*)");
+        return Files.isRegularFile(file)
+                && !file.endsWith(RaftLogFolder.BACKUP_TERM)
+                && !name.matches(".*(/in_use\\.lock|\\.tmp|\\.unfinished.*|/tmp/.*)");
     }
 
     /** Whether a member has written this entry of its folder. The folder may also contain files of others. */

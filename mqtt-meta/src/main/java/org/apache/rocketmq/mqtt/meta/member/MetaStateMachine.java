@@ -62,6 +62,8 @@ final class MetaStateMachine extends BaseStateMachine implements Replica.Owner {
 
     private final Consumer<Throwable> failure;
 
+    private volatile long backupTerm;
+
     private volatile boolean removed;
 
     /** Whether the latest configuration is the first of the two that remove a member. */
@@ -102,6 +104,8 @@ final class MetaStateMachine extends BaseStateMachine implements Replica.Owner {
         getLifeCycle().startAndTransition(() -> {
             super.initialize(server, group, storage);
             info = server.getDivision(group).getInfo();
+            backupTerm =
+                    RaftLogFolder.backupTermIn(storage.getStorageDir().getRoot().toPath());
             snapshots.init(storage);
             open();
         });
@@ -134,6 +138,11 @@ final class MetaStateMachine extends BaseStateMachine implements Replica.Owner {
             LOG.warn("an entry cannot be read, it is refused client={}", request.getClientId(), e);
             return transaction.build().setException(e);
         }
+    }
+
+    @Override
+    public long backupTerm() {
+        return backupTerm;
     }
 
     /** See {@link LiveState#clockMillis}. */

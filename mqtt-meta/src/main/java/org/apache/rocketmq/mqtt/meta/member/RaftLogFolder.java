@@ -25,6 +25,9 @@ import org.slf4j.LoggerFactory;
 /** The folder in which the Raft library stores the log of a group. Changed only while no server runs. */
 final class RaftLogFolder {
 
+    /** A backup adds this file with its term, so that a member knows that it was restored. */
+    static final String BACKUP_TERM = "backup-term";
+
     private static final String CONFIGURATION = "raft-meta.conf";
 
     /** Release a5cdf23 uses this id for every group, and creates its folder before it fails on newer data. */
@@ -148,7 +151,21 @@ final class RaftLogFolder {
                 LogProtoUtils.toLogEntryProto(only, term(), next).toByteArray());
     }
 
-    private long term() throws IOException {
+    Path backupTermFile() {
+        return root.resolve(BACKUP_TERM);
+    }
+
+    /** 0 unless the folder of a group is from a backup. */
+    static long backupTermIn(Path root) throws IOException {
+        Path file = root.resolve(BACKUP_TERM);
+        try {
+            return Files.exists(file) ? Long.parseLong(Files.readString(file)) : 0;
+        } catch (NumberFormatException e) {
+            throw new IOException(file + ": not readable (expected: a number)", e);
+        }
+    }
+
+    long term() throws IOException {
         Properties values = new Properties();
         try (InputStream in = Files.newInputStream(root.resolve("current/raft-meta"))) {
             values.load(in);

@@ -36,6 +36,11 @@ public final class Replica implements AutoCloseable {
 
         /** Adds what only this member knows, such as the health of the others. */
         Answer complete(Query query, Answer ofState);
+
+        /** The term of the backup that the member's files are from; 0 if they are from none. */
+        default long backupTerm() {
+            return 0;
+        }
     }
 
     private static final long LAG_TOLERANCE_MILLIS = 100;
@@ -90,16 +95,24 @@ public final class Replica implements AutoCloseable {
 
     /**
      * Adds the time to an entry, before the leader appends it. The first entries after a time without a leader also get
-     * the new lag of that clock, because their commands may need it.
+     * the new lag of that clock, because their commands may need it. Those after a restore tell of that.
      *
      * @throws IllegalArgumentException if the entry is invalid
      */
     public byte[] stamped(ByteBuffer entry) {
         byte[] stamped = MetaCodec.stamped(entry, clockMillis());
-        return newClockLag()
-                .map(lag ->
-                        MetaCodec.ENTRY.encode(MetaCodec.ENTRY.decode(stamped).with(lag)))
-                .orElse(stamped);
+        return with(with(stamped, newRestore()), newClockLag()); // the last one takes effect first
+    }
+
+    private static byte[] with(byte[] entry, Optional<Command> last) {
+        return last.map(added ->
+                        MetaCodec.ENTRY.encode(MetaCodec.ENTRY.decode(entry).with(added)))
+                .orElse(entry);
+    }
+
+    private Optional<Command> newRestore() {
+        long term = owner.backupTerm();
+        return term > 0 && term > state().backupTerm() ? Optional.of(new Command.Restored(term)) : Optional.empty();
     }
 
     /** The stored lag is rather too high, so that a correct time of a gateway does not seem to be in the future. */

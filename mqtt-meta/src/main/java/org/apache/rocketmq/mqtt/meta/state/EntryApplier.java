@@ -50,8 +50,9 @@ final class EntryApplier {
 
     Reply apply(Entry entry) {
         List<Command> commands = entry.commands();
-        if (!commands.isEmpty() && commands.get(commands.size() - 1) instanceof Command.SetClockLag lag) {
-            transaction.setClockLag(lag.millis());
+        Command last = commands.isEmpty() ? null : commands.get(commands.size() - 1);
+        if (last instanceof Command.SetClockLag || last instanceof Command.Restored) {
+            Result unused = apply(last, entry.sender());
             return apply(entry.withoutLast());
         }
         Reply repeated = senders.findReply(entry);
@@ -170,6 +171,9 @@ final class EntryApplier {
             return timetable(finish.timetable()).finish(finish.id());
         } else if (command instanceof Command.SetClockLag lag) {
             transaction.setClockLag(lag.millis());
+            return Result.DONE;
+        } else if (command instanceof Command.Restored restored) {
+            transaction.restored(restored.backupTerm());
             return Result.DONE;
         }
         return applyToQuotas(command);

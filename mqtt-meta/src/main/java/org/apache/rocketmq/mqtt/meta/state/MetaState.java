@@ -131,6 +131,11 @@ public final class MetaState implements AutoCloseable {
                 : OptionalLong.empty();
     }
 
+    /** See {@link Command.Restored}; 0 if the state does not continue from a backup. */
+    public long backupTerm() {
+        return whileOpen(() -> StateTransaction.backupTerm(store));
+    }
+
     public boolean hasRetained() {
         return head.retained > 0;
     }

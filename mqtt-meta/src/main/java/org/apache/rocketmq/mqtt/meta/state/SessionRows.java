@@ -8,6 +8,7 @@ import java.util.function.LongFunction;
 import org.apache.rocketmq.mqtt.common.internal.OwnedSessions;
 import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
 import org.apache.rocketmq.mqtt.common.internal.QueueIds;
+import org.apache.rocketmq.mqtt.common.internal.ReservedKeys;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
@@ -73,9 +74,9 @@ record SessionRows(
                 before == null ? null : overtake(client, before, node, isResumed, claimer != Claimer.OPERATOR);
         SessionState state = SessionState.EMPTY;
         long parts = 0;
-        if (isResumed) {
+        if (before != null && isResumed) {
             SessionRow stored = states.resume(client, command.positions(), knowsSentAhead);
-            state = stored.state();
+            state = withoutOutdatedReservations(client, before, stored.state());
             parts = stored.parts();
         } else {
             if (before != null) {
@@ -106,6 +107,19 @@ record SessionRows(
         Claimed claimed =
                 new Claimed(claim, isResumed, state, overtaken, previous, knowsSentAhead ? fenced : Claimed.UNKNOWN);
         return Result.ofClaim(command.expirySeconds() == null ? PlainParts.of(claimed) : claimed, parts);
+    }
+
+    /** A key that was reserved in a backup may have been used since. A new message would count as a repeat of that one. */
+    private SessionState withoutOutdatedReservations(ClientId client, ClaimRow before, SessionState state) {
+        if (state.received().isEmpty() || !transaction.isFromBackup(before.epoch())) {
+            return state;
+        }
+        List<SessionChange> changes = state.received().entrySet().stream()
+                .filter(each -> ReservedKeys.isReserved(each.getValue()))
+                .<SessionChange>map(each -> new SessionChange.Forgotten(each.getKey()))
+                .toList();
+        states.change(client, changes);
+        return state.after(changes);
     }
 
     /** Gateways of earlier releases expect that a claim names only a node with a lease. */

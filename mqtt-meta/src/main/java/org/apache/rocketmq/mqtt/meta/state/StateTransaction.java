@@ -16,6 +16,11 @@ final class StateTransaction implements AutoCloseable {
 
     private static final byte[] HEAD_KEY = {};
     private static final byte[] LAG_KEY = {1};
+    private static final byte[] BACKUP_TERM_KEY = {2};
+    private static final byte[] BACKUP_EPOCH_KEY = {3};
+
+    /** Far more than a cluster uses. Epochs from the clock still fit into a number of JSON. */
+    private static final long EPOCHS_PER_MILLISECOND = 1_000;
 
     private final TableStore store;
     private final Storage.Batch changes;
@@ -60,7 +65,16 @@ final class StateTransaction implements AutoCloseable {
     }
 
     static long clockLag(TableStore store) {
-        byte[] row = store.get(Table.HEAD, LAG_KEY);
+        return number(store, LAG_KEY);
+    }
+
+    /** The term of the last backup that was restored; 0 if there was none. */
+    static long backupTerm(TableStore store) {
+        return number(store, BACKUP_TERM_KEY);
+    }
+
+    private static long number(TableStore store, byte[] key) {
+        byte[] row = store.get(Table.HEAD, key);
         return row == null ? 0 : Codec.I64.decode(row);
     }
 
@@ -71,6 +85,20 @@ final class StateTransaction implements AutoCloseable {
     /** About what the leader's system clock shows, for comparisons with the times of gateways and brokers. */
     long systemMillis() {
         return nowMillis + clockLag(store);
+    }
+
+    /** Skips the epochs that were used after the backup: brokers have messages and wills with keys made of them. */
+    void restored(long backupTerm) {
+        if (backupTerm > backupTerm(store)) {
+            put(Table.HEAD, BACKUP_TERM_KEY, Codec.I64.encode(backupTerm));
+            put(Table.HEAD, BACKUP_EPOCH_KEY, Codec.I64.encode(head.epoch));
+            head.epoch = Math.max(head.epoch, systemMillis() * EPOCHS_PER_MILLISECOND);
+        }
+    }
+
+    /** Whether a claim is from a restored backup, which lacks what its client did afterwards. */
+    boolean isFromBackup(long epoch) {
+        return epoch <= number(store, BACKUP_EPOCH_KEY);
     }
 
     void clusterStateChanged() {

@@ -112,6 +112,7 @@ public final class Samples {
                 new Command.Reserve(QuotaKind.GROUPS, "$share/g/t", new ClientId("c"), true),
                 new Command.DiscardWill(new Claim(new ClientId("c"), 7)),
                 new Command.SetClockLag(-5),
+                new Command.Restored(7),
                 new Command.WriteProgress(List.of(new Command.WriteSession(
                         new Claim(new ClientId("c"), 7), List.of(new SessionChange.Completed(8))))),
                 new Command.EndReplay("$stream/s/t", new ClientId("c")),
