@@ -56,7 +56,7 @@ public final class SendCalls {
 
     SendCalls(BrokerConnections connections) {
         this.connections = connections;
-        this.tallies = new Tallies(connections.host);
+        this.tallies = new Tallies(connections.host, connections.sends::loopOfCaller);
         this.rightTrials = LogThrottle.everyTenSeconds(connections.host::nanos);
         this.monitor = new SendMonitor(connections.unavailable);
     }

@@ -10,9 +10,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
@@ -27,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a {@link Tally} of each busy light queue, and writes it into some of its entries. An entry that is not counted
- * and a tally that is forgotten only make readers read more. Thread-safe.
+ * and a tally that is forgotten only make readers read more. Any thread may call it. The thread that sends first to a queue
+ * owns its count, so that usually no other thread has to wake up.
  */
 final class Tallies {
 
@@ -48,19 +53,17 @@ final class Tallies {
 
     private final LoadingCache<Key, Counter> counters;
 
-    Tallies(Host host) {
+    /** @param loopOfCaller gives an executor that runs its tasks in the order of the calls */
+    Tallies(Host host, Supplier<Executor> loopOfCaller) {
         counters = CacheBuilder.newBuilder()
                 .ticker(new HostTicker(host))
                 .maximumSize(Runtime.getRuntime().maxMemory() / 64 / BYTES_PER_QUEUE)
                 .expireAfterAccess(Duration.ofMinutes(5))
-                .build(CacheLoader.from(() -> new Counter(host.random())));
+                .build(CacheLoader.from(() -> new Counter(loopOfCaller.get(), host.random())));
     }
 
     /** A broker that was away may have lost counted entries, and have others in their place. */
     private record Key(Broker broker, int absences, long logGeneration, String queue) {}
-
-    /** @param behind see {@link Counter#begin} */
-    private record Entry(Counter counter, long behind, Lifetimes lifetimes) {}
 
     /** @param send stores the message once, with the given properties */
     CompletionStage<SendResponse> count(
@@ -71,11 +74,11 @@ final class Tallies {
         }
         int absences = broker.doubts.absences();
         long generation = broker.logGeneration();
-        List<Entry> entries = new ArrayList<>(byQueue.size());
+        List<Counter.Entry> entries = new ArrayList<>(byQueue.size());
         String tally = null;
         for (Map.Entry<String, Lifetimes> queue : byQueue.entrySet()) {
             Counter counter = counters.getUnchecked(new Key(broker, absences, generation, queue.getKey()));
-            entries.add(new Entry(counter, counter.begin(), queue.getValue()));
+            entries.add(counter.begin(queue.getValue()));
             if (tally == null) {
                 Tally due = counter.takeIfDue(message.body().size() > LARGE_BYTES ? byQueue.size() : ENTRIES_PER_TALLY);
                 tally = due == null ? null : due.encode(queue.getKey());
@@ -88,7 +91,7 @@ final class Tallies {
                     && response.position() >= 0
                     && broker.doubts.absences() == absences;
             long logOffset = counts ? Broker.uncounted(response.position()) : -1;
-            entries.forEach(each -> each.counter.end(each.behind, logOffset, each.lifetimes));
+            entries.forEach(each -> each.end(logOffset));
         });
     }
 
@@ -111,55 +114,86 @@ final class Tallies {
 
     /**
      * The tally of one queue. Answers come in any order, but it counts in that of the log, so that it lacks no entry before
-     * its last one. Guarded by this.
+     * its last one. A send is posted to the owner before it starts, and so before the answer to any later entry.
      */
     private static final class Counter {
 
-        /** How many sends are not answered, by the result of {@link #begin}. */
+        private final Executor owner;
+        private final RandomGenerator random;
+
+        /** The last tally that a sender has taken. */
+        private final AtomicReference<Tally> written;
+
+        // Only the owner changes the following fields.
+        private volatile Tally tally;
+
+        /** How many sends are not answered, by {@link Entry#behind}. */
         private final NavigableMap<Long, Integer> open = new TreeMap<>();
 
         /** Entries by log offset that an open send may precede. They wait for at most its time-out. */
         private final NavigableMap<Long, Lifetimes> waiting = new TreeMap<>();
 
-        private final RandomGenerator random;
-        private Tally tally;
-        private long writtenEntries;
         private long latestLogOffset = -1;
         private int behindLatestExpiry;
 
-        Counter(RandomGenerator random) {
+        Counter(Executor owner, RandomGenerator random) {
+            this.owner = owner;
             this.random = random;
             this.tally = newTally();
+            this.written = new AtomicReference<>(tally);
         }
 
         private Tally newTally() {
             return new Tally(random.nextLong(Long.MAX_VALUE), 0, 0, Lifetimes.NO_MESSAGES);
         }
 
-        synchronized @Nullable Tally takeIfDue(int entriesPerTally) {
-            if (tally.entries() < Math.max(ENTRIES_PER_TALLY, writtenEntries + entriesPerTally)) {
-                return null;
-            }
-            writtenEntries = tally.entries();
-            return tally;
+        @Nullable
+        Tally takeIfDue(int entriesPerTally) {
+            Tally last = Objects.requireNonNull(written.get());
+            Tally now = tally;
+            long writtenEntries = last.id() == now.id() ? last.entries() : 0;
+            boolean isDue = now.entries() >= Math.max(ENTRIES_PER_TALLY, writtenEntries + entriesPerTally);
+            return isDue && written.compareAndSet(last, now) ? now : null;
         }
 
-        /** A send begins. Returns a log offset behind which its entry will be. */
-        synchronized long begin() {
-            open.merge(latestLogOffset, 1, Integer::sum);
-            return latestLogOffset;
+        Entry begin(Lifetimes lifetimes) {
+            Entry entry = new Entry(lifetimes);
+            owner.execute(entry::open);
+            return entry;
         }
 
-        /** @param logOffset -1 if the send may have failed */
-        synchronized void end(long behind, long logOffset, Lifetimes lifetimes) {
-            open.computeIfPresent(behind, (key, sends) -> sends == 1 ? null : sends - 1);
-            if (logOffset > behind) {
-                waiting.put(logOffset, lifetimes);
-                latestLogOffset = Math.max(latestLogOffset, logOffset);
+        /** One send to the queue. */
+        private final class Entry {
+
+            private final Lifetimes lifetimes;
+
+            /** A log offset behind which the entry will be. */
+            private long behind;
+
+            Entry(Lifetimes lifetimes) {
+                this.lifetimes = lifetimes;
             }
-            Map<Long, Lifetimes> complete = open.isEmpty() ? waiting : waiting.headMap(open.firstKey(), true);
-            complete.forEach(this::add);
-            complete.clear();
+
+            private void open() {
+                behind = latestLogOffset;
+                open.merge(behind, 1, Integer::sum);
+            }
+
+            /** @param logOffset -1 if the send may have failed */
+            void end(long logOffset) {
+                owner.execute(() -> close(logOffset));
+            }
+
+            private void close(long logOffset) {
+                open.computeIfPresent(behind, (key, sends) -> sends == 1 ? null : sends - 1);
+                if (logOffset > behind) {
+                    waiting.put(logOffset, lifetimes);
+                    latestLogOffset = Math.max(latestLogOffset, logOffset);
+                }
+                Map<Long, Lifetimes> complete = open.isEmpty() ? waiting : waiting.headMap(open.firstKey(), true);
+                complete.forEach(Counter.this::add);
+                complete.clear();
+            }
         }
 
         private void add(long logOffset, Lifetimes lifetimes) {
@@ -167,12 +201,12 @@ final class Tallies {
                 behindLatestExpiry =
                         lifetimes.othersUntil() < tally.lifetimes().othersUntil() ? behindLatestExpiry + 1 : 0;
             }
+            Tally before = tally;
             if (behindLatestExpiry > MOST_BEHIND_LATEST_EXPIRY) {
-                tally = newTally();
-                writtenEntries = 0;
+                before = newTally();
                 behindLatestExpiry = 0;
             }
-            tally = tally.plus(logOffset, lifetimes);
+            tally = before.plus(logOffset, lifetimes);
         }
     }
 }

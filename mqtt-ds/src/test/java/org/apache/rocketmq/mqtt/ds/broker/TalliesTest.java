@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.apache.rocketmq.common.message.MessageAccessor;
 import org.apache.rocketmq.common.message.MessageClientIDSetter;
 import org.apache.rocketmq.common.message.MessageExt;
@@ -25,7 +26,8 @@ final class TalliesTest {
 
     private static final String QUEUE = "%LMQ%a";
 
-    private final Tallies tallies = new Tallies(Host.system());
+    private Executor owner = Runnable::run;
+    private final Tallies tallies = new Tallies(Host.system(), () -> owner);
     private final Broker broker = Brokers.knownTo(0);
     private final List<Tally> written = new ArrayList<>();
     private long position;
@@ -51,6 +53,25 @@ final class TalliesTest {
 
         assertThat(written).extracting(Tally::entries).containsExactly(18L, 34L);
         assertThat(written).extracting(Tally::lastLogOffset).containsExactly(17L, 33L);
+    }
+
+    @Test
+    void anOwnerThatIsBehindMissesNoEarlierEntry() {
+        List<Runnable> posted = new ArrayList<>();
+        owner = posted::add;
+        CompletableFuture<SendResponse> late = send(0, 0);
+        position++;
+        store(0, 0, 17);
+        posted.forEach(Runnable::run);
+        posted.clear();
+        store(0, 0, 1);
+        assertThat(written).isEmpty();
+
+        late.complete(new SendResponse(SendResult.STORED, 0, ""));
+        posted.forEach(Runnable::run);
+        store(0, 0, 1);
+
+        assertThat(written).extracting(Tally::entries).containsExactly(19L);
     }
 
     @Test

@@ -6,9 +6,11 @@ import io.netty.channel.EventLoopGroup;
 import java.net.SocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -127,10 +129,20 @@ public final class AsyncRemotingClient implements AutoCloseable {
     public void execute(Runnable task) {
         if (shared.thread().inEventLoop()) {
             task.run();
-            return;
+        } else {
+            post(shared.thread(), task);
         }
+    }
+
+    /** Runs tasks in the order of the calls, on the event loop that asks for it, or else on the main thread. */
+    public Executor loopOfCaller() {
+        EventLoop loop = Objects.requireNonNullElse(shared.loops().current(), shared.thread());
+        return task -> post(loop, task);
+    }
+
+    private static void post(EventLoop loop, Runnable task) {
         try {
-            shared.thread().execute(task);
+            loop.execute(task);
         } catch (RejectedExecutionException e) {
             LOG.debug("the client is closed, a task is not run", e);
         }
