@@ -64,6 +64,7 @@ public final class Broker {
     volatile boolean isRocketMq; // it has told its version; the broker in memory has none, and no consume queues
     volatile boolean mayUseDLedger = true; // until its configuration is known
     volatile boolean hasQueuesInRocksDb;
+    volatile boolean hasDuplication;
     volatile @Nullable GatewayException denial;
     volatile @Nullable Long unansweredSendNanos; // when the latest send failed that the master may still store
     volatile boolean rebuildsQueues; // as the last QueueRebuildCheck found
@@ -284,6 +285,11 @@ public final class Broker {
     /** With RocksDB, the queues get a group of messages one after another, not in the order of the log. */
     public boolean fillsQueuesInOrder() {
         return !hasQueuesInRocksDb;
+    }
+
+    /** With {@code duplicationEnable}, the master indexes only what a plug-in has confirmed, and does not report how much. */
+    public boolean indexesAfterPlugIn() {
+        return hasDuplication;
     }
 
     /** Whether the master needs a file for each light queue. It drops the entries of one that it cannot open. */

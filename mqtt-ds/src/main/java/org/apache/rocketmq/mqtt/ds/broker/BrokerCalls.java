@@ -41,6 +41,7 @@ public final class BrokerCalls {
     private final KeyIndex keys;
     private final ReplyCalls replies;
     private final SendCalls sends;
+    private final Markers markers;
     final SharedPulls sharedPulls = new SharedPulls();
     final CapabilityPoller capabilities;
     final QueueRebuildCheck rebuilds;
@@ -54,7 +55,12 @@ public final class BrokerCalls {
         this.replies = new ReplyCalls(connections);
         this.sends = new SendCalls(connections);
         this.capabilities = new CapabilityPoller(new BrokerFactsCalls(connections.pulls));
-        this.rebuilds = new QueueRebuildCheck(connections);
+        this.markers = new Markers(connections);
+        this.rebuilds = new QueueRebuildCheck(connections, markers);
+    }
+
+    public Markers markers() {
+        return markers;
     }
 
     public Host host() {

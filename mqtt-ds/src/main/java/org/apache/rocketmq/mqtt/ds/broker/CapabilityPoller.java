@@ -86,6 +86,7 @@ final class CapabilityPoller {
                 broker.isRocketMq = facts.release().isPresent();
                 broker.lightQueues.setBudget(LightQueueBudget.of(facts));
                 broker.hasQueuesInRocksDb = now.hasLightQueues() && !facts.keepsLightQueuesInFiles();
+                broker.hasDuplication = facts.isOn("duplicationEnable");
                 logChanges(master, broker.capabilities.update(before -> now), now);
             } else {
                 LOG.warn("broker={} does not report its capabilities: {}", broker, fault.toString());

@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.ds.broker;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -11,7 +10,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
-import org.apache.rocketmq.mqtt.ds.broker.SendResult.IsStored;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.EncodedMessages;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.RequestHeaders;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
@@ -23,17 +21,13 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds out whether a master with queues in RocksDB has rebuilt them since its start. Until then its queues end too
  * early, and a new message gets the offset of a stored one. No figure shows that: {@code dispatchBehindBytes} does not
- * count the buffer of RocketMQ's {@code RocksGroupCommitService}. So this class stores a marker in a light queue of its
- * own. The buffer keeps its order, so all queues are complete when the marker can be read. One check of a broker runs
+ * count the buffer of RocketMQ's {@code RocksGroupCommitService}. So this class stores a {@linkplain Markers
+ * marker}. The buffer keeps its order, so all queues are complete when the marker can be read. One check of a broker runs
  * at a time.
  */
 final class QueueRebuildCheck {
 
-    /** Also the topic of the markers, since they would do the same harm in any other. */
-    static final String QUEUE = "%LMQ%mqtt-gateway-rebuild";
-
     private static final Logger LOG = LoggerFactory.getLogger(QueueRebuildCheck.class);
-    private static final byte[] BODY = {0};
     private static final long HOLD_MILLIS = 1_000;
     private static final int MOST_READ = 32;
 
@@ -41,6 +35,7 @@ final class QueueRebuildCheck {
     private static final int MOST_REFUSALS = 16;
 
     private final BrokerConnections connections;
+    private final Markers markers;
     private final Map<Broker, Run> runs = new ConcurrentHashMap<>();
 
     /** One process of a master. */
@@ -56,8 +51,9 @@ final class QueueRebuildCheck {
         }
     }
 
-    QueueRebuildCheck(BrokerConnections connections) {
+    QueueRebuildCheck(BrokerConnections connections, Markers markers) {
         this.connections = connections;
+        this.markers = markers;
     }
 
     /** Fails with RETRY while the queues may be incomplete. Asks nothing if they were complete since this start. */
@@ -84,27 +80,17 @@ final class QueueRebuildCheck {
 
     /** Each check stores another one: RocketMQ can replace a marker by an older one that it indexes with it. */
     private CompletionStage<Boolean> storeMarker(Broker broker, Run run) {
-        Map<String, String> properties = RequestHeaders.trialProperties(connections.keys.next());
-        return connections
-                .sends
-                .call(
-                        broker.address(),
-                        RequestCode.SEND_MESSAGE_V2,
-                        RequestHeaders.send(QUEUE, 0, 1, properties, connections.host.millis()),
-                        BODY,
-                        BrokerCalls.HELD_PULL_GRACE_MILLIS) // a master may wait five seconds for its slaves
-                .thenCompose(response -> {
-                    if (SendResult.of(response.getCode(), response.getRemark()).stored() != IsStored.YES) {
-                        return CompletableFuture.completedStage(givesUp(broker, run, response));
-                    }
-                    long offset = Long.parseLong(response.getExtFields().get("queueOffset"));
-                    if (run.firstMarker < 0) {
-                        run.firstMarker = SendCalls.commitLogOffsetOf(
-                                Objects.requireNonNull(response.getExtFields().get("msgId")));
-                        run.readFrom = offset;
-                    }
-                    return readMarkers(broker, run, offset);
-                });
+        return markers.store(broker.address()).thenCompose(response -> {
+            if (!Markers.isStored(response)) {
+                return CompletableFuture.completedStage(givesUp(broker, run, response));
+            }
+            long offset = Markers.queueOffsetOf(response);
+            if (run.firstMarker < 0) {
+                run.firstMarker = Markers.commitLogOffsetOf(response);
+                run.readFrom = offset;
+            }
+            return readMarkers(broker, run, offset);
+        });
     }
 
     private CompletionStage<Boolean> readMarkers(Broker broker, Run run, long latestOffset) {
@@ -113,14 +99,14 @@ final class QueueRebuildCheck {
                 .call(
                         broker.address(),
                         RequestCode.PULL_MESSAGE,
-                        RequestHeaders.pull(QUEUE, 0, run.readFrom, MOST_READ, HOLD_MILLIS),
+                        RequestHeaders.pull(Markers.QUEUE, 0, run.readFrom, MOST_READ, HOLD_MILLIS),
                         null,
                         HOLD_MILLIS + BrokerCalls.HELD_PULL_GRACE_MILLIS)
                 .thenApply(response -> switch (response.getCode()) {
                     case ResponseCode.SUCCESS -> {
-                        List<MessageExt> markers = EncodedMessages.in(response.getBody());
-                        run.readFrom = Math.min(run.readFrom + markers.size(), latestOffset + 1);
-                        yield markers.stream().anyMatch(marker -> marker.getCommitLogOffset() >= run.firstMarker);
+                        List<MessageExt> read = EncodedMessages.in(response.getBody());
+                        run.readFrom = Math.min(run.readFrom + read.size(), latestOffset + 1);
+                        yield read.stream().anyMatch(marker -> marker.getCommitLogOffset() >= run.firstMarker);
                     }
                     case ResponseCode.PULL_NOT_FOUND,
                             ResponseCode.PULL_RETRY_IMMEDIATELY,
@@ -137,7 +123,7 @@ final class QueueRebuildCheck {
         LOG.warn(
                 "broker={} is used without a check that its queues are complete, since it refuses {}: code {}, {}",
                 broker,
-                QUEUE,
+                Markers.QUEUE,
                 refusal.getCode(),
                 refusal.getRemark());
         return true;

@@ -176,7 +176,7 @@ public enum Requirement {
         }
         // Messages that replicas have not confirmed are not in the index, and the broker does not report how many.
         if (facts.isOn("duplicationEnable")) {
-            String meaning = "QoS 2 messages and wills that are sent again may be stored twice";
+            String meaning = "repeated QoS 2 messages and wills wait until the broker has stored and indexed a marker";
             return advice(facts, "duplicationEnable", "true", "other brokers for the topics of devices", meaning);
         }
         // Without index files the key index is only in RocksDB, which is written later than the queues.

@@ -8,27 +8,31 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
-import org.apache.rocketmq.mqtt.ds.broker.BrokerAdmin;
+import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerProgress;
 
 /**
  * With {@code allAckInSyncStateSet}, a master indexes a message only when its slaves have it, and reports how far the
- * index is behind that offset instead of the end of the log. This class asks for the offset. Callers share the request
+ * index is behind that offset instead of the end of the log. So does one with {@code duplicationEnable}. This class asks
+ * for the offset, or finds an earlier one with a marker. Callers share the request
  * that is open: an early answer only makes them wait longer. Any thread; one loop owns the requests.
  */
 final class ConfirmedEnds {
 
     private final Executor owner;
-    private final BrokerAdmin admin;
+    private final BrokerCalls calls;
     private final Map<Broker, CompletableFuture<Long>> requests = new HashMap<>();
 
-    ConfirmedEnds(BrokerAdmin admin, Executor owner) {
+    ConfirmedEnds(BrokerCalls calls, Executor owner) {
         this.owner = owner;
-        this.admin = admin;
+        this.calls = calls;
     }
 
     /** The commit-log offset up to which the broker may index messages, or an earlier one. */
     CompletionStage<Long> ask(Broker broker) {
+        if (broker.indexesAfterPlugIn() && broker.capabilities().hasLightQueues()) {
+            return calls.markers().storeAndRead(broker);
+        }
         return broker.capabilities().indexesAfterSlaves()
                 ? Stages.start(() -> request(broker), owner)
                 : CompletableFuture.completedStage(Long.MAX_VALUE);
@@ -38,7 +42,7 @@ final class ConfirmedEnds {
         return requests.compute(
                 broker,
                 (same, last) -> last == null || last.isDone()
-                        ? admin.confirmedEnd(broker).toCompletableFuture()
+                        ? calls.admin().confirmedEnd(broker).toCompletableFuture()
                         : last);
     }
 

@@ -77,7 +77,7 @@ final class DuplicateCheck {
         Executor owner = new SendLoop(calls.sends().loop());
         this.calls = calls;
         this.refresh = refresh;
-        this.confirmedEnds = new ConfirmedEnds(calls.admin(), owner);
+        this.confirmedEnds = new ConfirmedEnds(calls, owner);
         this.scheduler = scheduler;
         this.scanner = new KeyScanner(calls::pullFromMaster, owner);
         this.unindexed = new UnindexedKeys(calls::pullFromMaster, scanner, owner);

@@ -61,7 +61,7 @@ final class QueueRebuildCheckTest {
     private RemotingCommand store(RemotingCommand request) {
         String topic = Objects.requireNonNull(request.getExtFields().get("b"));
         topics.add(topic);
-        if (refusesMarkers && topic.equals(QueueRebuildCheck.QUEUE)) {
+        if (refusesMarkers && topic.equals(Markers.QUEUE)) {
             return ScriptedServer.code(ResponseCode.NO_PERMISSION, "sending message is forbidden");
         }
         return ScriptedServer.withFields(
@@ -117,7 +117,7 @@ final class QueueRebuildCheckTest {
             CompletionStage<Void> unused = cluster.commitLogs().refreshMark(broker);
             return topics.size() > 1 && !broker.takesMessages();
         });
-        assertThat(topics).containsOnly(QueueRebuildCheck.QUEUE);
+        assertThat(topics).containsOnly(Markers.QUEUE);
         assertThat(broker.problems()).singleElement().asString().contains("rebuilds its queues");
 
         server.showsMarkerAt(LOG_END);
@@ -135,7 +135,7 @@ final class QueueRebuildCheckTest {
 
         eventually(() -> sends(broker));
 
-        assertThat(topics).containsExactly(QueueRebuildCheck.QUEUE, TOPIC, TOPIC);
+        assertThat(topics).containsExactly(Markers.QUEUE, TOPIC, TOPIC);
     }
 
     @Test

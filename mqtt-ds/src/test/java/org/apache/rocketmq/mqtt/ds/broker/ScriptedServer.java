@@ -336,11 +336,11 @@ public final class ScriptedServer implements AutoCloseable {
     }
 
     /** As a broker with RocksDB: the latest marker that can be read is there. Other queues are answered as before. */
-    ScriptedServer showsMarkerAt(long commitLogOffset) {
+    public ScriptedServer showsMarkerAt(long commitLogOffset) {
         Function<RemotingCommand, @Nullable RemotingCommand> others =
                 answers.getOrDefault(RequestCode.PULL_MESSAGE, request -> null);
         return answers(RequestCode.PULL_MESSAGE, request -> {
-            if (!QueueRebuildCheck.QUEUE.equals(request.getExtFields().get("topic"))) {
+            if (!Markers.QUEUE.equals(request.getExtFields().get("topic"))) {
                 return others.apply(request);
             }
             RemotingCommand response = code(ResponseCode.SUCCESS, "");

@@ -153,6 +153,26 @@ final class DuplicateCheckTest {
     }
 
     @Test
+    void findsAMessageThatAPlugInConfirmsLate() throws Exception {
+        AtomicInteger markerPulls = new AtomicInteger();
+        server.reports(
+                        Map.of("commitLogMaxOffset", "1000", "bootTimestamp", "1", "brokerVersionDesc", "V5_2_0"),
+                        "duplicationEnable=true\nmessageIndexEnable=false\nenableLmq=true\nenableMultiDispatch=true")
+                .hasEmptyQueues()
+                .storesAt(1000);
+        Broker broker = start();
+        server.answers(RequestCode.PULL_MESSAGE, request -> {
+            if (markerPulls.incrementAndGet() == 3) {
+                server.hasOneMessage("key", 7, 8).showsMarkerAt(1000);
+            }
+            return ScriptedServer.code(ResponseCode.PULL_NOT_FOUND, "");
+        });
+
+        assertThat(check(broker, List.of(new QueueAddress(broker, "parent", 0))))
+                .isPresent();
+    }
+
+    @Test
     void doesNotAskRocketMq5ForItsRuntimeInfo() throws Exception {
         Broker broker = brokerOfVersion5();
         server.hasLog(200, "a", "b", "c").indexes("a", 400);

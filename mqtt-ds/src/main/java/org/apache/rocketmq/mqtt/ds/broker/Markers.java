@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.broker;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.common.internal.Backoff;
+import org.apache.rocketmq.mqtt.common.internal.Retry;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.ds.broker.SendResult.IsStored;
+import org.apache.rocketmq.mqtt.ds.broker.log.SharedRequest;
+import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;
+import org.apache.rocketmq.mqtt.ds.broker.remoting.EncodedMessages;
+import org.apache.rocketmq.mqtt.ds.broker.remoting.RequestHeaders;
+import org.apache.rocketmq.remoting.protocol.RemotingCommand;
+import org.apache.rocketmq.remoting.protocol.RequestCode;
+
+/**
+ * Finds out how far a master has indexed its log where no request tells that. It stores one byte, a marker, in a light
+ * queue of its own, and reads it. Any thread; the owner of the log checks has the state, one entry for each broker.
+ */
+public final class Markers {
+
+    /** Also the topic of the markers: during a {@linkplain QueueRebuildCheck rebuild} they would harm any other. */
+    static final String QUEUE = "%LMQ%mqtt-gateway-rebuild";
+
+    private static final byte[] BODY = {0};
+
+    /** The pull is not held, because a broker can miss the message that it indexes while it begins to hold one. */
+    private static final Backoff PAUSES = new Backoff(2, 100);
+
+    private final BrokerConnections connections;
+    private final Map<Broker, OfBroker> brokers = new HashMap<>();
+
+    Markers(BrokerConnections connections) {
+        this.connections = connections;
+    }
+
+    /**
+     * The commit-log offset of a marker that was stored after this call, and can be read. Callers share markers. Fails with
+     * RETRY if the master refuses it, or does not show it in time.
+     */
+    public CompletionStage<Long> storeAndRead(Broker broker) {
+        return Stages.start(() -> brokers.computeIfAbsent(broker, OfBroker::new).next(), connections.owner);
+    }
+
+    CompletionStage<RemotingCommand> store(String master) {
+        Map<String, String> properties = RequestHeaders.trialProperties(connections.keys.next());
+        return connections.sends.call(
+                master,
+                RequestCode.SEND_MESSAGE_V2,
+                RequestHeaders.send(QUEUE, 0, 1, properties, connections.host.millis()),
+                BODY,
+                BrokerCalls.HELD_PULL_GRACE_MILLIS); // a master may wait five seconds for its slaves
+    }
+
+    static boolean isStored(RemotingCommand response) {
+        return SendResult.of(response.getCode(), response.getRemark()).stored() == IsStored.YES;
+    }
+
+    static long queueOffsetOf(RemotingCommand stored) {
+        return Long.parseLong(stored.getExtFields().get("queueOffset"));
+    }
+
+    static long commitLogOffsetOf(RemotingCommand stored) {
+        return SendCalls.commitLogOffsetOf(
+                Objects.requireNonNull(stored.getExtFields().get("msgId")));
+    }
+
+    private CompletionStage<Long> storeAndReadAt(String master) {
+        return store(master).thenCompose(stored -> {
+            if (!isStored(stored)) {
+                throw new GatewayException(Category.RETRY, master + " refuses a marker: " + stored.getRemark());
+            }
+            long deadline =
+                    connections.host.nanos() + TimeUnit.MILLISECONDS.toNanos(AsyncRemotingClient.TIMEOUT_MILLIS);
+            return Retry.on(connections.pulls.loop(), PAUSES)
+                    .until(deadline, connections.host::nanos)
+                    .run(failures -> read(master, queueOffsetOf(stored), commitLogOffsetOf(stored)));
+        });
+    }
+
+    private CompletionStage<Long> read(String master, long queueOffset, long commitLogOffset) {
+        return connections
+                .pulls
+                .call(
+                        master,
+                        RequestCode.PULL_MESSAGE,
+                        RequestHeaders.pull(QUEUE, 0, queueOffset, 1, 0),
+                        null,
+                        AsyncRemotingClient.TIMEOUT_MILLIS)
+                .thenApply(response -> {
+                    if (!AsyncRemotingClient.isSuccess(response)
+                            || EncodedMessages.in(response.getBody()).stream()
+                                    .noneMatch(marker -> marker.getCommitLogOffset() == commitLogOffset)) {
+                        throw new GatewayException(Category.RETRY, master + " has not indexed a marker");
+                    }
+                    return commitLogOffset;
+                });
+    }
+
+    private final class OfBroker {
+
+        private final Broker broker;
+        private final SharedRequest request = new SharedRequest(this::run);
+        private CompletionStage<Long> last = new CompletableFuture<>();
+
+        OfBroker(Broker broker) {
+            this.broker = broker;
+        }
+
+        CompletionStage<Long> next() {
+            return request.send().thenCompose(done -> last);
+        }
+
+        private CompletionStage<Void> run() {
+            last = Stages.start(() -> storeAndReadAt(broker.address()), Runnable::run);
+            return last.handleAsync((offset, fault) -> null, connections.owner);
+        }
+    }
+}
