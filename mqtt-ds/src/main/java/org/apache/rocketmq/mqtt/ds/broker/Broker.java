@@ -35,9 +35,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Broker {
 
-    /** Far longer than a broker takes to show one group of messages: see {@link #fillsQueuesInOrder}. */
-    public static final long INDEX_GROUP_MILLIS = 100;
-
     /** Greater than all log positions. */
     public static final long NOWHERE = Long.MAX_VALUE;
 

@@ -301,18 +301,14 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
     }
 
     /**
-     * Completes when all queues have the messages before those that the broker has shown so far. With RocksDB this is
-     * an assumption about time, because no request shows that a group is complete: {@code dispatchBehindBytes} counts an
-     * entry when it enters a buffer, and brokers ignore the field {@code committed} of a request for the end of a queue.
+     * Completes when all queues have the messages before those that the broker has shown so far. With RocksDB, it shows a
+     * group of entries in one queue after another, in the order of a hash map, and no request tells when it is done. But it
+     * begins the next group only then, and a marker that is stored now is in a later one.
      */
-    private CompletionStage<Void> settled(Broker broker) {
-        CompletableFuture<Void> settled = new CompletableFuture<>();
-        if (broker.fillsQueuesInOrder()) {
-            settled.complete(null);
-        } else {
-            context.scheduler().after(Broker.INDEX_GROUP_MILLIS, () -> settled.complete(null));
-        }
-        return settled;
+    private CompletionStage<?> settled(Broker broker) {
+        return broker.fillsQueuesInOrder()
+                ? CompletableFuture.completedStage(null)
+                : cluster.calls().markers().storeAndRead(broker);
     }
 
     private CompletionStage<Void> feedReaches(Broker broker, long position) {

@@ -27,7 +27,8 @@ final class MergedScan {
     /** Messages in a queue that one step reads. */
     private static final int NEAR = 256;
 
-    private static final long SETTLE_NANOS = TimeUnit.MILLISECONDS.toNanos(Broker.INDEX_GROUP_MILLIS);
+    /** Far longer than a broker takes to show one group of messages: see {@link Broker#fillsQueuesInOrder}. */
+    private static final long SETTLE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final ReplayContext context;
     private final TopicHistory history;
