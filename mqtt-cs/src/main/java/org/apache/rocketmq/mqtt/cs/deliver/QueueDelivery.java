@@ -57,7 +57,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         SKIPPED,
         /** The rules deny the message. It counts as work, because a whole fleet may pass it. */
         WITHHELD,
-        /** The message waits for its retry delay, or for those that are {@link RecordedAhead}. */
+        /** The message waits for its retry delay, for those that are {@link RecordedAhead}, or for the end of its subscription. */
         DELAYED,
         WINDOW_FULL
     }
@@ -151,7 +151,9 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
 
     @Override
     public void onMoved() {
-        context.writer.progressed(this);
+        if (!subscription.isEnding) {
+            context.writer.progressed(this);
+        }
     }
 
     /** See {@link Cursor#nextPosition}. */
@@ -261,6 +263,9 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             omit(source, next, omission);
             return omission == Omission.DENIED ? Result.WITHHELD : Result.SKIPPED;
         }
+        if (subscription.isEnding && qos == Qos.EXACTLY_ONCE) {
+            return Result.DELAYED; // it would be recorded after the end, and follow the UNSUBACK
+        }
         if (isRetry(next) && copies().mustWait(next, subscription.mayBeOfAbsence(next, broker))) {
             return Result.DELAYED;
         }
@@ -287,7 +292,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             other.deliveredLive(next.message());
             QueueDelivery overlap = other.at(broker);
             overlap.sentAlready(next.commitLogOffset());
-            context.writer.progressed(overlap);
+            overlap.onMoved();
         }
         send(next, qos, subscription.optionsWith(others), mustWait);
         return Result.SENT;
@@ -297,13 +302,13 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     void skip(StoredMessage next) {
         Objects.requireNonNull(cursor).advance(next);
         subscription.passed(next.message());
-        context.writer.progressed(this);
+        onMoved();
     }
 
     private void send(StoredMessage stored, Qos qos, List<SubscriptionOptions> options, boolean mustWait) {
         Delivery.Queued source = new Delivery.Queued(queue(), broker, stored.offset(), stored.commitLogOffset());
         int packetId = window.add(qos, source);
-        context.writer.progressed(this);
+        onMoved();
         OutgoingMessage message = new OutgoingMessage(
                 stored.message(),
                 qos,
@@ -327,7 +332,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         if (!unwanted.isEmpty()) {
             context.meters.acknowledgedCopies.add(unwanted.size());
             unwanted.forEach(this::sentAlready);
-            context.writer.progressed(this);
+            onMoved();
             StoredMessage unused = peek(); // moves the position behind those that are next
             onReady();
         }
@@ -364,7 +369,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             skipper.dropped();
         }
         if (why != Omission.STORED_WHILE_AWAY && why != Omission.AWAY_AT_QOS_0) {
-            context.writer.progressed(this);
+            onMoved();
         }
     }
 

@@ -62,6 +62,9 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
     /** Whether the route of a resumed subscription is missing, so that other gateways do not announce its messages. */
     private boolean lacksRoute;
 
+    /** Its end is being stored, so its position must not be stored again. */
+    boolean isEnding;
+
     private boolean closed;
 
     /** The subscription is new: live messages wait until the retained messages are read. */

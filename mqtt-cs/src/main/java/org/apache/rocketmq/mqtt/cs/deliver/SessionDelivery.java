@@ -125,6 +125,14 @@ public final class SessionDelivery {
         }
     }
 
+    /** A subscription delivers until {@link #unsubscribe}, but stores nothing further and sends no retained messages. */
+    public void beginEnd(QueueSubscription subscription) {
+        subscription.isEnding = true;
+        if (retained != null) {
+            retained.stop(subscription);
+        }
+    }
+
     /** Ends a subscription. Its messages in flight stay in flight [MQTT-3.10.4-3]. */
     public void unsubscribe(QueueSubscription subscription) {
         if (subscriptions.remove(subscription)) {

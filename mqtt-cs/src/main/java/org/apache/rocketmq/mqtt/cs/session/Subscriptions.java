@@ -35,6 +35,9 @@ final class Subscriptions {
     private final SubscriptionContext context;
     private final Map<TopicFilter, SubscriptionState> subscriptions = new HashMap<>(0);
 
+    /** They deliver until their end is stored: see {@link #unsubscribe(List)}. {@link UnsubscribeFlow} limits them. */
+    private Map<TopicFilter, SubscriptionState> ending = Map.of();
+
     /** Length of all filters. */
     private long characters;
 
@@ -71,6 +74,7 @@ final class Subscriptions {
 
     /** @param offset for a replay */
     SubscriptionState add(Subscription requested, @Nullable String offset) {
+        finishEnd(ending.get(requested.filter()));
         SubscriptionState subscription = new SubscriptionState(requested);
         ReplayFilter replay = ReplayFilter.of(requested.filter());
         subscription.replayFrom = replay == null ? null : replay.start(offset);
@@ -108,6 +112,7 @@ final class Subscriptions {
 
     /** Restricts subscriptions to the present rules. Ends those that they forbid, unless the session is being parked. */
     void withdrawForbidden(BooleanSupplier isParking) {
+        ending.values().forEach(this::restrict);
         Slices.forEach(
                 context.owner(),
                 List.copyOf(subscriptions.values()).iterator(),
@@ -147,7 +152,10 @@ final class Subscriptions {
 
     void withdraw(SubscriptionState subscription) {
         subscription.withdrawn = true;
-        unsubscribe(subscription);
+        if (remove(subscription)) {
+            end(subscription);
+            storeEnd(subscription.filter);
+        }
         decideAll(subscription, UNSPECIFIED_ERROR);
     }
 
@@ -217,7 +225,12 @@ final class Subscriptions {
         }
     }
 
-    /** @return reason codes for the UNSUBACK, one for each filter */
+    /**
+     * A stored subscription delivers until its end is stored. If that write is lost, the next connection has it again, and
+     * its messages would follow later ones of other filters.
+     *
+     * @return reason codes for the UNSUBACK, one for each filter
+     */
     List<Integer> unsubscribe(List<TopicFilter> filters) {
         List<Integer> codes = new ArrayList<>(filters.size());
         for (TopicFilter filter : filters) {
@@ -233,9 +246,26 @@ final class Subscriptions {
     }
 
     private void unsubscribe(SubscriptionState subscription) {
-        if (remove(subscription)) {
+        remove(subscription);
+        if (context.writer().isStored()
+                && subscription.delivery != null
+                && subscription.isStored()
+                && subscription.waiting.isEmpty()) {
+            context.delivery().beginEnd(subscription.delivery);
+            storeEnd(subscription.filter);
+            ending = ending.isEmpty() ? new HashMap<>() : ending;
+            ending.put(subscription.filter, subscription);
+            context.writer().flush(() -> finishEnd(subscription));
+        } else {
             end(subscription);
             storeEnd(subscription.filter);
+        }
+    }
+
+    private void finishEnd(@Nullable SubscriptionState subscription) {
+        if (subscription != null && !subscription.ended) {
+            ending.remove(subscription.filter);
+            end(subscription);
         }
     }
 
@@ -275,9 +305,11 @@ final class Subscriptions {
     }
 
     void close() {
-        List<SubscriptionState> all = List.copyOf(subscriptions.values());
+        List<SubscriptionState> all = new ArrayList<>(subscriptions.values());
+        all.addAll(ending.values());
         all.forEach(each -> each.ended = true);
         subscriptions.clear();
+        ending = Map.of();
         countMemory();
         Slices.forEach(context.owner(), all.iterator(), this::end, () -> {});
     }

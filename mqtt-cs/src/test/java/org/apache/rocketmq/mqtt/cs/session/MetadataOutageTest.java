@@ -289,6 +289,29 @@ final class MetadataOutageTest {
         assertThat(client.received()).containsExactly("SUBACK 2 [0]");
     }
 
+    /** If the write is lost, the next connection has both filters, and must not get the first message last. */
+    @Test
+    void aSubscriptionDeliversUntilItsEndIsStored() {
+        TestClient client = persistent("c");
+        assertThat(client.received()).containsExactly("CONNACK 0");
+        client.subscribe("a", 2);
+        client.subscribe("b", 1);
+        TestClient publisher = gateway.connect("p");
+        fakes.writes.shut();
+        client.send(unsubscribe(3, "a"));
+
+        publisher.send(publish("a", "m1", 1, 1), publish("b", "m2", 1, 2), publish("a", "m3", 2, 3));
+        assertThat(client.received()).containsExactly("PUBLISH q1 id=1 a m1", "PUBLISH q1 id=2 b m2");
+
+        fakes.writes.open();
+        publisher.send(publish("a", "m4", 1, 4), publish("b", "m5", 1, 5));
+        gateway.pass(PATIENCE);
+        assertThat(client.received()).containsExactly("UNSUBACK 3", "PUBLISH q1 id=3 b m5");
+        assertThat(fakes.metadata.state(new ClientId("c")).positions())
+                .containsKey(fakes.store.queueOf(new TopicFilter("b")))
+                .doesNotContainKey(fakes.store.queueOf(new TopicFilter("a")));
+    }
+
     @Test
     void closesIfAnUnsubscribeIsNotStoredInTimeAndStoresItLater() {
         TestClient client = persistent("c");
