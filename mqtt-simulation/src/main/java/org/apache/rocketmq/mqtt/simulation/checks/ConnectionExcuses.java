@@ -10,6 +10,7 @@ import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
@@ -58,7 +59,18 @@ record ConnectionExcuses(History history, Limits limits, Disturbances faults, Ca
                 .or(() -> Excuse.NO_METADATA.when(
                         !withMetadata.isEmpty() && faults.hit(connection.gateway, sent, to, META_CUT)))
                 .or(() -> earlierAttemptOpen(connection, sent, to))
-                .or(() -> newGroupWaits(connection, sent, to));
+                .or(() -> newGroupWaits(connection, sent, to))
+                .or(() -> withMetadata.stream().anyMatch(each -> each.packet.startsWith("queue."))
+                        ? holderWaits(connection, sent, to)
+                        : Optional.empty());
+    }
+
+    /** The holder of an AMQP queue answers its requests (docs/adr/030), and asks RocketMQ for counts and start points. */
+    private Optional<Excuse> holderWaits(Connection connection, long sent, long to) {
+        return Objects.requireNonNull(connection.session).subscriptions.stream()
+                .flatMap(each -> history.holdersOf(each.filter.split("/", 3)[1], sent, to).stream())
+                .flatMap(holder -> causes.brokerAway(holder, sent, to).stream())
+                .findFirst();
     }
 
     /** The gateway of another member may read a group (docs/adr/018), and it asks RocketMQ where a new one starts. */

@@ -24,8 +24,11 @@ public final class History {
     /** When the faults and the steps were over. */
     public long calm = NEVER;
 
+    private final List<QueueClaim> queueClaims = new ArrayList<>();
     private final LongSupplier clock;
     private long last;
+
+    private record QueueClaim(String queue, int gateway, long at) {}
 
     public History(LongSupplier clock) {
         this.clock = clock;
@@ -115,6 +118,24 @@ public final class History {
             message.lastEntryDestroyed = now();
             message.entryWasElsewhere |= isElsewhere;
         });
+    }
+
+    public void queueClaimed(String queue, String node) {
+        queueClaims.add(new QueueClaim(queue, Integer.parseInt(node.substring("gateway-".length())), now()));
+    }
+
+    /** The gateways that have held an AMQP queue in a time. */
+    public List<Integer> holdersOf(String queue, long from, long to) {
+        List<Integer> holders = new ArrayList<>();
+        for (QueueClaim claim : queueClaims) {
+            if (claim.queue.equals(queue) && claim.at <= to) {
+                if (claim.at <= from) {
+                    holders.clear();
+                }
+                holders.add(claim.gateway);
+            }
+        }
+        return holders;
     }
 
     /** A gateway has taken the latest connection of a client over from another one. */

@@ -141,6 +141,17 @@ public final class MetaGroup {
         }));
     }
 
+    /** Reports the name of each AMQP queue that a gateway claims, and that gateway. */
+    public void onQueueClaim(BiConsumer<String, String> listener) {
+        String prefix = "$share//queue/";
+        checks.onCommit((entry, reply) -> entry.commands().forEach(command -> {
+            if (command instanceof Command.ClaimSession claim
+                    && claim.client().value().startsWith(prefix)) {
+                listener.accept(claim.client().value().substring(prefix.length()), claim.node());
+            }
+        }));
+    }
+
     /** Tells each entry once, when the first member has applied it. */
     public void onCommit(BiConsumer<Entry, Reply> listener) {
         checks.onCommit(listener);

@@ -166,6 +166,7 @@ public final class Run {
         rocketMq.onLost((message, isLost) -> history.lost(message.topic(), message.body(), isLost));
         cluster.metadata().onLeaseEnd(history.leaseEnds::add);
         cluster.metadata().onMove(history::moved);
+        cluster.metadata().onQueueClaim(history::queueClaimed);
         return clients;
     }
 

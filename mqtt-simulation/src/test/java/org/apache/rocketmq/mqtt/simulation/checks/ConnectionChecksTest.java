@@ -51,6 +51,24 @@ class ConnectionChecksTest {
     }
 
     @Test
+    void letsAQueueWaitOnlyForTheBrokerLinkOfItsHolder() {
+        Connection client = story.subscriber(Profile.Protocol.AMQP, "$share/q/a/+", 1);
+        story.fault(Disturbance.Kind.BROKER_FAILED, 0, 30);
+        story.history.queueClaimed("q", "gateway-0");
+        declareSlowly(client);
+        assertThat(story.findings()).isEmpty();
+        story.history.queueClaimed("q", "gateway-2");
+        declareSlowly(client);
+        assertThat(story.findings()).containsExactly("answer-late");
+    }
+
+    private void declareSlowly(Connection client) {
+        Request declare = client.ask("queue.declare", true, story.history.now());
+        story.pass(4);
+        declare.answer(story.history.now());
+    }
+
+    @Test
     void findsASecondConnection() {
         Connection client = story.subscriber("a/+", 1);
         story.reconnect(client, End.REPLACED, 0);
