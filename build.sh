@@ -82,6 +82,8 @@ build() {
     # The mark has the time of the start, so that a file that is edited during the build counts as changed.
     rm -f "$QUICK/built"
     : >"$QUICK/started"
+    # This build ends before the optimizing compiler pays off.
+    export MAVEN_OPTS="-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}"
     { mvn -B -Dstyle.color=never -Dquick="$PART" -pl "$MODULE" -am package 2>&1 </dev/null && mv "$QUICK/started" "$QUICK/built"; } |
         tee "$QUICK/build.log" | show_progress
     if [ ! -f "$QUICK/built" ]; then

@@ -46,7 +46,6 @@
     <jdk.test.flags/>
     <os.test.flags/>
     <jdk.lint/>
-    <error-prone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-(test-)?sources/.* -Xep:MissingSummary:OFF -Xep:AddressSelection:OFF</error-prone>
 
     <!-- Prove every bump by a real resolve, classifiers included: a listed version is not always one that can be fetched. -->
     <netty.version>4.2.18.Final</netty.version>
@@ -85,8 +84,6 @@
     <awaitility.version>4.3.0</awaitility.version>
     <mockito.version>5.24.0</mockito.version>
 
-    <error-prone.version>2.42.0</error-prone.version><!-- 2.43 and later need JDK 21 -->
-    <nullaway.version>0.14.3</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
     <checkstyle.version>12.3.1</checkstyle.version><!-- 14 does not load on JDK 17 -->
   </properties>
@@ -659,8 +656,9 @@
               Tests are too short for the optimizing compiler, for G1 and for the verification of classes. The packaged gateway uses all three.
               Without the size of the metaspace, loading classes causes several full collections.
               The leak detector watches every buffer, but records only where it was created: a record costs a stack trace.
+              Key stores in memory would derive a key from their password in 10,000 rounds, for each TLS context.
             -->
-            <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:+EnableDynamicAgentLoading -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 -Dio.netty.leakDetection.trackClose=false -Dio.netty.allocator.type=pooled -Dtls.server.mode=disabled -Dtls.test.mode.enable=false ${jdk.test.flags} ${os.test.flags}</argLine>
+            <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:+EnableDynamicAgentLoading -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 -Dio.netty.leakDetection.trackClose=false -Dio.netty.allocator.type=pooled -Dtls.server.mode=disabled -Dtls.test.mode.enable=false -Dkeystore.pkcs12.keyPbeIterationCount=1 ${jdk.test.flags} ${os.test.flags}</argLine>
           </configuration>
         </plugin>
 
@@ -786,6 +784,7 @@
         </property>
       </activation>
       <modules>
+        <module>style/compiler</module>
         <module>mqtt-embedded/rocketmq-4.9</module>
         <module>mqtt-embedded/proxy</module>
         <module>mqtt-example/grpc</module>
@@ -813,10 +812,17 @@
         <plugins>
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>
+            <dependencies>
+              <dependency>
+                <groupId>${project.groupId}</groupId>
+                <artifactId>mqtt-style-compiler</artifactId>
+                <version>${project.version}</version>
+              </dependency>
+            </dependencies>
             <configuration>
-              <!-- Forked: Error Prone needs javac's internals, and only a new JVM can be given them. -->
-              <fork>true</fork>
-              <executable>${java.home}/bin/javac</executable>
+              <!-- See style/compiler. Error Prone needs javac's internals, which .mvn/jvm.config opens. -->
+              <compilerId>checking</compilerId>
+              <proc>none</proc>
               <showWarnings>true</showWarnings>
               <compilerArgs combine.children="append">
                 <!--
@@ -829,45 +835,19 @@
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <!-- javac ends before the optimizing compiler of its JVM pays off. Its own classes need no verification. -->
-                <arg>-J-XX:TieredStopAtLevel=1</arg>
-                <arg>-J-XX:+UseSerialGC</arg>
-                <arg>-J-Xms384m</arg><!-- it would begin with 8 MB -->
-                <arg>-J-XX:MetaspaceSize=256m</arg>
-                <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg><!-- only Linux has the next one -->
-                <arg>-J-XX:+UseTransparentHugePages</arg>
-                <arg>-J-XX:+UnlockDiagnosticVMOptions</arg>
-                <arg>-J-XX:-BytecodeVerificationRemote</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+                <arg>-XepDisableWarningsInGeneratedCode</arg>
+                <arg>-XepExcludedPaths:.*/generated-(test-)?sources/.*</arg>
+                <arg>-Xep:MissingSummary:OFF</arg>
+                <arg>-Xep:AddressSelection:OFF</arg>
               </compilerArgs>
-              <annotationProcessorPaths>
-                <path>
-                  <groupId>com.google.errorprone</groupId>
-                  <artifactId>error_prone_core</artifactId>
-                  <version>${error-prone.version}</version>
-                </path>
-                <path>
-                  <groupId>com.uber.nullaway</groupId>
-                  <artifactId>nullaway</artifactId>
-                  <version>${nullaway.version}</version>
-                </path>
-              </annotationProcessorPaths>
             </configuration>
             <executions>
               <execution>
                 <id>default-compile</id>
                 <configuration>
                   <compilerArgs combine.children="append">
-                    <arg>${error-prone} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                    <arg>-Xep:NullAway:ERROR</arg>
+                    <arg>-XepOpt:NullAway:OnlyNullMarked=true</arg>
                   </compilerArgs>
                 </configuration>
               </execution>
@@ -875,7 +855,7 @@
                 <id>default-testCompile</id>
                 <configuration>
                   <compilerArgs combine.children="append">
-                    <arg>${error-prone} -Xep:NullAway:OFF</arg>
+                    <arg>-Xep:NullAway:OFF</arg>
                   </compilerArgs>
                 </configuration>
               </execution>
