@@ -16,6 +16,8 @@
   <properties>
     <!-- This module is built last, and alone. -->
     <tests.at.once>2</tests.at.once>
+    <!-- SeedsTest is the longest class, so it has to begin early. -->
+    <surefire.runOrder>reversealphabetical</surefire.runOrder>
   </properties>
 
   <dependencies>

@@ -40,7 +40,10 @@ public final class EmbeddedProcess implements AutoCloseable {
     private final List<String> jvmOptions = new ArrayList<>();
     private @Nullable Process process;
 
-    /** A name server and a broker. The properties are {@code key=value}, as in {@code broker.conf}. */
+    /**
+     * A name server and a broker. The properties are {@code key=value}, as in {@code broker.conf}. Timed messages need
+     * {@code timerWheelEnable=true}.
+     */
     public EmbeddedProcess(Path folder, String... properties) {
         this(folder, FreePorts.address(), List.of(properties));
         arguments.addAll(List.of("--namesrv-port", nameServer.substring(LOOPBACK.length())));
@@ -53,6 +56,8 @@ public final class EmbeddedProcess implements AutoCloseable {
         arguments.addAll(List.of("--data", folder.resolve("data").toString()));
         arguments.addAll(List.of("--broker-port", Integer.toString(brokerPort)));
         arguments.addAll(List.of("--set", Settings.IN_ROCKSDB + "=" + SharedRocketMq.inRocksDb()));
+        // The timer wheel costs a quarter of the start, and then a tenth of a core.
+        arguments.addAll(List.of("--set", "timerWheelEnable=false"));
         properties.forEach(property -> arguments.addAll(List.of("--set", property)));
     }
 
@@ -68,9 +73,10 @@ public final class EmbeddedProcess implements AutoCloseable {
         arguments.addAll(List.of("--set", property));
     }
 
-    /** Keeps light queues in RocksDB, as {@code start --embedded} does. Otherwise they are in RocketMQ's files. */
+    /** Has a timer wheel and keeps light queues in RocksDB instead of files, as {@code start --embedded} does. */
     public EmbeddedProcess withRocksDb() {
         set(Settings.IN_ROCKSDB + "=true");
+        set("timerWheelEnable=true");
         return this;
     }
 

@@ -33,9 +33,15 @@ final class ClusterCheckTest {
 
     @BeforeAll
     static void startBrokers() {
-        secured = SecuredRocketMq.broker(folder.resolve("secured"), "enablePropertyFilter=true");
+        secured =
+                SecuredRocketMq.broker(folder.resolve("secured"), "enablePropertyFilter=true", "timerWheelEnable=true");
         secured.start();
-        unfit = secured.joined(folder.resolve("unfit"), "unfit", "enableLmq=false", "enableMultiDispatch=false");
+        unfit = secured.joined(
+                folder.resolve("unfit"),
+                "unfit",
+                "enableLmq=false",
+                "enableMultiDispatch=false",
+                "timerWheelEnable=true");
         unfit.start();
     }
 
