@@ -3,10 +3,12 @@ package org.apache.rocketmq.mqtt.cs.session;
 
 import io.netty.util.concurrent.Future;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.ServerSubscriptions;
@@ -20,9 +22,11 @@ import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.ConnAck;
 import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.ConnAck.ReturnCode;
 import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.SubAck;
@@ -67,6 +71,9 @@ final class Session {
 
     /** Whether the state is final, because a {@link Departure} parks it. */
     boolean isParking;
+
+    /** Null unless the session ends with subscriptions that have no start point. */
+    private @Nullable Set<TopicFilter> unstarted;
 
     /** They fail if the session ends before its answer. */
     private List<CompletableFuture<Void>> operatorRequests = List.of();
@@ -361,11 +368,13 @@ final class Session {
                 unsubscribes.applyRest();
             }
         }
+        Set<TopicName> published = new HashSet<>(0);
         for (Object input : waiting) {
             if (connection.hasEnded()) {
                 return;
             } else if (input instanceof Packet.Publish publish && (hasLeft || publish.qos() == Qos.AT_MOST_ONCE)) {
                 publishes.onPublish(publish); // a client that is still there sends the others again
+                published.add(publish.topic());
             } else if (input instanceof Packet.Ack pubRel && hasLeft) {
                 publishes.onPubRelAtEnd(pubRel.packetId());
             } else if (input instanceof Packet.Subscribe subscribe && writer.isStored()) {
@@ -374,7 +383,10 @@ final class Session {
                 subscriptions.unsubscribe(unsubscribe.filters());
             }
         }
-        subscriptions.storeUnfinished();
+        Set<TopicFilter> filters = subscriptions.storeUnfinished();
+        // These messages may be stored before a broker answers, and their subscriptions must not start behind them.
+        filters.removeIf(filter -> published.stream().anyMatch(filter::matches));
+        unstarted = filters.isEmpty() ? null : filters;
     }
 
     /**
@@ -422,7 +434,42 @@ final class Session {
         try {
             closeParts();
         } finally { // [MQTT-3.1.2-8] [MQTT-3.14.4-3]
-            ownership.end(unwritten, reason, accepted, newExpirySeconds);
+            withStartPoints(unwritten, last -> ownership.end(last, reason, accepted, newExpirySeconds));
         }
+    }
+
+    /** Asks the brokers where unfinished subscriptions start: the last known ends may be before their SUBSCRIBE. */
+    private void withStartPoints(List<SessionChange> changes, Consumer<List<SessionChange>> then) {
+        Set<TopicFilter> filters = unstarted;
+        if (filters == null) {
+            then.accept(changes);
+            return;
+        }
+        LightQueues queues = node.ports().queues();
+        long since = node.host().nanos();
+        CompletionStage<Void> unused = node.pendingWrites()
+                .add(
+                        "subscriptions of " + client().id(),
+                        () -> node.host()
+                                .within(
+                                        node.settings().takeoverTimeout(),
+                                        PortCall.invoke(() -> queues.currentPoint(since)))
+                                .handleAsync(
+                                        (ends, late) -> late == null ? ends : queues.pointSince(since),
+                                        connection.executor())
+                                .thenAccept(ends -> then.accept(changes.stream()
+                                        .map(each -> each instanceof SessionChange.Subscribed added
+                                                        && filters.contains(added.filter())
+                                                ? startAt(added, ends)
+                                                : each)
+                                        .toList())));
+    }
+
+    private static SessionChange startAt(SessionChange.Subscribed added, StartPoint ends) {
+        StartPoint from = added.from();
+        for (String broker : ends.marks().keySet()) {
+            from = ends.at(broker) == StartPoint.UNKNOWN ? from : from.with(broker, ends.at(broker));
+        }
+        return new SessionChange.Subscribed(added.filter(), added.qos(), added.queue(), from, added.options());
     }
 }

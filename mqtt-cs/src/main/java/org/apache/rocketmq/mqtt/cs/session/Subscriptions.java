@@ -7,8 +7,10 @@ import static org.apache.rocketmq.mqtt.cs.codec.ReasonCode.UNSPECIFIED_ERROR;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
@@ -198,10 +200,13 @@ final class Subscriptions {
     /**
      * Stores the subscriptions that are not finished when a persistent session ends. Many clients do not subscribe again
      * if their session is present.
+     *
+     * @return the filters that have no start point yet, and are stored with the last known ends of the logs
      */
-    void storeUnfinished() {
+    Set<TopicFilter> storeUnfinished() {
+        Set<TopicFilter> unstarted = new HashSet<>(0);
         if (!context.writer().isStored() || !context.queues().canDeliver()) {
-            return;
+            return unstarted;
         }
         for (SubscriptionState subscription : subscriptions.values()) {
             if (subscription.awaitedQuota != null && context.quotas().isCounted(subscription.awaitedQuota)) {
@@ -214,6 +219,11 @@ final class Subscriptions {
                                 subscription.unfinishedStart(
                                         context.queues(),
                                         context.loop().node().host().millis())));
+                if (!subscription.isDelivering()
+                        && !subscription.filter.isShared()
+                        && subscription.replayFrom == null) {
+                    unstarted.add(subscription.filter);
+                }
             }
             if (subscription.lacksRetained()) {
                 context.writer()
@@ -223,6 +233,7 @@ final class Subscriptions {
                                 false);
             }
         }
+        return unstarted;
     }
 
     /**

@@ -124,6 +124,21 @@ final class StoredFirstTest {
     }
 
     @Test
+    void sessionThatEndsBeforeItsStartPointGetsNoOlderMessage() {
+        gateway.connect("other").subscribe("a", 1);
+        fakes.known = fakes.store.recentPoint();
+        gateway.store("a", "old", 1);
+        fakes.starts.shut();
+        client.send(subscribe(1, "a", 1));
+
+        TestClient next = connectAndExpect("CONNACK 0 present");
+        gateway.store("a", "new", 1);
+
+        assertThat(next.received()).containsExactly("PUBLISH q1 id=1 a new");
+        fakes.starts.open();
+    }
+
+    @Test
     void sessionThatEndsBeforeItsRouteKeepsTheSubscription() {
         fakes.routeAdds.shut();
         client.send(subscribe(1, "a", 1));
