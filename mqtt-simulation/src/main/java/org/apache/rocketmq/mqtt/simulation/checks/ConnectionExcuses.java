@@ -33,7 +33,7 @@ record ConnectionExcuses(History history, Limits limits, Disturbances faults, Ca
     }
 
     /** A gateway that cannot finish packets reads their clients more slowly (docs/limits.md). */
-    private Optional<Excuse> notRead(Connection connection, long sent, long to) {
+    Optional<Excuse> notRead(Connection connection, long sent, long to) {
         if (connection.requests.stream()
                         .filter(each -> each.sent < sent && each.answered > sent)
                         .count()

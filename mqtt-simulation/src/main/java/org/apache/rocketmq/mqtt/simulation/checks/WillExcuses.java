@@ -75,10 +75,14 @@ record WillExcuses(Disturbances faults, Causes causes, ConnectionExcuses connect
     /** A fault only postpones the time limit. After it, the cluster must notice the end and wait for the delay. */
     Optional<Excuse> willStillHeld(Connection connection, long stored) {
         long from = stored - connection.client.willDelaySeconds() * SECOND - Checks.PROMPT;
+        long silentFrom = from - silence(connection); // the keep-alive does not count while a client is not read
         return Excuse.NO_METADATA
                 .when(faults.hit(ANY, from - causes.lease(), stored, META_CUT)) // a new leader extends the leases
                 .or(() -> causes.noWorker(from, stored))
                 .or(() -> Excuse.PATH_BROKEN.when(faults.hitPath(connection, from - silence(connection), stored)))
+                .or(() -> connection.end == Connection.End.SILENT
+                        ? connections.notRead(connection, silentFrom, silentFrom)
+                        : Optional.empty())
                 .or(() -> connection.client.willDelaySeconds() > 0
                         ? causes.clocks(connection.heard, stored)
                         : Optional.empty());
