@@ -79,6 +79,21 @@ record LastChanges(long epoch, List<SessionChange> changes, long disconnected) {
     private record BrokerPosition(String broker, long position) {}
 
     /**
+     * What the next claim needs of the changes with which one has ended. It finds its offsets by itself, and its CONNACK
+     * should not wait until they are written.
+     */
+    static LastChanges ofEnd(long epoch, List<SessionChange> last) {
+        return new LastChanges(
+                epoch,
+                last.contains(SESSION_ENDS)
+                        ? List.of(SESSION_ENDS)
+                        : last.stream()
+                                .filter(change -> !(change instanceof SessionChange.ReachedOffset
+                                        || change instanceof SessionChange.ExpiresAfter))
+                                .toList());
+    }
+
+    /**
      * The changes, if they belong to the claim with the given epoch. Otherwise only those that name {@link
      * UnfinishedSends}: an outdated one costs a question, but a missing one stores a message twice [MQTT-4.3.3-2].
      */

@@ -455,15 +455,19 @@ public final class SessionOwnership {
         List<SessionChange> changes =
                 isStored ? node.takeovers().sends.addIfUnfinished(registered.permit, unsaved) : unsaved;
         boolean endsSession = newExpirySeconds != null && newExpirySeconds == 0;
-        List<SessionChange> progress = withoutOffsets(changes);
-        unwritten.closed(held, endsSession ? List.of(LastChanges.SESSION_ENDS) : progress);
+        List<SessionChange> progress = LastChanges.ofEnd(held.epoch(), changes).changes();
+        List<SessionChange> passed = endsSession ? List.of(LastChanges.SESSION_ENDS) : progress;
+        unwritten.closed(held, passed);
         node.registry().remove(registered);
         if (reason.isClaimLost()) {
-            // After the end of a lease, the client's next gateway may not reach this one.
+            // The client's next gateway may not reach this one.
             boolean mayLackLease = reason == DisconnectReason.LEASE_LOST
                     || !node.ports().nodes().isLeaseSure();
-            if (mayLackLease && !progress.isEmpty()) {
-                endClaim("changes of " + client, held, () -> release(held, progress));
+            boolean passesOn = isStored
+                    && node.takeovers().passesChangesThroughStore()
+                    && node.registry().find(client) == null;
+            if (mayLackLease ? !progress.isEmpty() : passesOn) {
+                endClaim("changes of " + client, held, () -> release(held, mayLackLease ? progress : passed));
             } else {
                 claimEnded(held);
             }
@@ -526,13 +530,6 @@ public final class SessionOwnership {
                                 .thenCompose(again -> reason.discardsWill()
                                         ? release(again.claim(), List.of())
                                         : endWithWill(again.claim(), List.of())));
-    }
-
-    /** The next connection finds its offsets by itself, and its CONNACK should not wait until they are written. */
-    private static List<SessionChange> withoutOffsets(List<SessionChange> changes) {
-        return changes.stream()
-                .filter(change -> !(change instanceof SessionChange.ReachedOffset))
-                .toList();
     }
 
     private void endClaim(String what, Claim held, Supplier<CompletionStage<Void>> write) {

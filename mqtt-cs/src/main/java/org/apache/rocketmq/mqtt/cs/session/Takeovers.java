@@ -18,6 +18,7 @@ import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.ClaimBarrier;
 import org.apache.rocketmq.mqtt.common.internal.Codec;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.LateEnds;
 import org.apache.rocketmq.mqtt.common.internal.PeerService;
 import org.apache.rocketmq.mqtt.common.internal.Retry;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
@@ -35,6 +36,8 @@ import org.apache.rocketmq.mqtt.common.port.RouteTable.RouteListener;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
@@ -267,16 +270,42 @@ public final class Takeovers implements RouteListener {
                         .whenComplete((answer, fault) -> {
                             // The first failure may be a reset, after which the node can still pass its changes on.
                             if (fault != null && failures == 1) {
-                                whenClaimIsKnown(retry, giveUpChanges);
+                                whenClaimIsKnown(retry, () -> {
+                                    CompletionStage<Void> unusedWait = retry.run(again -> findLateEnd(claimed))
+                                            .thenRun(giveUpChanges);
+                                });
                             }
                         }))
                 .whenComplete((answer, fault) -> done.complete(answer));
         return done.thenCompose(answer -> {
-            waiting.remove(claimed.claim());
-            LastChanges last = changesIn(answer);
-            withoutAnswer.complete(last);
-            return answer == null ? withoutAnswer : CompletableFuture.completedStage(last);
+            LastChanges told = changesIn(answer);
+            CompletionStage<LastChanges> found = answer == null
+                    ? host.within(patience, findLateEnd(claimed)).exceptionally(unknown -> told)
+                    : CompletableFuture.completedStage(told);
+            return found.thenCompose(last -> {
+                waiting.remove(claimed.claim());
+                withoutAnswer.complete(last);
+                return answer == null ? withoutAnswer : found;
+            });
         });
+    }
+
+    /** Whether a connection that is taken over by another node should end its claim, although that is fenced. */
+    boolean passesChangesThroughStore() {
+        return sessions instanceof LateEnds store && store.keepsLateEnds();
+    }
+
+    /** The changes that the previous node has left in the store. Fails with RETRY while they may still come. */
+    private CompletionStage<LastChanges> findLateEnd(Claimed claimed) {
+        if (!claimed.isPresent() || !passesChangesThroughStore()) {
+            return CompletableFuture.completedStage(LastChanges.NONE);
+        }
+        Claim fenced = new Claim(claimed.claim().client(), claimed.fencedEpoch());
+        return ((LateEnds) sessions)
+                .findLateEnd(fenced)
+                .thenApply(found -> LastChanges.ofEnd(
+                        fenced.epoch(),
+                        found.orElseThrow(() -> new GatewayException(Category.RETRY, fenced + " has not ended"))));
     }
 
     /** The peers follow the list of nodes a moment later. */

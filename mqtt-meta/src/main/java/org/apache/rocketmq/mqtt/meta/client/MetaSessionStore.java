@@ -18,6 +18,7 @@ import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.internal.ClaimBarrier;
 import org.apache.rocketmq.mqtt.common.internal.DrainedWills;
 import org.apache.rocketmq.mqtt.common.internal.LargeSessions;
+import org.apache.rocketmq.mqtt.common.internal.LateEnds;
 import org.apache.rocketmq.mqtt.common.internal.OperatorClaims;
 import org.apache.rocketmq.mqtt.common.internal.OwnedSessions;
 import org.apache.rocketmq.mqtt.common.internal.PackedWrites;
@@ -40,7 +41,9 @@ import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.meta.command.Answer.LateEnd;
 import org.apache.rocketmq.mqtt.meta.command.Command;
+import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.apache.rocketmq.mqtt.meta.command.SessionParts;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +54,7 @@ import org.slf4j.LoggerFactory;
 final class MetaSessionStore
         implements SessionStore,
                 ClaimBarrier,
+                LateEnds,
                 SessionParking,
                 DrainedWills,
                 OperatorClaims,
@@ -254,6 +258,17 @@ final class MetaSessionStore
                 .thenCompose(outcome -> outcome.result() instanceof Result.Refused
                         ? meta.done(end.apply(step))
                         : CompletableFuture.completedStage(outcome));
+    }
+
+    @Override
+    public boolean keepsLateEnds() {
+        return nodes.allSupport(Feature.FLEETS);
+    }
+
+    @Override
+    public CompletionStage<Optional<List<SessionChange>>> findLateEnd(Claim fenced) {
+        return meta.ask(new Query.FindLateEnd(fenced.epoch()))
+                .thenApply(answer -> Optional.ofNullable(((LateEnd) answer).last()));
     }
 
     @Override

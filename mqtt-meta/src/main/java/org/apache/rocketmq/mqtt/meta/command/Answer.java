@@ -8,6 +8,7 @@ import org.apache.rocketmq.mqtt.common.internal.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.port.Nodes.Node;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Page;
@@ -67,6 +68,9 @@ public sealed interface Answer {
     record StatusCounts(
             long sessions, long claims, long retained, long routes, long nodes, long dueWills, long appliedIndex)
             implements Answer {}
+
+    /** @param last null if the end is not known */
+    record LateEnd(@Nullable List<SessionChange> last) implements Answer {}
 
     /** The cluster as a member knows it: the members with the leader first, live nodes by name, holders of duties. */
     record ClusterView(List<Member> members, List<Living> nodes, Map<String, String> duties) implements Answer {}

@@ -265,6 +265,7 @@ public final class MetaCodec {
             .add(16, Query.QuotaRefusals.class)
             .add(17, Query.FindRetainedTopics.class, FILTER.list(), SMALL)
             .add(18, Query.FindDueWill.class, TEXT, I64, NUMBER)
+            .add(19, Query.FindLateEnd.class, NUMBER)
             .versionedCodec();
 
     private static final Codec<Node> NODE = record(Node.class, TEXT, TEXT, I64);
@@ -312,6 +313,7 @@ public final class MetaCodec {
                     15,
                     Answer.RetainedPages.class,
                     page(message(NUMBER, PROPERTIES), NUMBER).list())
+            .add(16, Answer.LateEnd.class, CHANGES_AHEAD.optional())
             .versionedCodec();
 
     public static final Codec<Entry> ENTRY =

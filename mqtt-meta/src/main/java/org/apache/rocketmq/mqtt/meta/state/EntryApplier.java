@@ -34,14 +34,14 @@ final class EntryApplier {
     private final RetainedRows retained;
     private final CountedThings counted;
 
-    EntryApplier(StateTransaction transaction, RecentChanges changes, ProgressLog progress) {
+    EntryApplier(StateTransaction transaction, RecentChanges changes, ProgressLog progress, RecentLateEnds lateEnds) {
         this.transaction = transaction;
         routes = new RouteRows(transaction, changes);
         wills = new DueWillRows(transaction);
         ClaimRows claims = new ClaimRows(transaction);
         states = new SessionStateRows(transaction, routes, progress);
         counted = new CountedThings(transaction, new QuotaRows(transaction), claims, states);
-        sessions = new SessionRows(transaction, routes, wills, claims, states, counted);
+        sessions = new SessionRows(transaction, routes, wills, claims, states, counted, lateEnds);
         transits = new TransitRows(transaction, routes, claims, states, sessions);
         senders = new SenderRows(transaction);
         nodes = new NodeRows(transaction, sessions, new NodeRemains(transaction, sessions, wills), senders);

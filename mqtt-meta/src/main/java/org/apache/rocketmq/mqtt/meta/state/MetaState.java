@@ -40,6 +40,7 @@ public final class MetaState implements AutoCloseable {
     private final EarliestTimes earliest = new EarliestTimes();
     private final RecentChanges changes;
     private final ProgressLog progress;
+    private final RecentLateEnds lateEnds = new RecentLateEnds();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
     /** Callers share the read lock while they use the store; close() takes the write lock. */
@@ -83,7 +84,7 @@ public final class MetaState implements AutoCloseable {
                     new StateTransaction(storage, earliest, head, term, index, entry.nowMillis())) {
                 Reply reply;
                 synchronized (progress) {
-                    reply = new EntryApplier(transaction, changes, progress).apply(entry);
+                    reply = new EntryApplier(transaction, changes, progress, lateEnds).apply(entry);
                     if (transaction.head.format > head.format) {
                         formatListener.accept(transaction.head.format);
                     }
@@ -147,7 +148,7 @@ public final class MetaState implements AutoCloseable {
                 return Objects.requireNonNull(search.step(Integer.MAX_VALUE));
             }
         }
-        return whileOpen(() -> new QueryHandler(store, changes, progress, head).answer(query));
+        return whileOpen(() -> new QueryHandler(store, changes, progress, lateEnds, head).answer(query));
     }
 
     /** Like {@link #query}, in steps. The caller closes the search. */

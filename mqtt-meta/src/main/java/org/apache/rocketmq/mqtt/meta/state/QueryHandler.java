@@ -23,7 +23,8 @@ import org.apache.rocketmq.mqtt.meta.command.RouteRow;
 import org.jspecify.annotations.Nullable;
 
 /** Answers one query from the committed tables. Safe for any thread. */
-record QueryHandler(TableStore store, RecentChanges recent, ProgressLog progress, StateHeader head) {
+record QueryHandler(
+        TableStore store, RecentChanges recent, ProgressLog progress, RecentLateEnds lateEnds, StateHeader head) {
 
     Answer answer(Query query) {
         if (query instanceof Query.FindRetained find) {
@@ -44,6 +45,8 @@ record QueryHandler(TableStore store, RecentChanges recent, ProgressLog progress
             return wills(wills);
         } else if (query instanceof Query.FindDueWill find) {
             return will(find);
+        } else if (query instanceof Query.FindLateEnd find) {
+            return new Answer.LateEnd(lateEnds.find(find.epoch()));
         } else if (query instanceof Query.Status) {
             return new Answer.StatusCounts(
                     head.sessions, head.claims, head.retained, head.routes, head.nodes, head.dueWills, head.index);

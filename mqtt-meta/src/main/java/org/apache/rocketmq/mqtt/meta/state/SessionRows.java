@@ -36,7 +36,8 @@ record SessionRows(
         DueWillRows wills,
         ClaimRows claims,
         SessionStateRows states,
-        CountedThings counted) {
+        CountedThings counted,
+        RecentLateEnds lateEnds) {
 
     enum Claimer {
         CLIENT,
@@ -265,8 +266,17 @@ record SessionRows(
             end(claim.client(), row.withoutWill(), last);
         } else if (takesLateChanges(claim)) {
             states.change(claim.client(), last);
+        } else {
+            keepIfFenced(claim, last);
         }
         return Result.DONE;
+    }
+
+    private void keepIfFenced(Claim ended, List<SessionChange> last) {
+        ClaimRow next = claims.latest(ended.client());
+        if (next != null && next.epoch() > ended.epoch() && !next.clean()) {
+            lateEnds.add(ended.epoch(), last);
+        }
     }
 
     /**
@@ -287,6 +297,7 @@ record SessionRows(
         Claim claim = command.claim();
         ClaimRow row = claims.live(claim);
         if (row == null) {
+            keepIfFenced(claim, command.last());
             return new Result.Ended(wills.findReceived(claim.epoch(), command.node()));
         }
         return new Result.Ended(endWithWill(claim.client(), row, command.last(), command.node(), false));

@@ -138,6 +138,7 @@ final class MetaCodecTest {
                 new Query.ListQuotas(null, "31", 5),
                 new Query.QuotaRefusals(),
                 new Query.FindDueWill("n", 1, 7),
+                new Query.FindLateEnd(7),
                 new Query.FindClient(new ClientId("é"), false),
                 new Query.FindClient(new ClientId("é"), true),
                 new Query.RouteChanges("n", -5, -1, 1, null, -1, true),
@@ -170,6 +171,8 @@ final class MetaCodecTest {
                 new Answer.RouteDelta(false, List.of(), 4, null, 4, false, false, withFeatures),
                 new Answer.WillPage(List.of(will), true, List.of()),
                 new Answer.WillPage(List.of(will), false, List.of(3L)),
+                new Answer.LateEnd(null),
+                new Answer.LateEnd(List.of(new SessionChange.Completed(7))),
                 new Answer.StatusCounts(1, 2, 3, 4, 5, 6, -1),
                 new Answer.QuotaPage(new Quotas.Page(List.of(new Quotas.Use("u", QuotaKind.QUEUES, 1, 2, true)), "31")),
                 new Answer.QuotaRefusals(List.of(new Quotas.Refused("u", QuotaKind.QUEUES, 1, "c", 2, 3))),
@@ -300,9 +303,9 @@ final class MetaCodecTest {
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("entry version: 7 (expected: 1..1)");
         assertThatThrownBy(() -> MetaCodec.QUERY.decode(new byte[] {77, 1}))
-                .hasMessage("query tag: 77 (expected: 1..18)");
+                .hasMessage("query tag: 77 (expected: 1..19)");
         assertThatThrownBy(() -> MetaCodec.ANSWER.decode(new byte[] {0, 1}))
-                .hasMessage("answer tag: 0 (expected: 1..15)");
+                .hasMessage("answer tag: 0 (expected: 1..16)");
         assertThatThrownBy(() -> MetaCodec.REPLY.decode(new byte[] {1, 0, 1, 99}))
                 .hasMessage("result tag: 99 (expected: 1..15)");
     }

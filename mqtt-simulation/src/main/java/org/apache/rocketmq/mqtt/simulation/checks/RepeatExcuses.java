@@ -87,12 +87,15 @@ record RepeatExcuses(Limits limits, Disturbances faults, Causes causes) {
                 && connection.next == second.connection
                 && !startedAfterLeaseEnd(second, gateway, sent)
                 && !faults.hit(gateway, sent, second.at, GATEWAY_CRASHED, GATEWAY_PAUSED, GATEWAY_STOPPED, PEER_CUT);
+        boolean passesThroughMetadata =
+                !shared && limits.features().contains(Feature.FLEETS) && !faults.hitLease(ANY, sent, second.at);
         return Excuse.GATEWAY_AWAY
                 .when(!isReachable && faults.hitLease(gateway, sent, committed))
                 .or(() -> Excuse.EARLIER_RELEASE.when(!limits.features().contains(Feature.SENT_AHEAD)
                         && connection != second.connection
                         && second.qos == 1))
-                .or(() -> Excuse.PEERS_APART.when(faults.hit(gateway, sent, committed, PEER_CUT)))
+                .or(() -> Excuse.PEERS_APART.when(
+                        !passesThroughMetadata && faults.hit(gateway, sent, committed, PEER_CUT)))
                 .or(() ->
                         Excuse.PATH_BROKEN.when((shared || !handedOver) && faults.hitPath(connection, sent, committed)))
                 .or(() -> Excuse.CLIENT_STALLED.when(

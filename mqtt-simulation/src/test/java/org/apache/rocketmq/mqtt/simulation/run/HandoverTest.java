@@ -51,6 +51,47 @@ final class HandoverTest {
         assertThat(count(outcome, "mqtt_takeovers_unanswered")).isZero();
     }
 
+    @ParameterizedTest
+    @EnumSource(NetworkFault.How.class)
+    void gatewaysThatAreApartPassTheProgressOnThroughTheMetadata(NetworkFault.How how) {
+        Profile reader = Profile.of("reader", Profile.Protocol.MQTT5, 0, Profile.LASTING);
+        Duration leaves = FAULT_AT.plusSeconds(2);
+
+        Outcome outcome = run(
+                reader,
+                new NetworkFault(FAULT_AT, Target.gateway(1), List.of(Target.gateway(0)), how, THREE_LEASES),
+                new ClientStep(leaves.minusMillis(50), new Action.Publish(WRITER, Content.of("a/x", 1))),
+                new ClientStep(leaves, new Action.Leave(reader, Connection.End.SILENT, 0, 1)));
+
+        assertThat(outcome.findings()).isEmpty();
+        assertThat(outcome.counts().keySet()).noneMatch(key -> key.startsWith("repeated excused"));
+    }
+
+    @Test
+    void aDisconnectEndsTheSessionIfTheNextGatewayCannotAskForIt() {
+        Profile device = Profile.of("device", Profile.Protocol.MQTT5, 0, Profile.LASTING);
+        Duration leaves = FAULT_AT.plusSeconds(2);
+        NetworkFault.How how = NetworkFault.How.PARTITION;
+
+        Outcome outcome = run(
+                device,
+                new NetworkFault(FAULT_AT, Target.gateway(1), List.of(Target.gateway(0)), how, THREE_LEASES),
+                // The end of the claim waits for the write of this message, so the next claim comes first.
+                new ClientStep(leaves.minusMillis(4), new Action.Publish(device, Content.of("b/x", 2))),
+                new ClientStep(
+                        leaves,
+                        new Action.Leave(
+                                device,
+                                Connection.End.DISCONNECTED,
+                                0,
+                                1,
+                                Action.Leave.SessionEnd.EXPIRY_ZERO,
+                                false)));
+
+        assertThat(outcome.findings()).isEmpty();
+        assertThat(count(outcome, "mqtt_meta_queries kind FindLateEnd")).isPositive();
+    }
+
     @Test
     void aConnectionWithAWillStoresItsProgressAfterTheEndOfTheLease() {
         Profile device = new Profile("device", Profile.Protocol.MQTT5, 0, Profile.LASTING, 10, 20, 1, 0);

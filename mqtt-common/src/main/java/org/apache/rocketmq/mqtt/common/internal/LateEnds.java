@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.common.internal;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.model.SessionChange;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
+
+/**
+ * A session store that passes on the last changes of a claim whose end came after the client's next claim. So two nodes
+ * that cannot reach each other can hand a session over. Safe for any thread.
+ */
+public interface LateEnds {
+
+    boolean keepsLateEnds();
+
+    /** Empty if the end has not come, or was long ago. Fails with RETRY. */
+    CompletionStage<Optional<List<SessionChange>>> findLateEnd(Claim fenced);
+}
