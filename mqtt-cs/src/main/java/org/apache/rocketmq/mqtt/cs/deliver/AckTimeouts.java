@@ -68,9 +68,9 @@ final class AckTimeouts {
             return aliveAtCheck > 0 && (isSkipped || aliveAtCheck < checks);
         }
 
-        /** Whether the link works now too: it may have returned for one packet only, and broken again. */
+        /** Whether the link works now too: it may have broken just after a skip, or returned for one packet only. */
         boolean isStillIgnored() {
-            return isIgnored() && (isSkipped || isAlive);
+            return isAlive && aliveAtCheck > 0 && aliveAtCheck < checks;
         }
 
         /** The pause doubles with each repeat. */

@@ -91,7 +91,7 @@ final class RetryQueue {
                 wait.delivery,
                 stored -> {
                     if (context.omissions.mayRepeat(stored.message(), wait.delivery.qos())) {
-                        store(wait.delivery, stored.message(), attempts(wait, stored));
+                        store(wait, stored);
                     } else if (wait.isRepeatDue()) { // it was addressed to the client, which its copy would not show
                         sendAgain(wait, stored);
                     }
@@ -129,7 +129,7 @@ final class RetryQueue {
         boolean hasExpired = message.properties().isExpired(context.loop.host.millis());
         if (hasExpired || attempts(wait, stored) >= context.loop.settings.maxAttempts()) {
             if (wait.isStillIgnored() && inflight.canMove()) { // the retry queue drops and reports an expired message
-                store(wait.delivery, message, attempts(wait, stored));
+                store(wait, stored);
             }
         } else if (!context.isClosed() && inflight.isUnchanged(wait.delivery)) {
             wait.repeated();
@@ -167,12 +167,15 @@ final class RetryQueue {
         }
     }
 
-    private void store(Delivery delivery, Message message, int attempt) {
-        if (context.isClosed() || !inflight.isUnchanged(delivery)) {
+    private void store(Wait wait, StoredMessage stored) {
+        Delivery delivery = wait.delivery;
+        Message message = stored.message();
+        int attempt = attempts(wait, stored);
+        boolean last = attempt >= context.loop.settings.maxAttempts();
+        if (context.isClosed() || !inflight.isUnchanged(delivery) || (last && !wait.isStillIgnored())) {
             return;
         }
         RetryStore store = context.loop.retries;
-        boolean last = attempt >= context.loop.settings.maxAttempts();
         beforeStore.run();
         storing++;
         Fingerprint fingerprint = Fingerprint.of(message);

@@ -224,6 +224,29 @@ final class AckTimeoutsTest {
     }
 
     @Test
+    void aLinkThatDiesJustAfterASkipMakesNoDeadLetter() {
+        try (TestGateway once = new TestGateway(ConnectSettings.builder().with(s -> {
+            s.retryAfter = INTERVAL;
+            s.maxAttempts = 1;
+        }))) {
+            TestClient client = once.connect("c");
+            client.subscribe("a", 1);
+            once.store("a", "skipped", 1);
+            once.store("a", "later", 1);
+            client.send(pubAck(2));
+            once.pass(INTERVAL);
+
+            client.send(pingReq());
+            IntStream.range(0, 4).forEach(i -> once.pass(INTERVAL));
+            assertThat(once.fakes.store.buried()).isEmpty();
+
+            client.send(pingReq());
+            once.pass(INTERVAL);
+            assertThat(once.fakes.store.buried()).hasSize(1);
+        }
+    }
+
+    @Test
     void overdueQos2MessagesDoNotBlockTheWindow_MQTT_4_3_3_1() {
         TestClient client = subscriber(2);
         for (int i = 1; i <= 3; i++) {
