@@ -31,7 +31,11 @@ final class RecordQueue {
 
     private static final class Entry {
         final CompletableFuture<Void> first = new CompletableFuture<>();
+        boolean isRecorded;
         boolean letsOthersPass;
+
+        @Nullable
+        Future<?> timeout;
     }
 
     /** @param patience after this time, messages of QoS 0 and 1 continue without the metadata */
@@ -65,14 +69,27 @@ final class RecordQueue {
     CompletionStage<Void> add(CompletionStage<Void> recorded, Supplier<CompletionStage<Void>> store) {
         Entry entry = new Entry();
         waiting.add(entry);
-        CompletionStage<Void> allowed = recorded.thenCompose(done -> whenOnlyWriter());
-        CompletionStage<Void> stored = entry.first.thenCompose(first -> allowed).thenCompose(done -> store.get());
-        Future<?> timeout = connection.schedule(() -> release(entry), patience);
-        CompletionStage<Void> unused = allowed.whenComplete((done, fault) -> {
-            timeout.cancel(false);
-            release(entry);
+        CompletionStage<Void> allowed = recorded.thenCompose(done -> {
+            entry.isRecorded = true;
+            return whenOnlyWriter();
         });
+        CompletionStage<Void> stored = entry.first.thenCompose(first -> allowed).thenCompose(done -> store.get());
+        releaseWithoutMetadata(entry);
+        CompletionStage<Void> unused = allowed.whenComplete((done, fault) -> release(entry));
         return stored;
+    }
+
+    /** The wait for the sends of an earlier connection is one for a broker, which later messages share. */
+    private void releaseWithoutMetadata(Entry entry) {
+        entry.timeout = connection.schedule(
+                () -> {
+                    if (entry.isRecorded && isLeaseSure()) {
+                        releaseWithoutMetadata(entry);
+                    } else {
+                        release(entry);
+                    }
+                },
+                patience);
     }
 
     private CompletionStage<Void> whenOnlyWriter() {
@@ -85,7 +102,11 @@ final class RecordQueue {
     }
 
     private boolean isOnlyWriter() {
-        return (earlierSent == null || earlierSent.isDone()) && lease.isSureOrWakes(wake, connection.executor());
+        return (earlierSent == null || earlierSent.isDone()) && isLeaseSure();
+    }
+
+    private boolean isLeaseSure() {
+        return lease.isSureOrWakes(wake, connection.executor());
     }
 
     /** Releases the held messages after the end of the connection, when its permit decides about them. */
@@ -104,6 +125,9 @@ final class RecordQueue {
     }
 
     private void release(Entry entry) {
+        if (entry.timeout != null) {
+            entry.timeout.cancel(false);
+        }
         entry.letsOthersPass = true;
         while (!waiting.isEmpty() && waiting.element().letsOthersPass) {
             waiting.remove().first.complete(null);

@@ -571,6 +571,26 @@ final class TakeoverTest {
         second.close();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLowerQosPassesAWaitingRepetitionOnlyWithoutMetadata(boolean hasMetadata) {
+        TestGateway second = new TestGateway(fakes, fakes.ports(there), ConnectSettings.builder());
+        TestClient young = repeatASlowSendAt(second);
+        young.send(publish("a", "second", 2, 2), publish("a", "third", 1, 3));
+        second.pass(PATIENCE.multipliedBy(6));
+        assertThat(stored()).containsExactly("m");
+
+        there.leaseIsSure(hasMetadata);
+        second.pass(PATIENCE.multipliedBy(6));
+        there.leaseIsSure(true);
+        fakes.appendAnswers.open();
+        second.pass(PATIENCE);
+        second.pass(PATIENCE);
+        assertThat(stored()).isEqualTo(hasMetadata ? List.of("m", "second", "third") : List.of("m", "third", "second"));
+        young.drop();
+        second.close();
+    }
+
     private TestClient repeatASlowSendAt(TestGateway second) {
         TestClient old = here.connect(connect("MQTT", 4, 0, 0, text("c")));
         fakes.appendAnswers.shut();
