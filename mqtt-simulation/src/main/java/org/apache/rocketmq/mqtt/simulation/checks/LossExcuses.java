@@ -26,7 +26,8 @@ record LossExcuses(Limits limits, Disturbances faults, Causes causes) {
         long to = storedBy(message);
         return causes.destroyed(message)
                 .or(() -> Excuse.BROKER_LOST_ENTRY.when(message.entryDestroyed != NEVER
-                        && (message.entryWasElsewhere
+                        && ((message.qos == 0 && message.isDirect())
+                                || message.entryWasElsewhere
                                 || causes.hitPublisher(
                                         message,
                                         from,
