@@ -36,12 +36,15 @@ final class FaultInjector {
     }
 
     /**
-     * Returns when the last fault is healed.
+     * Returns when the last fault is healed; without faults, after the duration.
      *
      * @param duration no fault begins later, except for the steps of an upgrade. Faults are late if healing takes long
      */
     void run(List<Fault> schedule, Duration duration) throws IOException {
         long begin = System.nanoTime();
+        if (schedule.isEmpty()) {
+            Pacer.parkUntil(begin + duration.toNanos());
+        }
         long postponed = 0;
         for (Fault fault : schedule) {
             long due = begin + TimeUnit.MILLISECONDS.toNanos(fault.atMillis());
