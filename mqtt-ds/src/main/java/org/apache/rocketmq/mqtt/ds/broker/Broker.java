@@ -38,6 +38,9 @@ public final class Broker {
     /** Greater than all log positions. */
     public static final long NOWHERE = Long.MAX_VALUE;
 
+    /** A controller needs longer to make a master a slave, wait until it is in sync, and elect it again. */
+    static final long EPOCH_LEASE_MILLIS = 1_000;
+
     private static final Logger LOG = LoggerFactory.getLogger(Broker.class);
     private static final long REMOVED_AFTER_NANOS = 600_000_000_000L;
 
@@ -216,6 +219,16 @@ public final class Broker {
     /** Whether a controller elects its master. */
     public boolean hasController() {
         return epoch() > 0;
+    }
+
+    /** Whether a controller elects its master, and checks of its log are cheap. */
+    boolean hasEpochLease() {
+        return hasController() && logEndRequest == LogEndRequest.REPLICATION_STATUS;
+    }
+
+    /** Whether the master may have been a slave since its last check, and so write at the offsets of lost messages. */
+    boolean isEpochOverdue() {
+        return hasEpochLease() && logEndSince(host.nanos() - EPOCH_LEASE_MILLIS * 1_000_000) == StartPoint.UNKNOWN;
     }
 
     /** The number of the master's election; 0 without a controller. */

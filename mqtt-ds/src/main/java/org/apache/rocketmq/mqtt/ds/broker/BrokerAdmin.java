@@ -143,10 +143,15 @@ public final class BrokerAdmin {
 
     /** The terms of the masters in controller mode, with the offsets at which they begin; empty if not told. */
     CompletionStage<List<EpochEntry>> epochs(Broker broker) {
+        return epochCache(broker)
+                .thenApply(cache -> cache.map(EpochEntryCache::getEpochList).orElse(List.of()));
+    }
+
+    /** The epochs, with the server's role and the end of its log; empty if not told. */
+    CompletionStage<Optional<EpochEntryCache>> epochCache(Broker broker) {
         return askPatiently(broker, RequestCode.GET_BROKER_EPOCH_CACHE, null)
-                .thenApply(response -> bodyIfAny(response, EpochEntryCache.class)
-                        .map(EpochEntryCache::getEpochList)
-                        .orElse(List.of()));
+                .thenApply(response ->
+                        bodyIfAny(response, EpochEntryCache.class).filter(cache -> cache.getEpochList() != null));
     }
 
     /** The commit-log offsets at which the masters of a controller have begun. */

@@ -65,7 +65,6 @@ public final class Cluster implements AutoCloseable {
     private final BrokerCalls calls;
     private final UnavailableBrokers unavailable;
     private final CommitLogTracker commitLogs;
-    private final EpochWatch epochs;
     private final CommitLogStateStore store;
     private final BrokerTable brokers;
     private final MissingBrokers missing;
@@ -86,6 +85,7 @@ public final class Cluster implements AutoCloseable {
     private volatile @Nullable RepeatingTask refreshing;
     private volatile @Nullable RepeatingTask saving;
     private volatile @Nullable RepeatingTask watching;
+    private volatile @Nullable RepeatingTask confirming;
 
     /** On the real host, with the default budget for brokers that keep light queues in files. */
     public Cluster(
@@ -137,7 +137,6 @@ public final class Cluster implements AutoCloseable {
         createdTopics = new CreatedTopics(bookmarks);
         openTopics = new OpenTopics(bookmarks, routes);
         commitLogs = new CommitLogTracker(calls, nameServer, brokers, scheduler, store, () -> listener);
-        epochs = new EpochWatch(calls.admin(), commitLogs, calls.connections.owner);
         budgets = new LightQueueBudgets(
                 brokers,
                 new BrokerFactsCalls(pulls),
@@ -253,8 +252,8 @@ public final class Cluster implements AutoCloseable {
     }
 
     /**
-     * Starts to count the light queues of brokers and to watch their indexes. To be called after {@link #start}, and
-     * completed before the first send.
+     * Starts to count the light queues of brokers and to watch their indexes and epochs. To be called after
+     * {@link #start}, and completed before the first send.
      *
      * @param topic one that the gateway may send to
      */
@@ -265,6 +264,7 @@ public final class Cluster implements AutoCloseable {
                 CompletionStage<Void> unused = indexes.check(broker);
             }
         });
+        confirming = scheduler.every(Broker.EPOCH_LEASE_MILLIS / 2, commitLogs::confirmEpochs);
         calls.sends()
                 .awaitNewQueues(
                         broker -> new NewLightQueues(broker, calls::readableEnd, budgets::updateSoon, scheduler));
@@ -327,16 +327,8 @@ public final class Cluster implements AutoCloseable {
                             calls.capabilities.repeat(answering());
                             budgets.poll();
                             CompletionStage<Void> unused = commitLogs.adopt(brokers.all());
-                            return poll().thenRun(() -> returned.forEach(broker -> listener.onAvailable(broker)));
+                            return commitLogs.poll().thenRun(() -> returned.forEach(broker -> listener.onAvailable(broker)));
                         }));
-    }
-
-    private CompletionStage<Void> poll() {
-        long now = host().nanos();
-        return commitLogs
-                .poll()
-                .thenRunAsync(
-                        () -> answering().forEach(broker -> epochs.afterPoll(broker, now)), calls.connections.owner);
     }
 
     /** The brokers that answer. After its restart, a name server may not list a broker for up to a minute. */
@@ -486,7 +478,7 @@ public final class Cluster implements AutoCloseable {
 
     @Override
     public void close() {
-        for (RepeatingTask task : Arrays.asList(refreshing, saving, watching)) {
+        for (RepeatingTask task : Arrays.asList(refreshing, saving, watching, confirming)) {
             if (task != null) {
                 task.stop();
             }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
-import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -17,7 +16,8 @@ import org.apache.rocketmq.mqtt.ds.broker.log.MasterChange.Result;
 import org.apache.rocketmq.mqtt.ds.broker.log.MasterTerm;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.RuntimeInfo;
 import org.apache.rocketmq.mqtt.ds.broker.topology.NameServerCalls;
-import org.apache.rocketmq.remoting.protocol.EpochEntry;
+import org.apache.rocketmq.common.MixAll;
+import org.apache.rocketmq.remoting.protocol.body.EpochEntryCache;
 import org.apache.rocketmq.remoting.protocol.body.HARuntimeInfo;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -75,32 +75,41 @@ final class CommitLogCheck {
 
     /** Fails if the server does not answer, answers with an error, or is not the master. */
     CompletionStage<Verdict> run(boolean withProgress) {
-        boolean isEndEnough = !withProgress
-                && !broker.doubts.mayHaveOtherMaster()
-                && !broker.rebuildsQueues
-                && broker.progress() != null;
-        if (!isEndEnough || broker.logEndRequest != LogEndRequest.REPLICATION_STATUS) {
+        if (broker.doubts.mayHaveOtherMaster()) {
             return askRuntimeInfo();
         }
-        return mayHaveOtherMaster() // a silent master may be overloaded, and its epochs cost it nothing
-                ? calls.admin().epochs(broker).thenCompose(all -> isSameEpoch(all) ? askStatus() : askRuntimeInfo())
-                : askStatus();
+        boolean isEndEnough = !withProgress
+                && !broker.rebuildsQueues
+                && broker.progress() != null
+                && broker.logEndRequest == LogEndRequest.REPLICATION_STATUS;
+        if (!broker.hasController()) {
+            return isEndEnough ? askStatus() : askRuntimeInfo();
+        }
+        return calls.admin()
+                .epochCache(broker)
+                .thenComposeAsync(epochs -> handleEpochs(epochs.orElse(null), isEndEnough), owner);
     }
 
-    private boolean isSameEpoch(List<EpochEntry> epochs) {
-        return MasterTerm.latestEpoch(epochs) == known.term().epoch();
+    /** Elections close no connection, and a master can be a slave between two checks. Only its epoch shows that. */
+    private CompletionStage<Verdict> handleEpochs(@Nullable EpochEntryCache epochs, boolean isEndEnough) {
+        if (epochs == null
+                || epochs.getBrokerId() != MixAll.MASTER_ID
+                || MasterTerm.latestEpoch(epochs.getEpochList()) != known.term().epoch()) {
+            broker.wasAway();
+            return CompletableFuture.completedStage(Verdict.OUTDATED);
+        }
+        if (!isEndEnough) {
+            return askRuntimeInfo();
+        }
+        return broker.doubts.mayBeReplaced() // only the status shows whether its slaves follow it
+                ? askStatus()
+                : CompletableFuture.completedStage(handleEnd(epochs.getMaxOffset()));
     }
 
     private CompletionStage<Verdict> askStatus() {
         return calls.admin()
                 .replicationStatus(broker)
                 .thenComposeAsync(status -> handleStatus(status.orElse(null)), owner);
-    }
-
-    /** A controller may have elected other masters while this one was silent. */
-    private boolean mayHaveOtherMaster() {
-        return broker.doubts.mayHaveOtherMaster()
-                || (broker.isSuspect() && known.term().epoch() > 0);
     }
 
     private boolean isOutdated() {
@@ -116,23 +125,30 @@ final class CommitLogCheck {
             broker.logEndRequest = LogEndRequest.COSTLY_RUNTIME_INFO;
             return askRuntimeInfo();
         }
-        if (!reachesMark(status.getMasterCommitLogMaxOffset())) { // a slave reports 0
+        Verdict verdict = handleEnd(status.getMasterCommitLogMaxOffset());
+        if (verdict == Verdict.NOTHING_LOST) {
+            broker.doubts.replicatedTo(
+                    status.getInSyncSlaveNums() == 0 ? Long.MAX_VALUE : BrokerAdmin.confirmedEndIn(status));
+        }
+        return CompletableFuture.completedStage(verdict);
+    }
+
+    private Verdict handleEnd(long end) {
+        if (!reachesMark(end)) { // the status of a slave has 0
             broker.wasAway();
         }
         if (isOutdated()) {
-            return CompletableFuture.completedStage(Verdict.OUTDATED);
+            return Verdict.OUTDATED;
         }
-        broker.reaches(status.getMasterCommitLogMaxOffset());
+        broker.reaches(end);
         broker.toldLogEnd(askedAtNanos);
-        broker.doubts.checked(absences, status.getMasterCommitLogMaxOffset());
-        broker.doubts.replicatedTo(
-                status.getInSyncSlaveNums() == 0 ? Long.MAX_VALUE : BrokerAdmin.confirmedEndIn(status));
-        return CompletableFuture.completedStage(Verdict.NOTHING_LOST);
+        broker.doubts.checked(absences, end);
+        return Verdict.NOTHING_LOST;
     }
 
     /** Asks for the role first: the log of a former master ends anywhere, and a slave can be promoted at any time. */
     private CompletionStage<Verdict> askRuntimeInfo() {
-        return mayHaveOtherMaster() && known.term().isKnown()
+        return broker.doubts.mayHaveOtherMaster() && known.term().isKnown()
                 ? calls.admin().settingsOfMaster(broker).thenCompose(this::askRuntimeInfo)
                 : askRuntimeInfo(null);
     }
@@ -274,7 +290,7 @@ final class CommitLogCheck {
     }
 
     private void accept(MasterTerm term, long end, Map<String, String> info) {
-        if (mayHaveOtherMaster() || broker.logEndRequest == LogEndRequest.RUNTIME_INFO) {
+        if (broker.doubts.mayHaveOtherMaster() || broker.logEndRequest == LogEndRequest.RUNTIME_INFO) {
             broker.logEndRequest = LogEndRequest.of(info);
         }
         broker.enter(term); // before the mark moves: the former term must not be stored with it

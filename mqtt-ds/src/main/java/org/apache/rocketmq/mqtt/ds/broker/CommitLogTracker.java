@@ -101,6 +101,15 @@ public final class CommitLogTracker {
                 || broker.logEndSince(recently) == StartPoint.UNKNOWN);
     }
 
+    /** Renews the leases of epochs, so that answers need not wait for that: see {@link Broker#isEpochOverdue}. */
+    void confirmEpochs() {
+        for (Broker broker : brokers.all()) {
+            if (broker.hasEpochLease() && broker.answers() && !broker.mayHaveOtherLog()) {
+                CompletionStage<Void> unused = refreshMark(broker);
+            }
+        }
+    }
+
     /** Asks for the marks, and returns {@link #marksSince} when all brokers have answered or failed. */
     public CompletionStage<StartPoint> currentMarks(long sinceNanos) {
         return refreshAll().thenApply(asked -> marksSince(sinceNanos));

@@ -627,9 +627,7 @@ final class MasterChangeTest {
     void takesNoCopyAtAReplacedMasterForTheMessageThatItHasLost() throws Exception {
         firstMaster(CONTROLLER);
         Cluster gateway = gateway();
-        server.reports(runtimeInfo(END, 1, RUNNING, END), CONTROLLER + "\nbrokerId=1");
-        broker(gateway).logEndRequest = LogEndRequest.REPLICATION_STATUS;
-        server.tellsLogEnd(0); // as a slave does
+        becomesSlave();
         shows(message(BOOT, 7_000, 1), RequestCode.VIEW_MESSAGE_BY_ID);
 
         assertFails(gateway.calls().messageAt(broker(gateway), 7_000), "from a former master");
@@ -663,12 +661,21 @@ final class MasterChangeTest {
                 "putMessageSizeTotal", Long.toString(storedBytes));
     }
 
+    private void becomesSlave() {
+        server.reports(runtimeInfo(END, 1, RUNNING, END), CONTROLLER + "\nbrokerId=1");
+        epochsOf(1, 0);
+    }
+
     private void epochs(long... starts) {
+        epochsOf(0, starts);
+    }
+
+    private void epochsOf(long brokerId, long... starts) {
         List<EpochEntry> entries = new ArrayList<>();
         for (long start : starts) {
             entries.add(new EpochEntry(entries.size() + 1, start));
         }
-        EpochEntryCache epochs = new EpochEntryCache("cluster", "broker-a", 0, entries, END);
+        EpochEntryCache epochs = new EpochEntryCache("cluster", "broker-a", brokerId, entries, END);
         server.answers(RequestCode.GET_BROKER_EPOCH_CACHE, request -> ScriptedServer.withBody(epochs));
     }
 

@@ -15,6 +15,7 @@ import org.apache.rocketmq.mqtt.simulation.clients.ClientStep;
 import org.apache.rocketmq.mqtt.simulation.clients.Content;
 import org.apache.rocketmq.mqtt.simulation.cluster.Variant;
 import org.apache.rocketmq.mqtt.simulation.faults.NetworkFault;
+import org.apache.rocketmq.mqtt.simulation.faults.ServerFault;
 import org.apache.rocketmq.mqtt.simulation.faults.StorageFault;
 import org.apache.rocketmq.mqtt.simulation.faults.Target;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
@@ -64,6 +65,21 @@ final class BrokerFailuresTest {
     void aReplacedMasterDeliversNoMessageOfTheNewOne() {
         fault(11_900, BrokerFault.FAILOVER, 10);
         at(13_500, new Action.Send(Content.of("a/x/0", 2)));
+
+        assertNoFindings(Replication.CONTROLLER_ASYNC);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void messagesOfAMasterThatWasASlaveInBetweenArriveOnce(boolean arePaused) {
+        for (int gateway = 0; arePaused && gateway < 3; gateway++) {
+            steps.add(new ServerFault(
+                    Duration.ofMillis(11_800), Target.gateway(gateway), ServerFault.How.PAUSE, Duration.ofSeconds(2)));
+        }
+        fault(11_900, BrokerFault.FAILOVER, 10);
+        fault(13_400, BrokerFault.FAILOVER, 10);
+        at(13_600, new Action.Send(Content.of("a/x/0", 2)));
+        at(21_000, PUBLISH);
 
         assertNoFindings(Replication.CONTROLLER_ASYNC);
     }
