@@ -88,7 +88,7 @@ public final class Broker {
 
     private volatile @Nullable Checked checked;
 
-    private record Checked(MasterTerm term, String address) {}
+    private record Checked(MasterTerm term, String address, boolean wasSlave) {}
 
     /** What the broker answered to the latest request. */
     private record LogEnd(long askedAtNanos, long mark) {}
@@ -467,14 +467,24 @@ public final class Broker {
 
     /** The log of this master was checked. */
     void enter(MasterTerm term) {
-        checked = new Checked(term, address());
+        checked = new Checked(term, address(), false);
         commitLog.update(now -> now.inTerm(term, host.millis()));
     }
 
-    /** Whether this gateway has met the master of the known term at another address. */
-    boolean hasMoved() {
-        String known = checkedAddress();
-        return known != null && !known.equals(address());
+    /** The server at this address has answered as a slave. Only for the owner of the log checks. */
+    void sawSlaveAt(String address) {
+        Checked last = checked;
+        if (last != null && last.address.equals(address)) {
+            checked = new Checked(last.term, address, true);
+        }
+    }
+
+    /** Whether the master of the known term has become a slave, or was at another address. */
+    boolean wasReplaced() {
+        Checked last = checked;
+        return last != null
+                && last.term.equals(logState().term())
+                && (last.wasSlave || !last.address.equals(address()));
     }
 
     /** Where this gateway has met the master of the known term; null if it has not. */

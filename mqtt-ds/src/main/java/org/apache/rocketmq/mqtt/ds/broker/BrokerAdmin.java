@@ -75,8 +75,8 @@ public final class BrokerAdmin {
             }
 
             @Override
-            public boolean hasMoved() {
-                return broker.hasMoved();
+            public boolean wasReplaced() {
+                return broker.wasReplaced();
             }
 
             @Override
@@ -162,10 +162,12 @@ public final class BrokerAdmin {
 
     /** Empty if the broker does not tell them. Fails with RETRY if the server is not the master at present. */
     CompletionStage<Map<String, String>> settingsOfMaster(Broker broker) {
+        String address = broker.address();
         return askPatiently(broker, RequestCode.GET_BROKER_CONFIG, null).thenApply(response -> {
             Map<String, String> settings = BrokerFactsCalls.configuration(response);
             String id = settings.getOrDefault("brokerId", "0");
             if (!id.equals("0")) {
+                broker.sawSlaveAt(address);
                 throw new GatewayException(Category.RETRY, broker + " has brokerId=" + id + " (expected: 0, a master)");
             }
             return settings;

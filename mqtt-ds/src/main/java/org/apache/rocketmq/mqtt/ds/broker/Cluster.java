@@ -327,7 +327,9 @@ public final class Cluster implements AutoCloseable {
                             calls.capabilities.repeat(answering());
                             budgets.poll();
                             CompletionStage<Void> unused = commitLogs.adopt(brokers.all());
-                            return commitLogs.poll().thenRun(() -> returned.forEach(broker -> listener.onAvailable(broker)));
+                            return commitLogs
+                                    .poll()
+                                    .thenRun(() -> returned.forEach(broker -> listener.onAvailable(broker)));
                         }));
     }
 

@@ -184,6 +184,19 @@ final class MasterChangeTest {
     }
 
     @Test
+    void startsAGenerationIfTheSameMasterHasCopiedNothingAsASlave() throws Exception {
+        firstMaster(CONTROLLER);
+        Cluster gateway = gateway();
+        becomesSlave();
+        done(gateway.commitLogs().refreshMark(broker(gateway)));
+
+        epochs(0, 7_000);
+        server.reports(runtimeInfo(END, 1, RUNNING, END), CONTROLLER);
+
+        assertNewFrom(7_000, checked(gateway));
+    }
+
+    @Test
     void doesNotTakeAnEarlierElectionOfTheSameMasterForTheFailover() throws Exception {
         firstMaster(CONTROLLER);
         Cluster gateway = gateway();

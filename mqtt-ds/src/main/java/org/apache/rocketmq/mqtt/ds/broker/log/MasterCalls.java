@@ -16,8 +16,8 @@ public interface MasterCalls {
 
     String address();
 
-    /** Whether the master that reported the mark had another address. Two servers can have the same boot time. */
-    boolean hasMoved();
+    /** Whether the master of the mark became a slave, or had another address. Two servers can share a boot time. */
+    boolean wasReplaced();
 
     /** Null without a connection. */
     @Nullable

@@ -91,9 +91,9 @@ public record MasterChange(
                     .filter(entry -> entry.getEpoch() > before.epoch())
                     .map(EpochEntry::getStartOffset)
                     .toList();
-            // A process that was a slave in between also has the epoch of the other master.
+            // A process that was a slave in between has the epoch of the other master, once that has sent it anything.
             boolean wasElectedAgain =
-                    starts.size() == 1 && !broker.hasMoved() && term.bootMillis() == before.bootMillis();
+                    starts.size() == 1 && !broker.wasReplaced() && term.bootMillis() == before.bootMillis();
             return CompletableFuture.completedStage(
                     wasElectedAgain ? OptionalLong.empty() : ifCut(Collections.min(starts)));
         }
