@@ -59,6 +59,8 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         WITHHELD,
         /** The message waits for its retry delay, for those that are {@link RecordedAhead}, or for the end of its subscription. */
         DELAYED,
+        /** Another queue has yet to read the same message, and has become the earliest one. */
+        LEFT_TO_OVERLAP,
         WINDOW_FULL
     }
 
@@ -277,6 +279,9 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         if (qos != Qos.AT_MOST_ONCE && merge.room() == 0) {
             return Result.WINDOW_FULL;
         }
+        if (qos == Qos.EXACTLY_ONCE && leavesToOverlap(next, others)) {
+            return Result.LEFT_TO_OVERLAP;
+        }
         boolean mustWait = window.mustWaitAhead(qos, queue());
         if (mustWait && qos == Qos.AT_MOST_ONCE && window.ahead().holdsUp(merge, merge::ready)) {
             return Result.DELAYED;
@@ -293,9 +298,27 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             QueueDelivery overlap = other.at(broker);
             overlap.sentAlready(next.commitLogOffset());
             overlap.onMoved();
+            if (qos == Qos.EXACTLY_ONCE) {
+                StoredMessage unused = overlap.peek(); // moves its position behind the message
+            }
         }
         send(next, qos, subscription.optionsWith(others), mustWait);
         return Result.SENT;
+    }
+
+    /**
+     * The write that records a message of QoS 2 has only the positions of the queues. So all queues with the message
+     * must pass it together, or the next connection would get it again from one of them [MQTT-4.3.3-1].
+     */
+    private boolean leavesToOverlap(StoredMessage next, List<QueueSubscription> others) {
+        for (QueueSubscription other : others) {
+            QueueDelivery overlap = other.at(broker);
+            if (!other.isPaused() && overlap.peek() == null && overlap.nextPosition() <= next.commitLogOffset()) {
+                merge.setEarliest(overlap);
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Passes the result of the last {@link #peek}, also for the next connection. */

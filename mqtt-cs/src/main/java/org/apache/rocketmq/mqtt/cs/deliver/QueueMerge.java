@@ -134,6 +134,9 @@ final class QueueMerge extends MessageSource {
             StoredMessage next = next();
             QueueDelivery source = earliest;
             QueueDelivery.Result result = next == null || source == null ? null : source.deliver(next);
+            if (result == QueueDelivery.Result.LEFT_TO_OVERLAP) {
+                continue;
+            }
             if (result == QueueDelivery.Result.SENT
                     || result == QueueDelivery.Result.SKIPPED
                     || result == QueueDelivery.Result.WITHHELD) {
@@ -251,7 +254,7 @@ final class QueueMerge extends MessageSource {
         return earliest == null || earliest.nextPosition() >= position;
     }
 
-    private void setEarliest(QueueDelivery queue) {
+    void setEarliest(QueueDelivery queue) {
         QueueDelivery before = earliest;
         earliest = queue;
         byPosition.update(queue.entry, Cursor.NONE);

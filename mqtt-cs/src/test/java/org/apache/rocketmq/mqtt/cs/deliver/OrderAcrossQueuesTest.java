@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -289,6 +290,32 @@ final class OrderAcrossQueuesTest {
         gateway.store("c/1", "both", 1);
         gateway.store("c/2", "one", 1);
         assertThat(client.received()).containsExactly("PUBLISH q1 id=1 c/1 both", "PUBLISH q0 c/2 one");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"c/#", "c/1"})
+    void storesThePositionsOfAllOverlappingFiltersBeforeItSendsWithQos2(String behind) {
+        List<String> both = List.of("c/#", "c/1");
+        both.forEach(filter -> client.subscribe(filter, 2));
+        IntStream.range(0, WINDOW).forEach(number -> gateway.store("c/1", "fills", 1));
+        long position = logEnd();
+        gateway.store("c/1", "once", 2);
+        client.ignore();
+        queue(behind).forgetRead();
+        queue(behind).failNext(1);
+
+        client.send(pubAck(1));
+        assertThat(client.payloads()).isEmpty();
+        gateway.pass(Duration.ofSeconds(1));
+
+        assertThat(client.payloads()).containsExactly("once");
+        assertThat(both)
+                .allSatisfy(filter -> assertThat(fakes.metadata
+                                .state(new ClientId("c"))
+                                .positions()
+                                .get(fakes.store.queueOf(new TopicFilter(filter)))
+                                .at("broker-0"))
+                        .isGreaterThan(position));
     }
 
     @Test

@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.model.MessageWindow;
+import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.Skipped;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
@@ -573,10 +574,16 @@ final class SharedQueueReader implements SharedQueue {
                 .tellOf(
                         result.response().messages().subList(0, entries.size()),
                         i -> result.unannounced().contains(i)
+                                || hasQos2(entries.get(i))
                                 || (entries.get(i).isDeliverable()
                                         && entries.get(i).commitLogOffset() > announced),
                         reader.queue().broker(),
                         name());
+    }
+
+    /** The announcement may be that of a later message, and a session must pass this one in all its queues at once. */
+    private static boolean hasQos2(StoredMessage entry) {
+        return entry.isDeliverable() && entry.message().qos() == Qos.EXACTLY_ONCE;
     }
 
     /** The messages at the offset have expired, or the queue now ends before it because the broker lost messages. */

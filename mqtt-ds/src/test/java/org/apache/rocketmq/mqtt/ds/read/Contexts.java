@@ -21,7 +21,15 @@ final class Contexts {
 
     static QueueReaderContext of(
             BrokerCalls calls, Scheduler scheduler, LmqMeters meters, Function<Broker, CompletionStage<?>> refresh) {
-        OtherQueues none = (queue, broker, position) -> {};
+        return of(calls, scheduler, meters, refresh, (queue, broker, position) -> {});
+    }
+
+    static QueueReaderContext of(
+            BrokerCalls calls,
+            Scheduler scheduler,
+            LmqMeters meters,
+            Function<Broker, CompletionStage<?>> refresh,
+            OtherQueues others) {
         return new QueueReaderContext(
                 scheduler,
                 new EventLoops(),
@@ -31,8 +39,8 @@ final class Contexts {
                 meters,
                 refresh,
                 (broker, position) -> CompletableFuture.completedStage(null),
-                none,
-                new SharedEntries(calls, none),
+                others,
+                new SharedEntries(calls, others),
                 Host.system());
     }
 }

@@ -15,9 +15,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.MessageWindow;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
@@ -30,6 +34,7 @@ import org.apache.rocketmq.mqtt.ds.broker.BrokerListener;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
 import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
+import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
@@ -106,6 +111,27 @@ final class SharedQueueReaderTest {
         others.complete(null);
         await().atMost(20, SECONDS).until(() -> reader.window().end() == 1);
         assertThat(meters.count("mqtt_pulls", "kind", "tail")).isPositive();
+    }
+
+    @Test
+    void tellsOtherQueuesOfAMessageOfQos2AlthoughALaterOneIsAnnounced() {
+        Message once = new Message(new TopicName("t"), Payload.EMPTY, Qos.EXACTLY_ONCE, false, null);
+        ScriptedQueue both = new ScriptedQueue(
+                List.of(100L, 200L), 0, List.of(QUEUE.value(), "%LMQ%#"), Map.of(0, MessageCodec.encode(once, "a")));
+        queue = both.entries();
+        server.answers(RequestCode.PULL_MESSAGE, request -> both.pulled(ScriptedQueue.askedBy(request)));
+        List<Long> told = new CopyOnWriteArrayList<>();
+        OtherQueues others = (other, at, position) -> told.add(position);
+        reader = new SharedQueueReader(
+                subscribed,
+                calls,
+                0,
+                Contexts.of(cluster.calls(), scheduler, context.meters(), context.refresh(), others));
+
+        reader.onArrival(200, null, null);
+
+        await().atMost(20, SECONDS).until(() -> reader.window().end() == 2);
+        assertThat(told).containsExactly(100L);
     }
 
     @Test
