@@ -161,6 +161,26 @@ public final class SendCalls {
                 .thenApply(response -> responses(queue, response, messages.size()));
     }
 
+    /** Whether a send would leave at once. */
+    public boolean isConnected(Broker broker) {
+        return connections.sends.resolved(broker.address()) != null;
+    }
+
+    /** Opens the connection for sends to a queue. Fails with RETRY, and then counts like a failed send. */
+    public CompletionStage<Void> connect(QueueAddress queue) {
+        Broker broker = queue.broker();
+        String master = broker.address();
+        return connections
+                .sends
+                .call(master, RequestCode.GET_MAX_OFFSET, RequestHeaders.maxOffset(queue.topic(), queue.queueId()))
+                .whenComplete((anyAnswer, fault) -> {
+                    if (fault != null && master.equals(broker.address())) {
+                        connections.unavailable.failed(broker, fault);
+                    }
+                })
+                .thenAccept(anyAnswer -> {});
+    }
+
     /** @param last the properties of the last message */
     private CompletionStage<RemotingCommand> call(
             Broker broker,

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -22,7 +23,6 @@ import org.apache.rocketmq.mqtt.ds.broker.SendResult;
 import org.apache.rocketmq.mqtt.ds.broker.SendResult.Again;
 import org.apache.rocketmq.mqtt.ds.broker.SendResult.IsStored;
 import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
-import org.apache.rocketmq.mqtt.ds.bucket.QueuePlacement;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Search;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Stored;
@@ -120,7 +120,16 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
 
     /** Whether the message can be sent without a request before it. */
     boolean canFollow(Outgoing message, QueueAddress home) {
-        return message.canFollow(context.pauses()) && context.placement().isPrepared(home.broker(), message.properties);
+        return message.canFollow(context.pauses()) && canLeave(message, home);
+    }
+
+    private boolean canLeave(Outgoing message, QueueAddress home) {
+        return context.placement().isPrepared(home.broker(), message.properties) && !needsConnection(message, home);
+    }
+
+    /** A connection can take seconds, in which the permit of a message with a key can end. */
+    private boolean needsConnection(Outgoing message, QueueAddress home) {
+        return message.key != null && !context.calls().sends().isConnected(home.broker());
     }
 
     private boolean takesBatches(QueueAddress home) {
@@ -255,14 +264,16 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
     }
 
     private CompletionStage<Stored> sendAlone(Outgoing message, QueueAddress home) {
-        QueuePlacement placement = context.placement();
-        return placement.isPrepared(home.broker(), message.properties)
-                ? sendIfAllowed(message, home)
-                : placement
-                        .prepare(home.broker(), message.properties)
-                        .thenComposeAsync(
-                                prepared -> sendIfAllowed(message, home),
-                                context.loops().ofCaller());
+        if (canLeave(message, home)) {
+            return sendIfAllowed(message, home);
+        }
+        CompletionStage<Void> connected = needsConnection(message, home)
+                ? context.calls().sends().connect(home)
+                : CompletableFuture.completedStage(null);
+        return Stages.all(List.of(connected, context.placement().prepare(home.broker(), message.properties)))
+                .thenComposeAsync(
+                        prepared -> sendIfAllowed(message, home),
+                        context.loops().ofCaller());
     }
 
     private CompletionStage<Stored> sendIfAllowed(Outgoing message, QueueAddress home) {

@@ -92,6 +92,34 @@ final class HandoverTest {
         assertThat(count(outcome, "mqtt_meta_queries kind FindLateEnd")).isPositive();
     }
 
+    /** The gateway learns of the end of its lease while it opens a connection to the broker. */
+    @ParameterizedTest
+    @ValueSource(ints = {750, 1_500})
+    void aMessageThatWaitsForAConnectionIsLeftToTheNextGateway(int millis) {
+        Profile device = Profile.of("device", Profile.Protocol.MQTT5, 0, Profile.LASTING);
+        List<Target> others = List.of(Target.MEMBERS, Target.gateway(1), Target.gateway(2));
+        NetworkFault.How mute = NetworkFault.How.MUTE;
+        Duration publishes = FAULT_AT.plusSeconds(1);
+        Duration apart = Duration.ofMillis(5_500 + millis);
+
+        Outcome outcome = run(
+                new Variant(Variant.plain().brokers(), new TreeMap<>(Map.of("nodeLeaseMs", "4000"))),
+                device,
+                new NetworkFault(
+                        FAULT_AT,
+                        Target.gateway(0),
+                        List.of(Target.master(0)),
+                        NetworkFault.How.RESET,
+                        Duration.ofMillis(1)),
+                new NetworkFault(FAULT_AT, Target.gateway(0), List.of(Target.master(0)), mute, apart.plusMillis(1_700)),
+                new ClientStep(publishes, new Action.Publish(device, Content.of("b/x", 2))),
+                new NetworkFault(publishes.plusMillis(100), Target.gateway(0), others, mute, apart),
+                new ClientStep(publishes.plusMillis(4_300), new Action.Leave(device, Connection.End.SILENT, 0, 1)));
+
+        assertThat(outcome.findings()).isEmpty();
+        assertThat(outcome.counts().keySet()).noneMatch(key -> key.startsWith("stored-twice excused"));
+    }
+
     @Test
     void aConnectionWithAWillStoresItsProgressAfterTheEndOfTheLease() {
         Profile device = new Profile("device", Profile.Protocol.MQTT5, 0, Profile.LASTING, 10, 20, 1, 0);
