@@ -170,8 +170,11 @@ final class BrokerConnections {
      * a moment, and then deletes them. So its answers count only if it is still the master afterwards, until its slaves have shown that they follow it.
      */
     private CompletionStage<?> checkIfInDoubt(Broker broker, boolean confirmsRole) {
-        if (!broker.hasController() || !(confirmsRole || broker.doubts.mayBeReplaced() || broker.isEpochOverdue())) {
-            return broker.isSuspect() ? askForLogEnd.apply(broker) : CompletableFuture.completedStage(null);
+        if (!broker.hasController() || !(confirmsRole || broker.doubts.mayBeReplaced())) {
+            // If a busy broker refuses this check, a send that it has stored must not be repeated.
+            return broker.isSuspect() || broker.isEpochOverdue()
+                    ? askForLogEnd.apply(broker)
+                    : CompletableFuture.completedStage(null);
         }
         long answeredNanos = host.nanos();
         return askForLogEnd.apply(broker).thenRun(() -> {
