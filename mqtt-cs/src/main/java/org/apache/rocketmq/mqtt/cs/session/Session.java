@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.cs.session;
 
 import io.netty.util.concurrent.Future;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +21,6 @@ import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
-import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -368,13 +366,13 @@ final class Session {
                 unsubscribes.applyRest();
             }
         }
-        Set<TopicName> published = new HashSet<>(0);
+        boolean hasPublished = false;
         for (Object input : waiting) {
             if (connection.hasEnded()) {
                 return;
             } else if (input instanceof Packet.Publish publish && (hasLeft || publish.qos() == Qos.AT_MOST_ONCE)) {
                 publishes.onPublish(publish); // a client that is still there sends the others again
-                published.add(publish.topic());
+                hasPublished = true;
             } else if (input instanceof Packet.Ack pubRel && hasLeft) {
                 publishes.onPubRelAtEnd(pubRel.packetId());
             } else if (input instanceof Packet.Subscribe subscribe && writer.isStored()) {
@@ -384,9 +382,8 @@ final class Session {
             }
         }
         Set<TopicFilter> filters = subscriptions.storeUnfinished();
-        // These messages may be stored before a broker answers, and their subscriptions must not start behind them.
-        filters.removeIf(filter -> published.stream().anyMatch(filter::matches));
-        unstarted = filters.isEmpty() ? null : filters;
+        // These messages and the answers to them may be stored before a broker tells its end.
+        unstarted = filters.isEmpty() || hasPublished ? null : filters;
     }
 
     /**
