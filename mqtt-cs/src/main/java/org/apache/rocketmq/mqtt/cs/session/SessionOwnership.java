@@ -456,8 +456,7 @@ public final class SessionOwnership {
                 isStored ? node.takeovers().sends.addIfUnfinished(registered.permit, unsaved) : unsaved;
         boolean endsSession = newExpirySeconds != null && newExpirySeconds == 0;
         List<SessionChange> progress = LastChanges.ofEnd(held.epoch(), changes).changes();
-        List<SessionChange> passed = endsSession ? List.of(LastChanges.SESSION_ENDS) : progress;
-        unwritten.closed(held, passed);
+        unwritten.closed(held, endsSession ? List.of(LastChanges.SESSION_ENDS) : progress);
         node.registry().remove(registered);
         if (reason.isClaimLost()) {
             // The client's next gateway may not reach this one.
@@ -466,8 +465,12 @@ public final class SessionOwnership {
             boolean passesOn = isStored
                     && node.takeovers().passesChangesThroughStore()
                     && node.registry().find(client) == null;
-            if (mayLackLease ? !progress.isEmpty() : passesOn) {
-                endClaim("changes of " + client, held, () -> release(held, mayLackLease ? progress : passed));
+            List<SessionChange> passed = new ArrayList<>(progress);
+            if (endsSession && passesOn) {
+                passed.add(LastChanges.SESSION_ENDS);
+            }
+            if (mayLackLease ? !passed.isEmpty() : passesOn) {
+                endClaim("changes of " + client, held, () -> release(held, passed));
             } else {
                 claimEnded(held);
             }

@@ -24,14 +24,17 @@ final class RecentLateEnds {
 
     private long bytes;
 
-    /** Of an end in several steps, only the first counts: it has the messages in flight, and is valid alone. */
+    /**
+     * Of an end in several steps, the first counts: it has the messages in flight, and is valid alone. The last replaces it
+     * if it ends the session.
+     */
     synchronized void add(long epoch, List<SessionChange> last) {
-        if (byEpoch.containsKey(epoch)) {
+        if (byEpoch.containsKey(epoch) && !last.contains(new SessionChange.ExpiresAfter(0))) {
             return;
         }
         byte[] encoded = MetaCodec.PROGRESS.encode(last);
-        byEpoch.put(epoch, encoded);
-        bytes += ENTRY_BYTES + encoded.length;
+        byte[] replaced = byEpoch.put(epoch, encoded);
+        bytes += encoded.length + (replaced == null ? ENTRY_BYTES : -replaced.length);
         for (Iterator<byte[]> oldest = byEpoch.values().iterator(); bytes > MAX_BYTES; oldest.remove()) {
             bytes -= ENTRY_BYTES + oldest.next().length;
         }

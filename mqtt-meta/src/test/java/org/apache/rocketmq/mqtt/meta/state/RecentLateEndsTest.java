@@ -23,6 +23,14 @@ final class RecentLateEndsTest {
     }
 
     @Test
+    void keepsTheStepThatEndsTheSession() {
+        ends.add(7, List.of(new SessionChange.Completed(1)));
+        ends.add(7, List.of(new SessionChange.ExpiresAfter(0)));
+
+        assertThat(ends.find(7)).containsExactly(new SessionChange.ExpiresAfter(0));
+    }
+
+    @Test
     void forgetsTheOldestAboveItsLimit() {
         List<SessionChange> last = List.of(new SessionChange.Received(1, "k".repeat(RecentLateEnds.MAX_BYTES / 100)));
 
