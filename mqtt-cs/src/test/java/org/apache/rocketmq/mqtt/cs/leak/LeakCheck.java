@@ -52,6 +52,11 @@ public final class LeakCheck implements BeforeAllCallback, AfterAllCallback {
 
     @Override
     public void beforeAll(ExtensionContext context) {
+        listen();
+    }
+
+    /** While one thread starts the logging, others would get a substitute for the logger. */
+    private static synchronized void listen() {
         if (!FINDINGS.isStarted()) {
             Logger logger = (Logger) LoggerFactory.getLogger(ResourceLeakDetector.class);
             FINDINGS.setContext(logger.getLoggerContext());
