@@ -83,9 +83,11 @@ final class InflightWindow {
         return ahead != null && !ahead.isEmpty();
     }
 
-    /** Whether the next message of a queue must wait in {@link #ahead}. */
+    /** Whether the next message of a queue must wait in {@link #ahead}. One of QoS 0 passes no other of QoS 0. */
     boolean mustWaitAhead(Qos qos, QueueName queue) {
-        return qos == Qos.AT_MOST_ONCE ? ahead != null && ahead.hasMessagesOf(queue) : room() == 0;
+        return qos == Qos.AT_MOST_ONCE
+                ? ahead != null && (ahead.hasAtMostOnce() || ahead.hasMessagesOf(queue))
+                : room() == 0;
     }
 
     RecordedAhead ahead() {

@@ -16,7 +16,8 @@ import org.apache.rocketmq.mqtt.cs.memory.CachedMessage;
 /**
  * Messages that have their packet ids, but wait for room in the window [MQTT5-3.3.4-9]. The write that records a PUBREC
  * also records the message that will take its place, so that this one can be sent as soon as the PUBCOMP arrives. The
- * session store has them as messages in flight. Messages of QoS 0 of the same queues wait between them.
+ * session store has them as messages in flight. Messages of QoS 0 of the same queues wait between them, and so do all
+ * later ones of QoS 0.
  *
  * <p>Keeps at most one window of each kind. Event loop only; ends with the session.
  */

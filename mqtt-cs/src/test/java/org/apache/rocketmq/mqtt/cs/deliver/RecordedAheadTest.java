@@ -128,10 +128,10 @@ final class RecordedAheadTest {
     void messagesKeepTheirOrderAndOnlyThoseOfQos0InOtherQueuesPass() {
         client.send(Bytes5.subscribe(2, "b", 0));
         store(2, "m3");
-        store(0, "x1");
-        store(1, "m4");
         client.send(pubRec(1), pubRec(2));
         gateway.store("b", "now", 0);
+        store(0, "x1");
+        store(1, "m4");
         store(0, "x2", "x3", "x4");
         store(1, "m5");
         assertThat(payloads()).containsExactly("now");
@@ -139,6 +139,20 @@ final class RecordedAheadTest {
         client.send(pubComp(1), pubComp(2));
 
         assertThat(payloads()).containsExactly("m3", "x1", "m4", "x2", "x3", "x4");
+    }
+
+    @Test
+    void aMessageOfQos0PassesNoOtherThatWaits() {
+        client.send(Bytes5.subscribe(2, "b", 0));
+        store(2, "m3");
+        store(0, "x1");
+        client.send(pubRec(1), pubRec(2));
+        gateway.store("b", "x2", 0);
+        assertThat(payloads()).isEmpty();
+
+        client.send(pubComp(1), pubComp(2));
+
+        assertThat(payloads()).containsExactly("m3", "x1", "x2");
     }
 
     @Test
