@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.Receipts;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Omission;
@@ -299,7 +300,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             overlap.sentAlready(next.commitLogOffset());
             overlap.onMoved();
             if (qos == Qos.EXACTLY_ONCE) {
-                StoredMessage unused = overlap.peek(); // moves its position behind the message
+                overlap.storePassing(next.commitLogOffset());
             }
         }
         send(next, qos, subscription.optionsWith(others), mustWait);
@@ -319,6 +320,14 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             }
         }
         return false;
+    }
+
+    /** Lets the next write show that this queue has passed a message, also if it is paused or cannot be read. */
+    private void storePassing(long position) {
+        StoredMessage unused = peek(); // moves its position behind the message
+        if (sentAhead.contains(position)) {
+            CompletionStage<Void> unusedWrite = context.writer.flushAll();
+        }
     }
 
     /** Passes the result of the last {@link #peek}, also for the next connection. */

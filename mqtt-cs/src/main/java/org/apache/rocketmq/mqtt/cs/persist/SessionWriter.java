@@ -70,7 +70,7 @@ public interface SessionWriter {
      */
     void flush(Runnable onStored);
 
-    /** Like {@link #flush()}, for a session that sends nothing more: leaves nothing for {@link #close}. */
+    /** Like {@link #flush()}, with the messages that were sent ahead: leaves nothing for {@link #close}. */
     CompletionStage<Void> flushAll();
 
     /**

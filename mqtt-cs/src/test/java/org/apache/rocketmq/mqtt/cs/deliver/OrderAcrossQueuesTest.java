@@ -319,6 +319,24 @@ final class OrderAcrossQueuesTest {
     }
 
     @Test
+    void storesThatAnUnreadableOverlappingFilterHasPassedAMessageOfQos2() {
+        fakes.brokersHaveFailed = true;
+        client.subscribe("c/#", 2);
+        client.subscribe("c/1", 2);
+        long position = logEnd();
+        fakes.store.setReadsAtOnce(false);
+        fakes.store.append(message("c/1", "once", 2));
+        queue("c/1").announce(position, null);
+        read("c/#", 1);
+
+        gateway.pass(QueueMerge.LONGEST_WAIT);
+
+        assertThat(client.payloads()).containsExactly("once");
+        assertThat(fakes.metadata.state(new ClientId("c")).sentAhead())
+                .containsEntry(fakes.store.queueOf(new TopicFilter("c/1")), Map.of("broker-0", List.of(position)));
+    }
+
+    @Test
     void continuesInTheMiddleOfABurstAfterAReconnect() {
         client.subscribe("c/#", 1);
         fakes.store.appendTogether(
