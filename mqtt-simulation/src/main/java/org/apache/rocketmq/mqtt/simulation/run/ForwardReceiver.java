@@ -52,12 +52,11 @@ final class ForwardReceiver {
         return new ForwardTarget() {
             @Override
             public CompletionStage<List<Refused>> send(List<Item> items, BooleanSupplier isWanted) {
-                items.forEach(item ->
-                        history.find(item.message().payload().bytes()).ifPresent(ForwardReceiver.this::receive));
                 RandomGenerator random = world.random("forward receiver");
-                return gateway.host()
-                        .delay(Duration.ofMillis(1 + random.nextInt(random.nextInt(10) == 0 ? 800 : 10)))
-                        .thenApply(answered -> List.of());
+                Duration delay = Duration.ofMillis(1 + random.nextInt(random.nextInt(10) == 0 ? 800 : 10));
+                items.forEach(item ->
+                        history.find(item.message().payload().bytes()).ifPresent(message -> receive(message, delay)));
+                return gateway.host().delay(delay).thenApply(answered -> List.of());
             }
 
             @Override
@@ -72,10 +71,10 @@ final class ForwardReceiver {
         };
     }
 
-    private void receive(Message message) {
+    private void receive(Message message, Duration untilAnswer) {
         world.note("the forward sends m" + message.number + ";");
         Delivery delivery = new Delivery(message, subscription.connection, Math.min(message.qos, 1), history.now());
-        delivery.acknowledged = history.now();
+        delivery.acknowledged = history.now() + untilAnswer.toNanos();
         subscription.connection.heard = history.now();
         subscription.session.add(delivery);
     }
