@@ -32,8 +32,13 @@ record OrderExcuses(Limits limits, Disturbances faults, Causes causes) {
                 && message.lostCopies == 0
                 && !message.destroyed
                 && message.topic.equals(later.message.topic);
+        // Topics return to a broker that has failed only when their gateway has the metadata.
+        long since = faults.during(ANY, message.sent, to, META_CUT)
+                .filter(cut -> limits.brokers() > 1)
+                .mapToLong(Disturbance::from)
+                .reduce(message.sent, Math::min);
         return Excuse.BROKER_AWAY
-                .when(!mustWait && faults.hit(ANY, message.sent, to, BROKER_FAILED))
+                .when(!mustWait && faults.hit(ANY, since, to, BROKER_FAILED))
                 // Sessions merge their queues when they read, so the broker can also fail then.
                 .or(() -> Excuse.BROKER_UNREADABLE.when(!message.topic.equals(later.message.topic)
                         && faults.hit(later.connection.gateway, later.at, later.at, BROKER_FAILED)))
@@ -72,10 +77,11 @@ record OrderExcuses(Limits limits, Disturbances faults, Causes causes) {
                 && message.sent + message.expirySeconds * SECOND < at;
     }
 
-    /** A subscription with only QoS 0 keeps no message for the next connection. */
+    /** A subscription with only QoS 0 keeps no message for the next connection. One that ends drops what still waits. */
     private static boolean isOwedFirstCopy(Subscription subscription, Delivery delivery) {
         Message message = delivery.message;
         return LossCheck.isOwed(message, subscription)
+                && subscription.cancelled > delivery.at
                 && (message.firstStored() > delivery.connection.accepted
                         || subscription.qosSince(message, delivery.at).anyMatch(qos -> qos > 0));
     }
