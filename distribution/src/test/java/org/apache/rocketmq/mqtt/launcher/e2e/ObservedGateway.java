@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.apache.rocketmq.mqtt.common.internal.PackedWrites;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -63,12 +64,14 @@ final class ObservedGateway implements BeanPostProcessor, WholeGateway {
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        return !PORTS.contains(name)
-                ? bean
-                : Proxy.newProxyInstance(
-                        getClass().getClassLoader(),
-                        ClassUtils.getAllInterfaces(bean),
-                        (proxy, method, arguments) -> call(bean, method, arguments));
+        return PORTS.contains(name) ? observe(bean) : bean;
+    }
+
+    private Object observe(Object port) {
+        return Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                ClassUtils.getAllInterfaces(port),
+                (proxy, method, arguments) -> call(port, method, arguments));
     }
 
     private @Nullable Object call(Object bean, Method method, Object[] arguments) {
@@ -83,6 +86,9 @@ final class ObservedGateway implements BeanPostProcessor, WholeGateway {
             arguments[3] = (BooleanSupplier) () -> permit.getAsBoolean() && stored.add((Message) arguments[0]);
         }
         Object result = ReflectionUtils.invokeMethod(method, bean, arguments);
+        if (result instanceof PackedWrites.Pack) {
+            return observe(result);
+        }
         if (!(result instanceof CompletionStage<?> stage)) {
             return result;
         }
