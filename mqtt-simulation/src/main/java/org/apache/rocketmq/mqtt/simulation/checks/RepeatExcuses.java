@@ -7,6 +7,7 @@ import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.BROKER
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_CRASHED;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_PAUSED;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_STOPPED;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.INDEX_LAG;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.META_CUT;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.PEER_CUT;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
@@ -85,7 +86,7 @@ record RepeatExcuses(Limits limits, Disturbances faults, Causes causes) {
         // A gateway that only lacks the metadata still tells the next one what its client has acknowledged.
         boolean isReachable = !shared
                 && connection.next == second.connection
-                && !startedAfterLeaseEnd(second, gateway, sent)
+                && !startedAfterLeaseEnd(second, gateway, connection.accepted)
                 && !faults.hit(gateway, sent, second.at, GATEWAY_CRASHED, GATEWAY_PAUSED, GATEWAY_STOPPED, PEER_CUT);
         boolean passesThroughMetadata =
                 !shared && limits.features().contains(Feature.FLEETS) && !faults.hitLease(ANY, sent, second.at);
@@ -102,13 +103,20 @@ record RepeatExcuses(Limits limits, Disturbances faults, Causes causes) {
                         (shared || !connection.client.isMqtt5()) && isOverdue(first, second)));
     }
 
-    /** The metadata lists no gateway without a lease, so one that starts later cannot reach it. */
+    /** The metadata lists no gateway without a lease, so one that starts later cannot reach it. A start waits for RocketMQ. */
     private boolean startedAfterLeaseEnd(Delivery second, int former, long since) {
         return causes.history().leaseEnds.stream()
                 .filter(end -> end.node().equals("gateway-" + former) && end.ended() >= since)
                 .anyMatch(end -> faults.during(
                                 second.connection.gateway, end.ended(), second.at, GATEWAY_CRASHED, GATEWAY_STOPPED)
-                        .anyMatch(restart -> end.ended() <= Math.min(restart.to(), second.at)));
+                        .anyMatch(restart -> end.ended() <= second.at
+                                && (end.ended() <= restart.to()
+                                        || faults.hit(
+                                                restart.gateway(),
+                                                restart.to(),
+                                                end.ended(),
+                                                BROKER_FAILED,
+                                                INDEX_LAG))));
     }
 
     private boolean isOverdue(Delivery first, Delivery second) {
