@@ -7,10 +7,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 
-/**
- * A session store that passes on the last changes of a claim whose end came after the client's next claim. So two nodes
- * that cannot reach each other can hand a session over. Safe for any thread.
- */
+/** A session store in which a client's new node finds the changes that its former node wrote too late. Any thread. */
 public interface LateEnds {
 
     boolean keepsLateEnds();

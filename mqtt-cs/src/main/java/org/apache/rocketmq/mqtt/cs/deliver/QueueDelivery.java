@@ -308,8 +308,8 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     }
 
     /**
-     * The write that records a message of QoS 2 has only the positions of the queues. So all queues with the message
-     * must pass it together, or the next connection would get it again from one of them [MQTT-4.3.3-1].
+     * With {@code compatibleWith=d44a9946}, a session stores only the positions of its queues. So all queues with a message
+     * of QoS 2 must pass it together, or the next connection would get it again from one of them [MQTT-4.3.3-1].
      */
     private boolean leavesToOverlap(StoredMessage next, List<QueueSubscription> others) {
         for (QueueSubscription other : others) {
