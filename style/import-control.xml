@@ -77,7 +77,8 @@
     </subpackage>
 
     <!-- The cache of entries that readers share. -->
-    <subpackage name="read">
+    <subpackage name="fetch">
+      <disallow pkg="org.apache.rocketmq.mqtt.ds.read"/>
       <allow pkg="com.google.common.cache"/>
     </subpackage>
 

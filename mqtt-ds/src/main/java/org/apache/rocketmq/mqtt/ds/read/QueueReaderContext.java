@@ -7,6 +7,9 @@ import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.fetch.LmqMeters;
+import org.apache.rocketmq.mqtt.ds.fetch.OtherQueues;
+import org.apache.rocketmq.mqtt.ds.fetch.SharedEntries;
 import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
 
 /**

@@ -37,6 +37,12 @@ import org.apache.rocketmq.mqtt.ds.broker.BrokerListener;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.bucket.BucketUse;
 import org.apache.rocketmq.mqtt.ds.bucket.LightQueue;
+import org.apache.rocketmq.mqtt.ds.fetch.LateCopies;
+import org.apache.rocketmq.mqtt.ds.fetch.LmqMeters;
+import org.apache.rocketmq.mqtt.ds.fetch.OffsetFillers;
+import org.apache.rocketmq.mqtt.ds.fetch.QueueReader;
+import org.apache.rocketmq.mqtt.ds.fetch.RecentBursts;
+import org.apache.rocketmq.mqtt.ds.fetch.SharedEntries;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Source;
 import org.jspecify.annotations.Nullable;
 

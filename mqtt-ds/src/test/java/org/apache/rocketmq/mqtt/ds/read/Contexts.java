@@ -10,6 +10,9 @@ import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
+import org.apache.rocketmq.mqtt.ds.fetch.LmqMeters;
+import org.apache.rocketmq.mqtt.ds.fetch.OtherQueues;
+import org.apache.rocketmq.mqtt.ds.fetch.SharedEntries;
 import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
 
 /** The context of readers on a gateway without peers. */

@@ -16,6 +16,10 @@ import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Brokers;
 import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
+import org.apache.rocketmq.mqtt.ds.fetch.LateCopies;
+import org.apache.rocketmq.mqtt.ds.fetch.LmqMeters;
+import org.apache.rocketmq.mqtt.ds.fetch.QueueReader;
+import org.apache.rocketmq.mqtt.ds.fetch.RecentBursts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.ds.read;
+package org.apache.rocketmq.mqtt.ds.fetch;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Pulls messages from one light queue at one broker, decodes them and finds offsets. No state; any thread. */
-record QueueReader(BrokerCalls calls, LightQueue queue, LmqMeters meters, RecentBursts bursts, LateCopies copies) {
+public record QueueReader(
+        BrokerCalls calls, LightQueue queue, LmqMeters meters, RecentBursts bursts, LateCopies copies) {
 
     private static final Logger LOG = LoggerFactory.getLogger(QueueReader.class);
 
@@ -43,15 +44,16 @@ record QueueReader(BrokerCalls calls, LightQueue queue, LmqMeters meters, Recent
      * @param first offset of the first message; above the requested offset if messages there have expired
      * @param unannounced the indexes of the references with messages that were not announced
      */
-    record ReadResult(PullResponse response, long first, List<StoredMessage> messages, List<Integer> unannounced) {
+    public record ReadResult(
+            PullResponse response, long first, List<StoredMessage> messages, List<Integer> unannounced) {
 
         /** Whether the queue had no further messages. */
-        boolean isAtEnd() {
+        public boolean isAtEnd() {
             return first + messages.size() >= response.max();
         }
 
         /** From these entries to an offset. Only for a result with messages. */
-        long estimateMessagesBefore(long offset) {
+        public long estimateMessagesBefore(long offset) {
             long entries = offset - first - messages.size();
             return entries <= 0
                     ? 0
@@ -63,24 +65,24 @@ record QueueReader(BrokerCalls calls, LightQueue queue, LmqMeters meters, Recent
         }
 
         /** Only for a result with messages. */
-        boolean isBeforeSharedEntries() {
+        public boolean isBeforeSharedEntries() {
             return SharedEntries.areLikelyBehind(
                     response.messages().get(messages.size() - 1), response.max() - first - messages.size());
         }
     }
 
     /** @param max messages, including those that references name; the first entry may name more */
-    CompletionStage<ReadResult> read(long offset, int max) {
+    public CompletionStage<ReadResult> read(long offset, int max) {
         return pull(offset, max).thenCompose(response -> decode(response, offset, max, Map::of));
     }
 
     /** The first step of {@link #read}. */
-    CompletionStage<PullResponse> pull(long offset, int max) {
+    public CompletionStage<PullResponse> pull(long offset, int max) {
         return queue.pull(offset, max);
     }
 
     /** A consumer may give up the only message of the queue, which then needs one of the {@link OffsetFillers}. */
-    void watchForDeadLetter(long holdMillis) {
+    public void watchForDeadLetter(long holdMillis) {
         queue.awaitSecondEntry(holdMillis).exceptionally(fault -> {
             LOG.debug("queue={} is not watched for a dead letter: {}", queue, fault.toString());
             return null;
@@ -88,7 +90,7 @@ record QueueReader(BrokerCalls calls, LightQueue queue, LmqMeters meters, Recent
     }
 
     /** Like {@link #pull}; see {@link SharedEntries#pull}. */
-    CompletionStage<PullResponse> pullShared(SharedEntries shared, long offset, BooleanSupplier isWanted) {
+    public CompletionStage<PullResponse> pullShared(SharedEntries shared, long offset, BooleanSupplier isWanted) {
         return queue.pullWith(own -> shared.pull(own, offset, isWanted), offset);
     }
 
@@ -97,7 +99,7 @@ record QueueReader(BrokerCalls calls, LightQueue queue, LmqMeters meters, Recent
      *
      * @param announced messages that need not be read, by their log positions
      */
-    CompletionStage<ReadResult> decode(
+    public CompletionStage<ReadResult> decode(
             PullResponse response, long offset, int max, Supplier<Map<Long, Message>> announced) {
         int count = response.messages().size();
         long first = count == 0 ? offset : response.firstFrom(offset);
@@ -252,23 +254,23 @@ record QueueReader(BrokerCalls calls, LightQueue queue, LmqMeters meters, Recent
     }
 
     /** The offset of the first message at or after a log position; the end of the queue if there is none. */
-    CompletionStage<Found> locate(long position) {
+    public CompletionStage<Found> locate(long position) {
         meters.offsetSearches.increment();
         return queue.broker().offsetSearches().run(() -> queue.locate(position));
     }
 
     /** Passes unwanted entries from an offset on. */
-    CompletionStage<Skipped> skip(long offset, long end, Unwanted unwanted) {
+    public CompletionStage<Skipped> skip(long offset, long end, Unwanted unwanted) {
         return new SkipSearch(new UnwantedEntries(queue, unwanted, meters), unwanted, offset, end).run();
     }
 
     /** See {@link LightQueue#end}. */
-    CompletionStage<Long> endOffset() {
+    public CompletionStage<Long> endOffset() {
         return queue.broker().offsetSearches().run(queue::end);
     }
 
     /** The log position of an entry that the master has shown; empty if it has expired. */
-    CompletionStage<OptionalLong> positionAt(long offset) {
+    public CompletionStage<OptionalLong> positionAt(long offset) {
         return queue.broker().offsetSearches().run(() -> pull(offset, 1)).thenApply(response -> {
             if (!response.messages().isEmpty()) {
                 return OptionalLong.of(queue.broker()
@@ -282,7 +284,7 @@ record QueueReader(BrokerCalls calls, LightQueue queue, LmqMeters meters, Recent
     }
 
     /** How many entries have expired from an offset on, which is before the end. */
-    CompletionStage<Long> expiredFrom(long offset) {
+    public CompletionStage<Long> expiredFrom(long offset) {
         return queue.broker().offsetSearches().run(() -> pull(offset, 1)).thenApply(response -> {
             long firstKept = response.firstFrom(response.min());
             return Math.max(0, Math.min(firstKept, response.max()) - offset);
@@ -290,7 +292,7 @@ record QueueReader(BrokerCalls calls, LightQueue queue, LmqMeters meters, Recent
     }
 
     /** Reads one message by its log position, which stays valid when the offsets of the queue change. */
-    CompletionStage<Optional<StoredMessage>> readAt(long offset, long position) {
+    public CompletionStage<Optional<StoredMessage>> readAt(long offset, long position) {
         if (offset < 0) {
             return readPart((int) (-1 - offset), position);
         }
@@ -316,7 +318,7 @@ record QueueReader(BrokerCalls calls, LightQueue queue, LmqMeters meters, Recent
     }
 
     /** Offsets are valid within one log generation of the broker. */
-    long logGeneration() {
+    public long logGeneration() {
         return queue.broker().logGeneration();
     }
 }

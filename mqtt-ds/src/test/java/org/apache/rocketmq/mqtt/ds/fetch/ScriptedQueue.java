@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.ds.read;
+package org.apache.rocketmq.mqtt.ds.fetch;
 
 import java.io.ByteArrayOutputStream;
 import java.net.InetSocketAddress;
@@ -28,14 +28,14 @@ import org.apache.rocketmq.remoting.protocol.header.PullMessageResponseHeader;
  * @param names all light queues that have these messages
  * @param contents of some messages, by offset
  */
-record ScriptedQueue(
+public record ScriptedQueue(
         List<Long> entries, long firstKept, List<String> names, Map<Integer, MessageCodec.Encoded> contents) {
 
-    ScriptedQueue(List<Long> entries, long firstKept, List<String> names) {
+    public ScriptedQueue(List<Long> entries, long firstKept, List<String> names) {
         this(entries, firstKept, names, Map.of());
     }
 
-    RemotingCommand positions(List<Long> commitLogOffsets) {
+    public RemotingCommand positions(List<Long> commitLogOffsets) {
         QueryConsumeQueueResponseBody body = new QueryConsumeQueueResponseBody();
         body.setMaxQueueIndex(entries.size());
         body.setQueueData(new ArrayList<>());
@@ -49,7 +49,7 @@ record ScriptedQueue(
         return answer;
     }
 
-    static PullMessageRequestHeader askedBy(RemotingCommand pull) {
+    public static PullMessageRequestHeader askedBy(RemotingCommand pull) {
         try {
             return pull.decodeCommandCustomHeader(PullMessageRequestHeader.class);
         } catch (Exception e) {
@@ -57,7 +57,7 @@ record ScriptedQueue(
         }
     }
 
-    RemotingCommand pulled(PullMessageRequestHeader asked) {
+    public RemotingCommand pulled(PullMessageRequestHeader asked) {
         int from = Math.toIntExact(asked.getQueueOffset());
         int to = Math.min(entries.size(), from + asked.getMaxMsgNums());
         RemotingCommand answer = RemotingCommand.createResponseCommand(PullMessageResponseHeader.class);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.ds.read;
+package org.apache.rocketmq.mqtt.ds.fetch;
 
 import com.google.common.cache.CacheBuilder;
 import java.util.HashSet;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Any thread. A reader takes the keys before its offset out of the cache, owns them, and puts them back.
  */
-final class LateCopies {
+public final class LateCopies {
     /** A copy is found if the first one is at most so many messages before it in the queue. */
     static final int MOST_MESSAGES = 2_048;
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.ds.read;
+package org.apache.rocketmq.mqtt.ds.fetch;
 
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * deleted since, the broker does not count a dead letter in its light queue. It assigns the same offset to the next
  * message, and drops that one: a filler, which is stored first. Extra fillers do no harm.
  */
-record OffsetFillers(BrokerCalls calls, String topic, Meters.Counter stored, Meters.Counter displaced)
+public record OffsetFillers(BrokerCalls calls, String topic, Meters.Counter stored, Meters.Counter displaced)
         implements LightQueue.PullListener {
 
     private static final Logger LOG = LoggerFactory.getLogger(OffsetFillers.class);
@@ -116,7 +116,7 @@ record OffsetFillers(BrokerCalls calls, String topic, Meters.Counter stored, Met
         return properties;
     }
 
-    static boolean isFiller(MessageExt stored) {
+    public static boolean isFiller(MessageExt stored) {
         return MessageCodec.isFromGateway(stored)
                 && Reference.NO_TOPIC.equals(stored.getUserProperty(MessageProperties.TOPIC))
                 && Reference.sizeOf(stored) == 0;

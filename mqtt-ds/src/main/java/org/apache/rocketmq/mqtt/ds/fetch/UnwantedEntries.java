@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.ds.read;
+package org.apache.rocketmq.mqtt.ds.fetch;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -12,11 +12,11 @@ import org.apache.rocketmq.mqtt.common.model.Skipped;
 import org.apache.rocketmq.mqtt.common.model.Unwanted;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.bucket.LightQueue;
+import org.apache.rocketmq.mqtt.ds.fetch.SkipSearch.Entry;
+import org.apache.rocketmq.mqtt.ds.fetch.SkipSearch.Stretch;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.apache.rocketmq.mqtt.ds.format.Tally;
-import org.apache.rocketmq.mqtt.ds.read.SkipSearch.Entry;
-import org.apache.rocketmq.mqtt.ds.read.SkipSearch.Stretch;
 import org.jspecify.annotations.Nullable;
 
 /** Pulls entries of a light queue while they are unwanted. It keeps no payloads and follows no references. Any thread. */

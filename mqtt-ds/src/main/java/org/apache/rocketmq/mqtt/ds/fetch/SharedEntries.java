@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.ds.read;
+package org.apache.rocketmq.mqtt.ds.fetch;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * than the messages that it has for one of them. So the reader of a backlog asks only for the log positions of its entries,
  * and pulls those that no other reader has pulled. Thread-safe.
  */
-final class SharedEntries {
+public final class SharedEntries {
 
     private static final Logger LOG = LoggerFactory.getLogger(SharedEntries.class);
 
@@ -60,7 +60,7 @@ final class SharedEntries {
 
     private record Place(Broker broker, long logGeneration, long position) {}
 
-    SharedEntries(BrokerCalls calls, OtherQueues otherQueues) {
+    public SharedEntries(BrokerCalls calls, OtherQueues otherQueues) {
         this.pulled = CacheBuilder.newBuilder()
                 .concurrencyLevel(1)
                 .ticker(new HostTicker(calls.host()))

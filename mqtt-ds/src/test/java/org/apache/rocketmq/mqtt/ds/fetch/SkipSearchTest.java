@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.ds.read;
+package org.apache.rocketmq.mqtt.ds.fetch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,9 +14,9 @@ import org.apache.rocketmq.mqtt.common.model.Lifetimes;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.Skipped;
 import org.apache.rocketmq.mqtt.common.model.Unwanted;
+import org.apache.rocketmq.mqtt.ds.fetch.SkipSearch.Entry;
+import org.apache.rocketmq.mqtt.ds.fetch.SkipSearch.Stretch;
 import org.apache.rocketmq.mqtt.ds.format.Tally;
-import org.apache.rocketmq.mqtt.ds.read.SkipSearch.Entry;
-import org.apache.rocketmq.mqtt.ds.read.SkipSearch.Stretch;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

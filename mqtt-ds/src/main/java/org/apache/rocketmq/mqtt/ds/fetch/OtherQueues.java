@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.ds.read;
+package org.apache.rocketmq.mqtt.ds.fetch;
 
 import java.util.HashMap;
 import java.util.List;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * not get later messages of one queue before it knows that its other queues have this entry, too. Any thread.
  */
 @FunctionalInterface
-interface OtherQueues {
+public interface OtherQueues {
 
     void expect(QueueName queue, Broker broker, long position);
 

@@ -1,33 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.ds.read;
+package org.apache.rocketmq.mqtt.ds.fetch;
 
 import org.apache.rocketmq.mqtt.common.port.Meters;
 
 /** The meters of reading light queues, resolved once. */
-final class LmqMeters {
+public final class LmqMeters {
 
-    final Meters.Counter pulls;
-    final Meters.Counter feedPulls;
-    final Meters.Counter feedEntries;
-    final Meters.Counter pullsWithMessages;
-    final Meters.Counter messages;
-    final Meters.Counter confirmed;
-    final Meters.Counter shared;
-    final Meters.Counter catchUpPulls;
-    final Meters.Counter offsetSearches;
-    final Meters.Counter pullFailures;
-    final Meters.Counter pullsReplaced;
-    final Meters.Counter arrivalsNotFound;
-    final Meters.Counter undecodable;
-    final Meters.Counter expired;
-    final Meters.Counter copiesSkipped;
-    final Meters.Counter entriesOfOthers;
-    final Meters.Counter displaced;
-    final Meters.Counter offsetResets;
-    final Meters.Timer arrivalToRead;
-    final Meters.Timer catchUpLatency;
+    public final Meters.Counter pulls;
+    public final Meters.Counter feedPulls;
+    public final Meters.Counter feedEntries;
+    public final Meters.Counter pullsWithMessages;
+    public final Meters.Counter messages;
+    public final Meters.Counter confirmed;
+    public final Meters.Counter shared;
+    public final Meters.Counter catchUpPulls;
+    public final Meters.Counter offsetSearches;
+    public final Meters.Counter pullFailures;
+    public final Meters.Counter pullsReplaced;
+    public final Meters.Counter arrivalsNotFound;
+    public final Meters.Counter undecodable;
+    public final Meters.Counter expired;
+    public final Meters.Counter copiesSkipped;
+    public final Meters.Counter entriesOfOthers;
+    public final Meters.Counter displaced;
+    public final Meters.Counter offsetResets;
+    public final Meters.Timer arrivalToRead;
+    public final Meters.Timer catchUpLatency;
 
-    LmqMeters(Meters meters) {
+    public LmqMeters(Meters meters) {
         pulls = meters.counter("mqtt_pulls", "kind", "tail");
         feedPulls = meters.counter("mqtt_pulls", "kind", "gateway");
         feedEntries = meters.counter("mqtt_pull_messages", "kind", "gateway");
