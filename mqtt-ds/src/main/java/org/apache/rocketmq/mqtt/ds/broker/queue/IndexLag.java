@@ -107,6 +107,9 @@ public final class IndexLag {
             return;
         }
         missed(awaited, askedAtNanos);
+        if (indexedTo == UNKNOWN && askedAtNanos - movedAtNanos < OVERDUE_NANOS) {
+            return; // log checks and searches get the progress too, and must not bring the verdict forward
+        }
         if (position > indexedTo) { // brokers compute it from two figures, so it can be too low
             indexedTo = position;
             movedAtNanos = askedAtNanos;

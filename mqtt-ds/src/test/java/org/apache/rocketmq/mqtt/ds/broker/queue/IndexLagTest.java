@@ -55,6 +55,16 @@ final class IndexLagTest {
     }
 
     @Test
+    void doesNotStallSoonerIfAnotherRequestHasToldTheProgress() {
+        index.indexedTo(500, SECOND / 10);
+        index.indexedTo(500, 3 * SECOND);
+        assertThat(index.isStalled()).isFalse();
+
+        index.indexedTo(500, 6 * SECOND);
+        assertThat(index.isStalled()).isTrue();
+    }
+
+    @Test
     void staysStalledUntilTheIndexHasAllMessagesThatWereStored() {
         index.stored(new Target(2_000, "parent", 0, 110, SECOND));
         index.indexedTo(500, 2 * SECOND);
