@@ -49,6 +49,8 @@ public final class Connection {
     public boolean sessionPresent;
     /** The server has answered a packet of this time, so it has read all earlier ones. */
     public long heard;
+    /** The same without the answers that the front may have given in place of the gateway. */
+    public long heardByGateway;
     /** When the front last moved it to another gateway, where the keep-alive starts anew; 0 if never. */
     public long moved;
 

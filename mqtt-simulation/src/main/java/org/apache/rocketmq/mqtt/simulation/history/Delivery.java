@@ -22,9 +22,9 @@ public final class Delivery {
         this.qos = qos;
         this.at = at;
     }
-    /** Whether the server has certainly read the acknowledgement. */
+    /** Whether a gateway has certainly read the acknowledgement. */
     public boolean isConfirmed() {
-        return acknowledged < connection.heard;
+        return acknowledged < connection.heardByGateway;
     }
 
     public boolean isRejected() {

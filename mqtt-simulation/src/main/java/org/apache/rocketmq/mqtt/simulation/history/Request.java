@@ -2,9 +2,13 @@
 package org.apache.rocketmq.mqtt.simulation.history;
 
 import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
+import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 
 /** A packet that the server must answer on the same connection. */
 public final class Request {
+    /** From this delay on, the front may answer a PINGREQ itself (docs/link.md). */
+    private static final long FRONT_ANSWERS = SECOND * 3 / 10;
+
     public final Connection connection;
     public final String packet;
     public final boolean needsMetadata;
@@ -26,6 +30,9 @@ public final class Request {
     public void answer(long now) {
         answered = now;
         connection.heard = Math.max(connection.heard, sent);
+        if (!isPing() || connection.gateway != Connection.UNKNOWN_GATEWAY || now - sent < FRONT_ANSWERS) {
+            connection.heardByGateway = Math.max(connection.heardByGateway, sent);
+        }
     }
 
     @Override

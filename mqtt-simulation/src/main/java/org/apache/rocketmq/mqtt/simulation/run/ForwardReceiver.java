@@ -76,6 +76,7 @@ final class ForwardReceiver {
         Delivery delivery = new Delivery(message, subscription.connection, Math.min(message.qos, 1), history.now());
         delivery.acknowledged = history.now() + untilAnswer.toNanos();
         subscription.connection.heard = history.now();
+        subscription.connection.heardByGateway = subscription.connection.heard;
         subscription.session.add(delivery);
     }
 }

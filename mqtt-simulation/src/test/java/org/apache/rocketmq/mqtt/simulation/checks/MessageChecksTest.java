@@ -17,6 +17,7 @@ import org.apache.rocketmq.mqtt.simulation.history.LeaseEnd;
 import org.apache.rocketmq.mqtt.simulation.history.Message;
 import org.apache.rocketmq.mqtt.simulation.history.Profile;
 import org.apache.rocketmq.mqtt.simulation.history.Receipt;
+import org.apache.rocketmq.mqtt.simulation.history.Request;
 import org.apache.rocketmq.mqtt.simulation.history.Session;
 import org.junit.jupiter.api.Test;
 
@@ -151,6 +152,21 @@ class MessageChecksTest {
         assertThat(story.findings()).containsExactly("resend-changed");
         again.dup = true;
         assertThat(story.findings()).isEmpty();
+    }
+
+    @Test
+    void takesNoLatePingRespOfTheFrontAsProofOfAnAcknowledgement() {
+        Connection client = story.connect(
+                Profile.of("fronted", Profile.Protocol.MQTT3, Connection.UNKNOWN_GATEWAY, Profile.LASTING));
+        Delivery first = new Delivery(story.publish("a/1", 1), client, 1, story.history.now());
+        first.acknowledged = story.history.now();
+        Request late = client.ask("PINGREQ", false, story.history.now());
+        story.pass(1);
+        late.answer(story.history.now());
+        assertThat(first.isConfirmed()).isFalse();
+
+        story.ping(client);
+        assertThat(first.isConfirmed()).isTrue();
     }
 
     @Test
