@@ -20,6 +20,7 @@ public final class PublishHistory {
 
     private @Nullable Map<TopicName, String> brokers; // null until the first message
     private volatile boolean isWithdrawn;
+    private long lastNanos;
     private final BooleanSupplier isOvertaken;
 
     public PublishHistory() {
@@ -48,6 +49,16 @@ public final class PublishHistory {
             };
         }
         return broker.equals(brokers.put(message.topic(), broker)) && message.qos() != Qos.EXACTLY_ONCE;
+    }
+
+    /**
+     * The connection publishes a message. Returns the broker of its last one to the topic, if it has published nothing
+     * since a time; otherwise null.
+     */
+    public synchronized @Nullable String brokerIfQuiet(TopicName topic, long sinceNanos, long nowNanos) {
+        boolean isQuiet = lastNanos - sinceNanos <= 0;
+        lastNanos = nowNanos;
+        return isQuiet && brokers != null ? brokers.get(topic) : null;
     }
 
     /** A message may have been stored, but where is not known. */

@@ -15,6 +15,7 @@ import org.apache.rocketmq.mqtt.cs.Gauge;
 public final class DeliveryMeters {
 
     final Counter early;
+    final Counter beforeStored;
     final Counter replayed;
     final Counter replayWaits;
     final Counter expiredAtBroker;
@@ -49,6 +50,7 @@ public final class DeliveryMeters {
         replayed = meters.counter("mqtt_replayed");
         replayWaits = meters.counter("mqtt_replay_waits");
         early = meters.counter("mqtt_deliver_from_memory");
+        beforeStored = meters.counter("mqtt_deliver_before_entry");
         expiredAtBroker = meters.discard("expired_at_broker");
         retainedReplaced = meters.discard("retained_replaced");
         missedWhileAway = meters.discard("qos0_while_away");

@@ -51,6 +51,7 @@ public record DeliveryMove(SessionDelivery delivery) {
     /** Starts no further message. Those that wait for the session store are still sent. */
     public void pause() {
         delivery.sources.pause();
+        delivery.merges.offered.hurry();
         if (delivery.window.hasRecordedAhead()) {
             delivery.window.ahead().sendAtMostOnce();
         }
@@ -60,9 +61,10 @@ public record DeliveryMove(SessionDelivery delivery) {
         delivery.sources.resume();
     }
 
-    /** Whether no message waits for the session store, or is on its way to the retry queue. */
+    /** Whether no message waits for the session store or for its place, or is on its way to the retry queue. */
     public boolean isQuiet() {
         return !delivery.context.output.isWaiting()
+                && !delivery.awaitsPlaces()
                 && !delivery.window.isSettingAside()
                 && !(delivery.window.hasRecordedAhead()
                         && delivery.window.ahead().hasAtMostOnce());

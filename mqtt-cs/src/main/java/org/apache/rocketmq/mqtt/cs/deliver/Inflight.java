@@ -176,6 +176,12 @@ final class Inflight {
         return sent != null && sent.number < acknowledgedNumber;
     }
 
+    /** A message that is {@linkplain #isUnchanged unchanged} gets another source. */
+    void replace(Delivery delivery) {
+        Sent sent = deliveries.get(keyOf(delivery.packetId()));
+        deliveries.put(keyOf(delivery.packetId()), new Sent(delivery, sent.atMillis, sent.number));
+    }
+
     /** The client has sent PUBREC. @return false if no message has the packet id */
     boolean release(int packetId) {
         Sent sent = deliveries.get(keyOf(packetId));

@@ -142,6 +142,25 @@ final class InflightWindow {
         return delivery;
     }
 
+    /** Adds one of the {@link OfferedMessages}. It is neither stored nor repeated until it has its {@link #place}. */
+    Delivery addUnplaced(QueueName queue, String broker, long nowMillis) {
+        Delivery delivery = inflight().add(Qos.AT_LEAST_ONCE, new Delivery.Queued(queue, broker, -1, -1), nowMillis);
+        startTimeouts();
+        return delivery;
+    }
+
+    static boolean isUnplaced(@Nullable Delivery delivery) {
+        return delivery != null && delivery.source() instanceof Delivery.Queued queued && queued.place() < 0;
+    }
+
+    /** Does nothing if the client has acknowledged the message. */
+    void place(Delivery unplaced, Delivery placed) {
+        if (inflight().isUnchanged(unplaced)) {
+            inflight().replace(placed);
+            context.writer.add(new SessionChange.Sent(placed));
+        }
+    }
+
     /** Takes back {@link #addUnstored}: the message is not sent. */
     void cancel(int packetId) {
         inflight().remove(packetId);
@@ -239,7 +258,10 @@ final class InflightWindow {
     }
 
     void pubComp(int packetId) {
-        if (inflight != null && inflight.acknowledge(packetId)) {
+        if (isUnplaced(get(packetId))) {
+            inflight().acknowledge(packetId);
+            onRoom.run();
+        } else if (inflight != null && inflight.acknowledge(packetId)) {
             completed(packetId);
         } else {
             context.meters.unexpectedAcks.increment();
@@ -311,6 +333,7 @@ final class InflightWindow {
                 continue;
             }
             boolean mayRepeat = delivery.qos() == Qos.AT_LEAST_ONCE
+                    && !isUnplaced(delivery)
                     && !ReplayFilter.isSourceOf(delivery.source()); // a copy has no position
             if (mayRepeat && wait.isSkipped && wait.isIgnored() && inflight().canMove()) {
                 retries().move(wait);

@@ -30,6 +30,11 @@ abstract class MessageSource {
      */
     abstract int deliver(int max);
 
+    /** For a source that is ready. False if its turn would find nothing to send. */
+    boolean mayHaveMessages() {
+        return true;
+    }
+
     /** Whether its messages can be {@link RecordedAhead}. */
     boolean recordsAhead() {
         return false;

@@ -50,6 +50,13 @@ final class Omissions {
         return checkSize(message, qos, options);
     }
 
+    /** Like {@link #check}, but counts nothing. */
+    boolean wouldSend(Message message, List<SubscriptionOptions> options) {
+        return !Expiry.hasPassed(message.properties().expiresAtMillis(), host)
+                && !isOwn(message, options.get(0))
+                && outlet.accepts(message, message.qos(), options);
+    }
+
     boolean mayRepeat(Message message, Qos qos) {
         return outlet.mayRepeat(message.topic(), qos, false);
     }

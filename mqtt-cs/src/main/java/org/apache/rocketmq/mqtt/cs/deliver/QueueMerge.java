@@ -101,6 +101,11 @@ final class QueueMerge extends MessageSource {
         return true;
     }
 
+    @Override
+    boolean mayHaveMessages() {
+        return !hasReached(Cursor.NONE);
+    }
+
     /** See {@link SourceScheduler#room}. */
     int room() {
         return sources.room();

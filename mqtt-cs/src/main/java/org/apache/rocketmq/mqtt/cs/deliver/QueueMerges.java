@@ -19,6 +19,7 @@ final class QueueMerges {
     private final InflightWindow window;
     private final SourceScheduler sources;
     private final Runnable onNothingNew;
+    final OfferedMessages offered;
 
     /** All subscriptions except that to the retry queue, whose messages have delays and no order. */
     private final Collection<QueueSubscription> subscriptions = new CompactSet<>();
@@ -34,6 +35,7 @@ final class QueueMerges {
         this.window = window;
         this.sources = sources;
         this.onNothingNew = onNothingNew;
+        this.offered = new OfferedMessages(context, window, sources, this);
     }
 
     void add(QueueSubscription subscription) {
@@ -136,7 +138,7 @@ final class QueueMerges {
                         !context.loop.queues.hasFailed(end.getKey()) && !haveReached(end.getKey(), end.getValue()));
     }
 
-    private boolean haveReached(String broker, long position) {
+    boolean haveReached(String broker, long position) {
         for (QueueMerge merge : merges) {
             if (merge.broker.equals(broker)) {
                 return merge.hasReached(position);

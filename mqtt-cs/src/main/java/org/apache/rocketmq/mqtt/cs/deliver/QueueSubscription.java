@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.Offer;
 import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -22,6 +23,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.Unwanted;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue;
+import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -302,6 +304,27 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
         if (!closed) {
             at(shared.broker()).messagesArrived(shared);
         }
+    }
+
+    @Override
+    boolean takesOffers() {
+        return isOrdered && granted != Qos.AT_MOST_ONCE && context.receiver.isClient();
+    }
+
+    @Override
+    void offered(Offer offer) {
+        PortCall.run(() -> merges.offered.offer(this, offer), context.owner);
+    }
+
+    /** Whether a message of QoS 1 would be sent now, with that QoS, and for this subscription alone. */
+    boolean wouldSend(Message message, String broker) {
+        return takesOffers()
+                && !isPaused()
+                && !isEnding
+                && retainedQueries.isEmpty()
+                && !withholds(message)
+                && context.omissions.wouldSend(message, options)
+                && overlapping(message, Long.MAX_VALUE, broker).isEmpty();
     }
 
     @Override

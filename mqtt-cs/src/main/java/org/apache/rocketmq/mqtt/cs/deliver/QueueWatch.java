@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import org.apache.rocketmq.mqtt.common.internal.Offer;
 import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * messages for sessions that subscribe later. Closed with its last subscription. Event loop only, except
  * for {@link #onChange}.
  */
-final class QueueWatch implements QueueListener {
+final class QueueWatch implements QueueListener, Offer.Taker {
 
     private final QueueName name;
     private final EventLoopDelivery loop;
@@ -38,6 +39,8 @@ final class QueueWatch implements QueueListener {
     private volatile boolean reportsChange;
     /** From {@link #reportNextChange} until {@link #applyChange}. */
     private boolean awaitsChange;
+
+    private volatile boolean takesOffers;
 
     /** One session's subscription to the queue. */
     abstract static class Subscriber {
@@ -60,6 +63,10 @@ final class QueueWatch implements QueueListener {
         abstract boolean isResumed();
 
         abstract void messagesArrived(SharedQueue shared);
+
+        abstract boolean takesOffers();
+
+        abstract void offered(Offer offer);
 
         /** Forgets the queue at a broker, if all its messages there are passed. */
         abstract boolean release(String broker);
@@ -96,6 +103,7 @@ final class QueueWatch implements QueueListener {
         }
         subscription.index = subscriptions.size();
         subscriptions.add(subscription);
+        updateOffers();
         new TreeMap<>(queueByBroker).values().forEach(subscription::messagesArrived);
     }
 
@@ -106,6 +114,7 @@ final class QueueWatch implements QueueListener {
             last.index = subscription.index;
             subscriptions.set(last.index, last);
         }
+        updateOffers();
         if (!subscriptions.isEmpty()) {
             return false;
         }
@@ -119,6 +128,21 @@ final class QueueWatch implements QueueListener {
 
     boolean hasOneSubscription() {
         return subscriptions.size() == 1;
+    }
+
+    /** Several subscribers share the work of a message that they get from the queue. */
+    private void updateOffers() {
+        takesOffers = hasOneSubscription() && subscriptions.get(0).takesOffers();
+    }
+
+    @Override
+    public boolean takesOffers() {
+        return takesOffers;
+    }
+
+    @Override
+    public void onOffer(Offer offer) {
+        PortCall.execute(loop.executor, () -> List.copyOf(subscriptions).forEach(each -> each.offered(offer)));
     }
 
     @Override

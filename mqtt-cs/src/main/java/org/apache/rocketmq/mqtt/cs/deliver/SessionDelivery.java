@@ -60,6 +60,16 @@ public final class SessionDelivery {
         this.merges = new QueueMerges(context, window, sources, this::endWaitsSoon);
     }
 
+    /** Whether messages were sent whose places in their queues are not known yet. */
+    public boolean awaitsPlaces() {
+        return merges.offered.awaitsPlaces();
+    }
+
+    /** See {@link OfferedMessages#afterPlaces}. */
+    public void afterPlaces(Consumer<List<SessionChange>> task) {
+        merges.offered.afterPlaces(task);
+    }
+
     /** The start of a new subscription. Since its start point, others may have sent its messages, or later ones. */
     public StartPoint behindSent(StartPoint from) {
         return merges.behindSent(from);
@@ -120,6 +130,7 @@ public final class SessionDelivery {
     private void attach(QueueSubscription subscription) {
         subscriptions.add(subscription);
         context.loop.attach(subscription);
+        sources.noteChange();
         if (!subscription.isResumed()) {
             new ExpiryCheck(context).begin(subscription);
         }
@@ -274,7 +285,9 @@ public final class SessionDelivery {
     public void reportRefusal(int packetId, int reasonCode) {
         Delivery refused = window.get(packetId);
         context.receipts.answered(packetId, refused, Receipts.Outcome.refused(reasonCode));
-        if (refused != null && !refused.released() && refused.source() instanceof Delivery.Queued message) {
+        if (InflightWindow.isUnplaced(refused)) {
+            merges.offered.acknowledged(packetId, reasonCode);
+        } else if (refused != null && !refused.released() && refused.source() instanceof Delivery.Queued message) {
             context.omissions.report(OmittedMessages.refused(message, reasonCode));
             shared.reportRefusal(packetId, reasonCode);
         }
@@ -283,6 +296,7 @@ public final class SessionDelivery {
     /** The caller has checked that an acknowledgement matches {@link #inFlight}. */
     public void pubAck(int packetId) {
         context.receipts.answered(packetId, window.get(packetId), Receipts.Outcome.ACKNOWLEDGED);
+        merges.offered.acknowledged(packetId, 0);
         window.pubAck(packetId);
     }
 

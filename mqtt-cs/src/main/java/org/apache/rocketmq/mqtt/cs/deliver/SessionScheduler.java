@@ -76,6 +76,11 @@ final class SessionScheduler implements Runnable {
         }
     }
 
+    /** Whether no session may send now: see {@link #run}. */
+    boolean awaitsLease() {
+        return lease.isLeaseUnchecked();
+    }
+
     /** When the present run began. Deliveries use this time, so that they need not read the clock. */
     long nowMillis() {
         return nowMillis;

@@ -33,6 +33,10 @@ final class SourceScheduler implements SessionScheduler.Session {
     private int pauses;
     /** Whether the session waits for its turn in the {@link SessionScheduler}. */
     private boolean isScheduled;
+    /** Null unless the sources wait for {@link OfferedMessages}. It runs when one has a message. */
+    private @Nullable Runnable onHeldBack;
+    /** When the session last sent a message of a source, declined an offer, got a subscription or ended a pause. */
+    private long changedAtNanos;
 
     /** @param onOutput called when a batch of messages has been written */
     SourceScheduler(DeliveryContext context, InflightWindow window, Runnable onOutput) {
@@ -44,7 +48,7 @@ final class SourceScheduler implements SessionScheduler.Session {
 
     /** A source may have messages to deliver. */
     void ready(MessageSource source) {
-        if (!output.isClosed() && add(source)) {
+        if (!output.isClosed() && (add(source) || onHeldBack != null)) {
             schedule();
         }
     }
@@ -65,12 +69,53 @@ final class SourceScheduler implements SessionScheduler.Session {
 
     void resume() {
         pauses--;
+        noteChange();
         schedule();
+    }
+
+    /** No source delivers until {@link #release}. */
+    void hold(Runnable onMessage) {
+        onHeldBack = onMessage;
+    }
+
+    void release() {
+        onHeldBack = null;
+        schedule();
+    }
+
+    void noteChange() {
+        changedAtNanos = context.loop.host.nanos();
+    }
+
+    /** Whether a message could be sent now, and none has waited or was sent since a time. */
+    boolean isIdleSince(long nanos) {
+        return changedAtNanos - nanos < 0
+                && pauses == 0
+                && !output.isClosed()
+                && !output.isWaiting()
+                && output.isWritable()
+                && !hasMessages();
+    }
+
+    private boolean hasMessages() {
+        for (MessageSource each : ready) {
+            if (each.mayHaveMessages()) {
+                return true;
+            }
+        }
+        return !blocked.isEmpty() || withoutMemory != null;
     }
 
     /** Asks for a turn on the event loop, if a source can deliver. */
     void schedule() {
-        if (!isScheduled && hasNext() && pauses == 0 && !output.isWaiting() && output.isWritable()) {
+        if (onHeldBack != null && hasMessages()) {
+            onHeldBack.run();
+        } else if (!isScheduled
+                && onHeldBack == null
+                && hasNext()
+                && pauses == 0
+                && !output.isWaiting()
+                && output.isWritable()) {
             isScheduled = true;
             context.loop.scheduler.add(this);
         }
@@ -79,8 +124,8 @@ final class SourceScheduler implements SessionScheduler.Session {
     @Override
     public int deliverBatch() {
         isScheduled = false;
-        if (pauses > 0 || output.isWaiting()) {
-            return 0; // the end of either schedules the session again
+        if (pauses > 0 || onHeldBack != null || output.isWaiting()) {
+            return 0; // the end of each schedules the session again
         }
         int left = MESSAGES_PER_BATCH;
         while (left > 0 && output.isWritable()) {
@@ -98,6 +143,7 @@ final class SourceScheduler implements SessionScheduler.Session {
             output.record(this::afterOutput);
         }
         if (delivered > 0) {
+            noteChange();
             output.flush();
         }
         afterOutput();

@@ -431,8 +431,28 @@ final class Session {
         try {
             closeParts();
         } finally { // [MQTT-3.1.2-8] [MQTT-3.14.4-3]
-            withStartPoints(unwritten, last -> ownership.end(last, reason, accepted, newExpirySeconds));
+            withPlaces(
+                    unwritten,
+                    placed -> withStartPoints(placed, last -> ownership.end(last, reason, accepted, newExpirySeconds)));
         }
+    }
+
+    /** The next connection must know the messages that were sent before their entries were stored. */
+    private void withPlaces(List<SessionChange> changes, Consumer<List<SessionChange>> then) {
+        if (!delivery.awaitsPlaces()) {
+            then.accept(changes);
+            return;
+        }
+        CompletableFuture<List<SessionChange>> places = new CompletableFuture<>();
+        CompletionStage<Void> unused = node.pendingWrites()
+                .add(
+                        "last messages of " + client().id(),
+                        () -> places.thenAccept(more -> then.accept(
+                                writer.isStored()
+                                        ? Stream.concat(changes.stream(), more.stream())
+                                                .toList()
+                                        : changes)));
+        delivery.afterPlaces(places::complete);
     }
 
     /** Asks the brokers where unfinished subscriptions start: the last known ends may be before their SUBSCRIBE. */

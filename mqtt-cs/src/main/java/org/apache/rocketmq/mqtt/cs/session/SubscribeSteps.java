@@ -311,6 +311,10 @@ record SubscribeSteps(SubscriptionContext context, Subscriptions subscriptions) 
     }
 
     private void deliver(SubscriptionState subscription, StartPoint point) {
+        if (context.delivery().awaitsPlaces()) {
+            context.delivery().afterPlaces(none -> deliver(subscription, point));
+            return;
+        }
         StartPoint from = context.delivery().behindSent(point);
         if (!subscription.ended) {
             subscription.failure = null;

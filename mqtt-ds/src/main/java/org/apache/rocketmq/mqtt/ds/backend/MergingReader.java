@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.common.message.MessageExt;
@@ -20,20 +21,23 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.pull.ConsumeQueue;
 import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch.Found;
+import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Reads consume queues of one topic and broker in the order of the commit log, from their checkpoints or, without these,
- * from a log position. It handles one batch of messages at a time, and then moves all checkpoints together. The answers
- * to its requests take turns on the threads of the RocketMQ client, and own the state.
+ * from a log position. It finishes one batch of messages at a time, and then moves all checkpoints together. Meanwhile
+ * it begins the next batch. The answers to its requests take turns on the threads of the RocketMQ client, and own the state.
  */
 final class MergingReader {
 
     private static final Logger LOG = LoggerFactory.getLogger(MergingReader.class);
 
     private static final Backoff RETRIES = new Backoff(100, 5_000);
+    /** Between the ends of two batches, if no subscriber waits for the second. */
+    private static final long GATHER_MILLIS = 25;
 
     private final List<QueueAddress> queues;
     private final List<ConsumeQueue> sources;
@@ -46,11 +50,14 @@ final class MergingReader {
     private final Executor turns = MoreExecutors.newSequentialExecutor(Runnable::run);
 
     private volatile boolean closed;
-    private volatile CompletableFuture<Void> handling = CompletableFuture.completedFuture(null);
+    private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
     private @Nullable Progress progress; // null until the offsets are found
     private @Nullable MergedQueues merged;
-    private boolean isBusy; // finds the offsets, or handles a batch
+    private boolean isBusy; // finds the offsets, or prepares messages
+    private @Nullable Batch open; // takes further messages
+    private boolean isFinishing; // a batch has ended, and is not done
+    private long lastEndNanos;
     private boolean isPaused;
     private int failures;
     private boolean warned;
@@ -60,15 +67,29 @@ final class MergingReader {
         final long generationBase; // Broker.counted(0)
         final QueueHandler handler;
         final long[] againUntil; // messages before these offsets may have been handled
-        long[] handled;
+        long[] taken; // by the handler
         long[] resumable; // the checkpoints
+
+        @Nullable
+        Throwable fault; // of a batch; its messages and all later ones are read again
 
         Progress(long generationBase, QueueHandler handler, long[] offsets, long[] againUntil) {
             this.generationBase = generationBase;
             this.handler = handler;
             this.againUntil = againUntil;
-            this.handled = offsets;
+            this.taken = offsets;
             this.resumable = offsets;
+        }
+    }
+
+    private static final class Batch {
+        final Progress at;
+        final List<CompletableFuture<Void>> handled = new ArrayList<>();
+        boolean gathers;
+        boolean isDue;
+
+        Batch(Progress at) {
+            this.at = at;
         }
     }
 
@@ -89,6 +110,7 @@ final class MergingReader {
         this.start = start;
         this.context = context;
         this.handler = handler;
+        this.lastEndNanos = broker.host().nanos() - TimeUnit.MILLISECONDS.toNanos(GATHER_MILLIS);
     }
 
     void start() {
@@ -103,19 +125,32 @@ final class MergingReader {
     }
 
     private void advance() {
+        if (open != null && !isFinishing && !gathers(open)) {
+            end(open);
+        }
+        boolean isHandling = open != null || isFinishing;
+        if (closed && !isHandling) {
+            stopped.complete(null);
+        }
         if (closed || isBusy || isPaused) {
             return;
         }
         Progress at = progress;
-        if (at == null || isOutdated(at)) {
+        boolean isValid = at != null && !isOutdated(at);
+        if (!isValid && !isHandling) {
             findOffsets();
+        }
+        if (at == null || !isValid || (isHandling && !mayReadAhead(at))) {
             return;
         }
-        MergedQueues reading = merged == null ? open(at.handled) : merged;
+        MergedQueues reading = merged == null ? open(at.taken) : merged;
         merged = reading;
         List<Pulled> batch = reading.take();
         if (batch.isEmpty()) {
-            moveTo(at, reading.offsets());
+            at.taken = reading.offsets();
+            if (!isHandling) {
+                moveTo(at, at.taken);
+            }
             if (reading.isIdle()) {
                 forgetFailures();
             }
@@ -130,6 +165,27 @@ final class MergingReader {
                 }
             }));
         }
+    }
+
+    private boolean mayReadAhead(Progress at) {
+        return at.fault == null && at.handler.readsAhead() && (open == null || open.handled.size() < Reference.MOST);
+    }
+
+    /** Whether a batch waits for further messages, so that one entry adds many to the light queues. */
+    private boolean gathers(Batch batch) {
+        if (closed || batch.isDue || !mayReadAhead(batch.at)) {
+            return false;
+        }
+        if (!batch.gathers) {
+            long millis =
+                    GATHER_MILLIS - TimeUnit.NANOSECONDS.toMillis(broker.host().nanos() - lastEndNanos);
+            Runnable due = () -> inTurn(() -> batch.isDue = true);
+            batch.gathers = millis > 0 && batch.at.handler.mayGather(due);
+            if (batch.gathers) {
+                context.scheduler().after(millis, due);
+            }
+        }
+        return batch.gathers;
     }
 
     private static void throwIfFailed(@Nullable Throwable fault) {
@@ -210,7 +266,6 @@ final class MergingReader {
     }
 
     private void moveTo(Progress at, long[] offsets) {
-        at.handled = offsets;
         if (at.handler.canResume(indexes().anyMatch(i -> offsets[i] < at.againUntil[i]))) {
             at.resumable = offsets;
             context.checkpoints().move(checkpoints, at.generationBase, offsets);
@@ -226,7 +281,7 @@ final class MergingReader {
             isBusy = false;
             throwIfFailed(fault);
             forgetFailures();
-            if (!isOutdated(at)) {
+            if (!closed && at.equals(progress) && at.fault == null && !isOutdated(at)) {
                 handlePrepared(at, batch, behind);
             }
         }));
@@ -236,47 +291,47 @@ final class MergingReader {
         if (!context.assignment().isSure()) {
             throw new GatewayException(Category.RETRY, "other nodes may have declared this one dead");
         }
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        handling = done;
-        if (closed) { // close() sets this first and then reads the other field
-            done.complete(null);
-            return;
+        if (open == null) {
+            open = new Batch(at);
         }
-        isBusy = true;
-        CompletionStage<Void> handled = Stages.start(() -> handleAll(at, batch), Runnable::run);
-        handled.whenComplete((all, fault) -> inTurn(() -> {
-            isBusy = false;
-            try {
-                finish(at, behind, fault);
-            } finally {
-                done.complete(null);
-            }
-        }));
+        at.taken = behind;
+        for (Pulled each : batch) {
+            boolean again = each.message().getQueueOffset() < at.againUntil[each.queue()];
+            QueueAddress queue = queues.get(each.queue());
+            open.handled.add(CompletableFuture.completedFuture(each.message())
+                    .thenCompose(message -> at.handler.handle(message, again))
+                    .exceptionallyCompose(fault -> skipIfPermanent(queue, each.message(), fault)));
+        }
+    }
+
+    private void end(Batch batch) {
+        open = null;
+        isFinishing = true;
+        lastEndNanos = broker.host().nanos();
+        long[] behind = batch.at.taken;
+        CompletionStage<Void> unused = Stages.start(
+                        () -> {
+                            batch.at.handler.endOfBatch();
+                            return Stages.all(batch.handled);
+                        },
+                        Runnable::run)
+                .whenComplete((all, fault) -> inTurn(() -> finish(batch.at, behind, fault)));
     }
 
     private void finish(Progress at, long[] behind, @Nullable Throwable fault) {
-        if (fault != null) {
+        isFinishing = false;
+        at.fault = at.fault == null ? fault : at.fault;
+        if (at.fault == null
+                && !isOutdated(at)) { // otherwise the messages are read again, since their copies may be lost
+            recent.add(at.resumable, broker.mark(), broker.host().nanos());
+            moveTo(at, behind);
+        } else if (at.fault != null && open == null && !closed) {
             long[] againUntil = indexes()
                     .mapToLong(i -> Math.max(at.againUntil[i], behind[i]))
                     .toArray();
             begin(at.generationBase, at.resumable, againUntil);
-            throwIfFailed(fault);
-        } else if (!isOutdated(at)) { // otherwise the messages are read again, since their copies may be lost
-            recent.add(at.resumable, broker.mark(), broker.host().nanos());
-            moveTo(at, behind);
+            throwIfFailed(at.fault);
         }
-    }
-
-    private CompletionStage<Void> handleAll(Progress at, List<Pulled> batch) {
-        List<CompletableFuture<Void>> handled = new ArrayList<>(batch.size());
-        for (Pulled each : batch) {
-            boolean again = each.message().getQueueOffset() < at.againUntil[each.queue()];
-            handled.add(CompletableFuture.completedFuture(each.message())
-                    .thenCompose(message -> at.handler.handle(message, again))
-                    .exceptionallyCompose(fault -> skipIfPermanent(queues.get(each.queue()), each.message(), fault)));
-        }
-        at.handler.endOfBatch();
-        return Stages.all(handled);
     }
 
     /** Skips and counts a message that can never be handled, so that it does not block the others. */
@@ -295,7 +350,7 @@ final class MergingReader {
     }
 
     /** Errors of the JVM are not: another node may handle the message. */
-    private static boolean isPermanent(Throwable fault) {
+    static boolean isPermanent(Throwable fault) {
         Throwable cause = Stages.causeOf(fault);
         return cause instanceof GatewayException known
                 ? known.category() != Category.RETRY && known.category() != Category.UNWANTED
@@ -335,6 +390,7 @@ final class MergingReader {
     /** @return completes when no message is being handled; messages handled until then still move the checkpoints */
     CompletionStage<Void> close() {
         closed = true;
-        return handling;
+        inTurn(() -> {});
+        return stopped;
     }
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.backend;
 
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -40,7 +39,10 @@ final class QueueDispatcher implements QueueHandler {
     private final EarlierDispatches earlier;
     private final WaitingCopies waiting = new WaitingCopies();
 
-    private final List<Dispatch> batch = new ArrayList<>(0);
+    /** Null until a message of the present batch needs an entry. */
+    private @Nullable OpenBatch batch;
+    /** The last batch with such messages, without them. */
+    private @Nullable OpenBatch last;
 
     /** See {@link Dispatch#blocks}. The map is replaced, and not changed. */
     private Map<Integer, Long> blocks = Map.of();
@@ -107,7 +109,10 @@ final class QueueDispatcher implements QueueHandler {
                 again,
                 again,
                 new CompletableFuture<>());
-        batch.add(dispatch);
+        if (batch == null) {
+            batch = new OpenBatch(last, broker.host().nanos());
+        }
+        batch.add(dispatch, run, !again && assignment.isActive() && waiting.areStored(), store.references());
         return dispatch.done();
     }
 
@@ -122,13 +127,41 @@ final class QueueDispatcher implements QueueHandler {
     }
 
     @Override
+    public boolean readsAhead() {
+        return true;
+    }
+
+    @Override
+    public boolean mayGather(Runnable onHurry) {
+        if (batch == null || batch.awaited.isDone()) {
+            return false;
+        }
+        CompletionStage<Void> unused = batch.awaited.thenRun(onHurry);
+        return true;
+    }
+
+    /** If the batch before is read again, so is this one: it must not overtake those messages. */
+    @Override
     public void endOfBatch() {
-        List<Dispatch> all = List.copyOf(batch);
-        batch.clear();
-        needed(all)
+        OpenBatch ended = batch;
+        if (ended == null) {
+            return;
+        }
+        batch = null;
+        last = ended;
+        List<Dispatch> all = List.copyOf(ended.messages);
+        ended.messages.clear();
+        ended.end()
+                .exceptionallyCompose(fault -> MergingReader.isPermanent(fault) && !assignment.isOver()
+                        ? CompletableFuture.completedStage(null)
+                        : CompletableFuture.failedStage(fault))
+                .thenCompose(before -> needed(all))
                 .thenCompose(needed -> inTurn(DispatchStep.plan(needed, broker, store.references()), this::run))
                 .thenRun(() -> earlier.pass(all))
-                .whenComplete((done, fault) -> all.forEach(each -> finish(each, fault)));
+                .whenComplete((done, fault) -> {
+                    finish(ended.done, fault);
+                    all.forEach(each -> finish(each.done(), fault));
+                });
     }
 
     /** A checkpoint within a reference would hide its first message from the next reader. */
@@ -185,7 +218,7 @@ final class QueueDispatcher implements QueueHandler {
                         each.isRepeated()))
                 .toList();
         return CompletableFuture.completedStage(
-                        new ReferenceStore.Step(step.form(), broker, entries, run, assignment::isActive))
+                        new ReferenceStore.Step(step.form(), broker, entries, run, () -> mayFinish(messages.get(0))))
                 .thenCompose(store.references()::store)
                 .thenApply(isStored -> isStored ? List.<Dispatch>of() : messages)
                 .exceptionallyCompose(fault -> {
@@ -194,6 +227,15 @@ final class QueueDispatcher implements QueueHandler {
                             messages.stream().map(each -> each.withAgain(true)).toList());
                 })
                 .thenCompose(this::copyAll);
+    }
+
+    /** The next reader waits for this one, and would send the offered messages again. A failed broker must not hold it up. */
+    private boolean mayFinish(Dispatch first) {
+        if (!assignment.isOver()) {
+            return assignment.isSure();
+        }
+        Broker home = store.references().homeOf(first.message());
+        return assignment.isSure() && home != null && home.takesMessages();
     }
 
     private CompletionStage<Void> copyAll(List<Dispatch> messages) {
@@ -229,16 +271,16 @@ final class QueueDispatcher implements QueueHandler {
                         ? stored
                         : CompletableFuture.<Void>completedStage(null))
                 .exceptionally(fault -> {
-                    finish(message, fault);
+                    finish(message.done(), fault);
                     return null;
                 });
     }
 
-    private static void finish(Dispatch message, @Nullable Throwable fault) {
+    private static void finish(CompletableFuture<Void> done, @Nullable Throwable fault) {
         if (fault == null) {
-            message.done().complete(null);
+            done.complete(null);
         } else {
-            message.done().completeExceptionally(fault);
+            done.completeExceptionally(fault);
         }
     }
 

@@ -4,7 +4,7 @@ package org.apache.rocketmq.mqtt.ds.backend;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.common.message.MessageExt;
 
-/** Handles the messages of a {@link MergingReader}. Gets the next batch when all of this one are done. */
+/** Handles the messages of a {@link MergingReader}. A batch ends when all messages of the one before are done. */
 @FunctionalInterface
 interface QueueHandler {
 
@@ -13,6 +13,20 @@ interface QueueHandler {
 
     /** All messages of a batch were passed to {@link #handle}. */
     default void endOfBatch() {}
+
+    /** Whether it takes messages while the last batch is not done. */
+    default boolean readsAhead() {
+        return false;
+    }
+
+    /**
+     * Whether no subscriber waits for the end of the batch.
+     *
+     * @param onHurry runs on any thread if that changes
+     */
+    default boolean mayGather(Runnable onHurry) {
+        return false;
+    }
 
     /**
      * Whether another reader can begin behind the batches that are done.

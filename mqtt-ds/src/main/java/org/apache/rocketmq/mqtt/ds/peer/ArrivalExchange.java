@@ -16,6 +16,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
+import org.apache.rocketmq.mqtt.common.internal.Offer;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -137,6 +138,16 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
     @Override
     public void onSend(Collection<QueueName> queues, CompletionStage<?> done) {
         own.onSend(queues, done);
+    }
+
+    @Override
+    public Awaited offer(Collection<QueueName> queues, @Nullable Offer offer) {
+        Awaited here = own.offer(queues, offer);
+        return here == Awaited.BY_NOBODY
+                        && !livingPeers.isEmpty()
+                        && queues.stream().anyMatch(this::isReadByPeer)
+                ? Awaited.AT_PEERS
+                : here;
     }
 
     private static String feedOf(String node) {

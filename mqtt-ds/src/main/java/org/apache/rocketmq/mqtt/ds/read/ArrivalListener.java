@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.ds.read;
 import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.Offer;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
@@ -43,6 +44,15 @@ public interface ArrivalListener {
         return Set.of();
     }
 
+    /**
+     * Offers a message that this gateway is about to store to its own subscribers.
+     *
+     * @param offer null to learn only who waits
+     */
+    default Awaited offer(Collection<QueueName> queues, @Nullable Offer offer) {
+        return Awaited.HERE;
+    }
+
     /** This gateway begins to store a message. Its arrivals are told before {@code done} completes. */
     default void onSend(Collection<QueueName> queues, CompletionStage<?> done) {}
 
@@ -62,6 +72,14 @@ public interface ArrivalListener {
     /** Whether all gateways can read a reference in a light queue. */
     default boolean allReadReferences() {
         return false;
+    }
+
+    /** Who gets a message only when its entry is stored. Absent clients do not count. */
+    enum Awaited {
+        BY_NOBODY,
+        AT_PEERS,
+        /** By a subscriber of this gateway, and perhaps at peers. */
+        HERE
     }
 
     enum Source {

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.ds.read;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -10,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import org.apache.rocketmq.mqtt.common.internal.Offer;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -46,6 +48,8 @@ final class SubscribedQueue {
 
     /** The latest send of this gateway to the queue: see {@link StartingSubscriptions}. */
     volatile @Nullable CompletionStage<?> lastSend;
+    /** The broker of this gateway's last message. Subscribers have read its first one there, and so all before it. */
+    volatile @Nullable String announcedAt;
 
     @FunctionalInterface
     interface ReaderFactory {
@@ -143,6 +147,20 @@ final class SubscribedQueue {
     boolean onArrival(Broker broker, long position, @Nullable Content content, @Nullable Feed feed) {
         SharedQueueReader reader = readerAt(broker, position);
         return reader != null && reader.onArrival(position, content, feed);
+    }
+
+    /** False if the subscribers get the message only from its entry. */
+    boolean offer(Offer offer) {
+        Iterator<Subscriber> all = subscribers.iterator();
+        if (offer.broker().equals(announcedAt)
+                && all.hasNext()
+                && all.next().listener instanceof Offer.Taker only
+                && !all.hasNext()
+                && only.takesOffers()) {
+            only.onOffer(offer);
+            return true;
+        }
+        return false;
     }
 
     /** Returns the reader that takes an entry of the feed; null if there is no subscriber. */

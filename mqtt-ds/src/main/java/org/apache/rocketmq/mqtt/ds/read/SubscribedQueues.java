@@ -17,6 +17,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
+import org.apache.rocketmq.mqtt.common.internal.Offer;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -329,6 +330,18 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
     }
 
     @Override
+    public Awaited offer(Collection<QueueName> names, @Nullable Offer offer) {
+        Awaited awaited = Awaited.BY_NOBODY;
+        for (QueueName name : names) {
+            SubscribedQueue queue = queues.get(name);
+            if (queue != null && (offer == null || !queue.offer(offer))) {
+                awaited = Awaited.HERE;
+            }
+        }
+        return awaited;
+    }
+
+    @Override
     public void onSend(Collection<QueueName> names, CompletionStage<?> done) {
         for (QueueName name : names) {
             SubscribedQueue queue = queues.get(name);
@@ -356,6 +369,8 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
         SubscribedQueue queue = queues.get(name);
         if (queue == null || !queue.onArrival(broker, position, content, isInFeed ? feeds.at(broker) : null)) {
             keepForNextSubscriber(name, broker, position);
+        } else if (source == Source.OWN && position != UNKNOWN) {
+            queue.announcedAt = broker.name();
         }
     }
 

@@ -5,26 +5,26 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Decides whether the messages of an event loop wait for others, to share a burst. They do from the rate on at which
- * enough of them come within {@value #LONGEST_WAIT_MILLIS} ms. Its loop owns it.
+ * enough of them come within the longest wait. Its loop owns it.
  */
 final class Gathering {
-
-    static final long LONGEST_WAIT_MILLIS = 8;
 
     /** Long enough that the messages behind a pause of the process do not look like a high rate. */
     private static final long INTERVAL_MILLIS = 200;
 
     private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(INTERVAL_MILLIS);
-    private static final long FEWEST_IN_INTERVAL = SharedBursts.FEWEST_MESSAGES * INTERVAL_MILLIS / LONGEST_WAIT_MILLIS;
+
     /** After a wait in vain, as for a few fast publishers, or for those of QoS 2 or of many parent topics. */
     private static final int INTERVALS_WITHOUT_WAIT = 10;
 
+    final long longestWaitMillis;
     private long intervalBegan;
     private int starts;
     private boolean isBusy;
     private int restingIntervals;
 
-    Gathering(long nowNanos) {
+    Gathering(long longestWaitMillis, long nowNanos) {
+        this.longestWaitMillis = longestWaitMillis;
         this.intervalBegan = nowNanos;
     }
 
@@ -32,7 +32,7 @@ final class Gathering {
     void count(long nowNanos) {
         long intervals = (nowNanos - intervalBegan) / INTERVAL_NANOS;
         if (intervals > 0) {
-            isBusy = starts / intervals >= FEWEST_IN_INTERVAL;
+            isBusy = starts / intervals >= SharedBursts.FEWEST_MESSAGES * INTERVAL_MILLIS / longestWaitMillis;
             restingIntervals = (int) Math.max(0, restingIntervals - intervals);
             intervalBegan = nowNanos;
             starts = 0;

@@ -8,10 +8,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.port.PublishHistory;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Awaited;
 import org.apache.rocketmq.mqtt.ds.send.SharedBursts.Destination;
 import org.apache.rocketmq.mqtt.ds.send.SharedBursts.Share;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +36,9 @@ final class PublisherSequence extends Owners.Owner<Publication> {
 
     /** More messages are worth a burst of their own. */
     private static final int LARGEST_SHARE = SharedBursts.FEWEST_MESSAGES - 1;
+
+    /** A publisher that pauses so long does not wait for each acknowledgement, so a late one costs it nothing. */
+    private static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(5 * SharedBursts.PATIENT_WAIT_MILLIS);
 
     private final ClientId publisher;
     private final Senders senders;
@@ -54,6 +61,8 @@ final class PublisherSequence extends Owners.Owner<Publication> {
 
     /** Whether a step is being started. Messages that fail at once call back meanwhile. */
     private boolean running;
+    /** Whether the first message may wait for those of other publishers, because its subscribers have it. */
+    private boolean isPatient;
 
     PublisherSequence(
             ClientId publisher,
@@ -76,11 +85,46 @@ final class PublisherSequence extends Owners.Owner<Publication> {
             return;
         }
         waiting.addLast(publication);
+        boolean isAwaited = !offer(publication);
         if (isAtFirstItem() && loop == senders.context().loops().main) {
             run(); // no packets come with it
+        } else if (!isAwaited) {
+            isPatient = true;
+            shared.runWithOthers(this);
+        } else if (isPatient) {
+            hurry();
         } else if (waiting.size() == 1) { // otherwise the step that takes the first one goes on
             shared.runAfterInput(this); // the packets that came with it can join its burst
         }
+    }
+
+    /** Offers the message of a quiet publisher to the subscribers. Returns whether nobody waits for its entry now. */
+    private boolean offer(Publication publication) {
+        PublishHistory history = publication.history();
+        if (history == null) {
+            return false;
+        }
+        Message message = publication.message();
+        long now = senders.cluster().host().nanos();
+        // The connection's first message to a topic must be read: see PublishHistory.stored.
+        String lastBroker = history.brokerIfQuiet(message.topic(), now - QUIET_NANOS, now);
+        Destination destination = lastBroker != null && isAtFirstItem() ? shared.destinationOf(publication) : null;
+        if (destination == null
+                || !destination.broker().name().equals(lastBroker)
+                || !senders.offers().suits(message, destination.broker())) {
+            return false;
+        }
+        Runnable hurry = () -> loop.post(this::hurry);
+        return senders.offers()
+                        .offer(message, publication.queues(), destination.broker(), now, hurry, publication.done())
+                == Awaited.BY_NOBODY;
+    }
+
+    private void hurry() {
+        if (isPatient && !waiting.isEmpty()) {
+            shared.runAfterInput(this);
+        }
+        isPatient = false;
     }
 
     int waiting() {

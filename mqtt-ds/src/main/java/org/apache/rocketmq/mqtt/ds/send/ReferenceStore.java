@@ -13,6 +13,7 @@ import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Awaited;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +55,13 @@ public interface ReferenceStore {
             String key,
             boolean isRepeated) {}
 
+    /**
+     * The place of a message among those of its reader: see {@link Step#run} and {@code Offer}.
+     *
+     * @param done completes when the message is announced, or will not be
+     */
+    record Turn(long run, long sinceNanos, Runnable hurry, CompletionStage<?> done) {}
+
     /** What a search needs to know of a message, without its payload. */
     record Sought(String key, TopicName topic, @Nullable ClientId publisher) {}
 
@@ -92,6 +100,13 @@ public interface ReferenceStore {
 
     /** Whether a gateway that lacks the messages in its memory has subscribers of a queue. */
     boolean isReadByPeer(QueueName queue);
+
+    /**
+     * Lets subscribers of this gateway send a message before its entry is stored, if that keeps their order.
+     *
+     * @param turn null if an earlier message is awaited here, or may have been stored before
+     */
+    Awaited offer(Message message, Set<QueueName> queues, @Nullable Turn turn);
 
     /**
      * Stores and announces messages that no search has found. Completes with false if the light queues have certainly not

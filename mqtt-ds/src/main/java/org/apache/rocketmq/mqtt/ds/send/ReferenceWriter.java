@@ -38,6 +38,7 @@ import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.format.OnceKeys;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Awaited;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Once;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Stored;
 import org.jspecify.annotations.Nullable;
@@ -114,6 +115,24 @@ final class ReferenceWriter implements ReferenceStore {
 
     private String topic() {
         return senders.settings().dispatchTopic();
+    }
+
+    @Override
+    public Awaited offer(Message message, Set<QueueName> queues, @Nullable Turn turn) {
+        Broker home = turn == null ? null : homeOf(message);
+        if (turn == null
+                || home == null
+                || !senders.offers().suits(message, home)
+                || !ReferenceStore.canName(queues)
+                || !queues.stream().allMatch(queue -> announced.contains(hashOf(turn.run(), home, queue)))) {
+            return senders.arrivals().offer(queues, null);
+        }
+        return senders.offers().offer(message, queues, home, turn.sinceNanos(), turn.hurry(), turn.done());
+    }
+
+    private static long hashOf(long run, Broker broker, QueueName queue) {
+        String name = run + " " + broker.name() + queue.value();
+        return DistinctNames.hash(name, 0, name.length());
     }
 
     @Override
@@ -300,9 +319,14 @@ final class ReferenceWriter implements ReferenceStore {
             Message message = entries.get(number).message();
             boolean isInMemory =
                     !mustBeRead && message.qos() != Qos.EXACTLY_ONCE && message.weight() <= Senders.MAX_IN_MEMORY;
+            senders.offers()
+                    .stored(
+                            message,
+                            broker,
+                            stored.position() + number,
+                            reference == null ? Part.WHOLE.number() : number);
             for (QueueName queue : entries.get(number).queues()) {
-                String name = step.run() + " " + broker.name() + queue.value();
-                boolean isFirst = announced.add(DistinctNames.hash(name, 0, name.length()));
+                boolean isFirst = announced.add(hashOf(step.run(), broker, queue));
                 Part part = reference == null
                         ? Part.WHOLE
                         : new Part(number, reference.countIn(queue.value()), entries.size());

@@ -39,6 +39,7 @@ record Senders(
         SendSettings settings,
         Cluster cluster,
         ArrivalListener arrivals,
+        Offers offers,
         Nodes nodes) {
 
     private static final Logger LOG = LoggerFactory.getLogger(Senders.class);
@@ -210,6 +211,9 @@ record Senders(
                             : null;
                     if (fault == null) {
                         long position = isOfOtherSender(send, stored) ? ArrivalListener.UNKNOWN : stored.position();
+                        if (!send.queues().isEmpty()) {
+                            offers.stored(publication.message(), stored.broker(), position, Part.WHOLE.number());
+                        }
                         announce(send.queues(), stored, position, content);
                     } else if (GatewayException.of(fault).category() == Category.RETRY) { // a broker may have stored it
                         cluster.brokers().forEach(each -> announce(send.queues(), each, ArrivalListener.UNKNOWN, null));
@@ -261,6 +265,7 @@ record Senders(
         long position =
                 stored.position() == ArrivalListener.UNKNOWN ? ArrivalListener.UNKNOWN : stored.position() + number;
         boolean isInMemory = isAvailableEarly(publication, reference.mayHaveCopy() ? null : stored);
+        offers.stored(publication.message(), stored.broker(), position, number);
         for (QueueName queue : publication.queues()) {
             Part part = new Part(
                     number, content.countIn(queue.value()), content.targets().size());

@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,10 @@ final class SharedBursts {
 
     /** Worth a burst, which takes a request for each consume queue and one for its reference. */
     static final int FEWEST_MESSAGES = 16;
+    /** For messages that a subscriber waits for. */
+    static final long WAIT_MILLIS = 8;
+    /** For messages that were {@linkplain Offers offered}: only their acknowledgement is late. */
+    static final long PATIENT_WAIT_MILLIS = 50;
     /** Still cheaper as a burst, for messages that have waited. */
     private static final int FEWEST_AFTER_WAIT = 8;
 
@@ -30,6 +35,7 @@ final class SharedBursts {
     private final BurstWriter writer;
     private final Meters.Counter stored;
     private final Map<SendLoop, Ready> ready = new ConcurrentHashMap<>();
+    private final Map<SendLoop, Ready> patient = new ConcurrentHashMap<>();
 
     /** A topic or broker that cannot store must not hold back the messages for others. */
     record Destination(String parent, Broker broker) {}
@@ -50,22 +56,34 @@ final class SharedBursts {
             loop.post(sequence::run);
             return;
         }
-        ready.computeIfAbsent(loop, Ready::new).add(sequence);
+        ready.computeIfAbsent(loop, first -> new Ready(first, WAIT_MILLIS, FEWEST_MESSAGES))
+                .add(sequence);
+    }
+
+    /** Like {@link #runAfterInput}, with a longer wait for a full burst. That method can end the wait. */
+    void runWithOthers(PublisherSequence sequence) {
+        patient.computeIfAbsent(sequence.loop, first -> new Ready(first, PATIENT_WAIT_MILLIS, Reference.MOST))
+                .add(sequence);
     }
 
     /** The publishers on one event loop that wait to store a message. */
     private final class Ready {
         private final SendLoop loop;
-        private final Gathering gathering =
-                new Gathering(senders.cluster().host().nanos());
+        private final Gathering gathering;
+        /** Messages that end a wait. */
+        private final int enough;
+
         private Set<PublisherSequence> sequences = new LinkedHashSet<>();
         private boolean isTurnEnding;
         private boolean isWaiting;
         /** Makes the timer of an earlier wait void. */
         private long starts;
 
-        Ready(SendLoop loop) {
+        Ready(SendLoop loop, long longestWaitMillis, int enough) {
             this.loop = loop;
+            this.gathering =
+                    new Gathering(longestWaitMillis, senders.cluster().host().nanos());
+            this.enough = enough;
         }
 
         void add(PublisherSequence sequence) {
@@ -79,12 +97,12 @@ final class SharedBursts {
 
         private void endTurn() {
             isTurnEnding = false;
-            if (!gathering.isWorthAWait() || count(sequences) >= FEWEST_MESSAGES) {
+            if (!gathering.isWorthAWait() || count(sequences) >= enough) {
                 start();
             } else if (!isWaiting && !sequences.isEmpty()) {
                 isWaiting = true;
                 long waitsAt = starts;
-                loop.postAfter(Gathering.LONGEST_WAIT_MILLIS, () -> {
+                loop.postAfter(gathering.longestWaitMillis, () -> {
                     if (starts == waitsAt) {
                         start();
                     }

@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +26,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Brokers;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Awaited;
 import org.apache.rocketmq.mqtt.ds.send.ReferenceStore;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +50,10 @@ final class FakeLightQueues implements LightQueueDispatcher.CopyStore, Reference
     boolean losesAnswers;
     int copiesWithoutMemory; // so many fail at once
     int searches;
+    /** Who waits for the entry of a message that may be offered. */
+    Awaited awaited = Awaited.HERE;
+    /** The messages that were offered. */
+    final Map<Message, Turn> offered = new LinkedHashMap<>();
 
     private final Broker origin;
     private final Broker elsewhere = Brokers.named("elsewhere");
@@ -74,6 +80,15 @@ final class FakeLightQueues implements LightQueueDispatcher.CopyStore, Reference
         open.remove(first);
         first.action.run();
         return true;
+    }
+
+    @Override
+    public Awaited offer(Message message, Set<QueueName> queues, @Nullable Turn turn) {
+        if (turn == null || awaited == Awaited.HERE) {
+            return Awaited.HERE;
+        }
+        offered.put(message, turn);
+        return awaited;
     }
 
     /** The gateway dies with the requests that it has not sent. */

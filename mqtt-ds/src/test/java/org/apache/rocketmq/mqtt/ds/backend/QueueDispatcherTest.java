@@ -30,6 +30,7 @@ import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Awaited;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -77,6 +78,44 @@ final class QueueDispatcherTest {
         dispatch();
 
         assertThat(lightQueues.stored).containsExactly("0", "1", "[2, 3, 4]", "5");
+    }
+
+    @Test
+    void offersMessagesWhileTheLastEntryIsStored() {
+        subscribe("t/a");
+        lightQueues.awaited = Awaited.BY_NOBODY;
+        start();
+        send("t/a");
+        sources.forEach(FakeConsumeQueue::wake);
+
+        for (int i = 0; i < 3; i++) {
+            send("t/a");
+            sources.forEach(FakeConsumeQueue::wake);
+        }
+        assertThat(lightQueues.offered).hasSize(4);
+        assertThat(lightQueues.stored).isEmpty();
+        lightQueues.offered.values().forEach(turn -> turn.hurry().run());
+        dispatch();
+
+        assertThat(lightQueues.stored).containsExactly("0", "[1, 2, 3]");
+    }
+
+    @Test
+    void offersNoMessageBehindOneThatASubscriberWaitsFor_MQTT_4_6_0_5() {
+        subscribe("t/a");
+        start();
+        send("t/a");
+        sources.forEach(FakeConsumeQueue::wake);
+        lightQueues.awaited = Awaited.BY_NOBODY;
+
+        send("t/a");
+        sources.forEach(FakeConsumeQueue::wake);
+        assertThat(lightQueues.offered).isEmpty();
+        dispatch();
+        send("t/a");
+        sources.forEach(FakeConsumeQueue::wake);
+
+        assertThat(lightQueues.offered).hasSize(1);
     }
 
     @Test

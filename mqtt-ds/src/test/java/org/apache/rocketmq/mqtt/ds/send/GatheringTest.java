@@ -9,7 +9,7 @@ final class GatheringTest {
 
     private static final long SECOND = 1_000_000_000;
 
-    private final Gathering gathering = new Gathering(0);
+    private final Gathering gathering = new Gathering(SharedBursts.WAIT_MILLIS, 0);
     private long now;
 
     @Test

@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.send;
+
+import java.util.Collection;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.rocketmq.mqtt.common.internal.Offer;
+import org.apache.rocketmq.mqtt.common.internal.Offer.Place;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Awaited;
+
+/**
+ * The messages that were {@linkplain Offer offered} to subscribers, until they have their entries, in whichever way these
+ * are stored. Any thread.
+ */
+final class Offers {
+
+    private final SendSettings settings;
+    private final ArrivalListener arrivals;
+    private final Map<Instance, CompletableFuture<Place>> places = new ConcurrentHashMap<>();
+
+    /** A client may publish equal messages. */
+    private record Instance(Message message) {
+
+        @Override
+        @SuppressWarnings("ReferenceEquality")
+        public boolean equals(Object other) {
+            return other instanceof Instance that && that.message == message;
+        }
+
+        @Override
+        public int hashCode() {
+            return message.topic().hashCode();
+        }
+    }
+
+    Offers(SendSettings settings, ArrivalListener arrivals) {
+        this.settings = settings;
+        this.arrivals = arrivals;
+    }
+
+    /** Other QoS must never come twice. Retained messages and receipts have steps that follow the entry. */
+    boolean suits(Message message, Broker broker) {
+        return message.qos() == Qos.AT_LEAST_ONCE
+                && !message.retain()
+                && message.properties().receipt() == null
+                && message.weight() <= BurstSize.MOST_BYTES_OF_SMALL_MESSAGE
+                && settings.deliverFromMemory()
+                && !settings.awaitSlave()
+                && broker.takesMessages()
+                && !broker.hasReachedQuota()
+                && !broker.capabilities().sends().showsLate();
+    }
+
+    /**
+     * For a message that {@link #suits}; see {@link Offer}.
+     *
+     * @param done completes when the message is announced, or will not be
+     */
+    Awaited offer(
+            Message message,
+            Collection<QueueName> queues,
+            Broker broker,
+            long sinceNanos,
+            Runnable hurry,
+            CompletionStage<?> done) {
+        CompletableFuture<Place> place = new CompletableFuture<>();
+        places.put(new Instance(message), place);
+        CompletionStage<?> unused = done.whenComplete((result, fault) -> complete(message, Place.NOWHERE));
+        return arrivals.offer(queues, new Offer(message, broker.name(), sinceNanos, hurry, place));
+    }
+
+    /** To be called before an entry is announced; see {@link Place}. */
+    void stored(Message message, Broker broker, long position, int number) {
+        if (position != ArrivalListener.UNKNOWN && !places.isEmpty()) {
+            complete(message, new Place(broker.name(), position, number));
+        }
+    }
+
+    private void complete(Message message, Place place) {
+        CompletableFuture<Place> awaited = places.remove(new Instance(message));
+        if (awaited != null) {
+            awaited.complete(place);
+        }
+    }
+}
