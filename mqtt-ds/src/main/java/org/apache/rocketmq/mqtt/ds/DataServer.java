@@ -78,6 +78,7 @@ import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
 import org.apache.rocketmq.mqtt.ds.internal.LightQueueRoom;
 import org.apache.rocketmq.mqtt.ds.internal.Network;
 import org.apache.rocketmq.mqtt.ds.peer.ArrivalExchange;
+import org.apache.rocketmq.mqtt.ds.peer.NoticeProtocol;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Source;
 import org.apache.rocketmq.mqtt.ds.read.MissedMessageSweep;
@@ -87,6 +88,7 @@ import org.apache.rocketmq.mqtt.ds.replay.ReplaySettings;
 import org.apache.rocketmq.mqtt.ds.send.LmqMessageStore;
 import org.apache.rocketmq.mqtt.ds.send.LmqRetryStore;
 import org.apache.rocketmq.mqtt.ds.send.SendSettings;
+import org.apache.rocketmq.mqtt.ds.upgrade.EarlierGateways;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the message store, the light queues and the reader of backend messages on one RocketMQ cluster. */
@@ -116,6 +118,7 @@ public final class DataServer implements AutoCloseable {
     private final InterestedNodes interestedNodes;
     private final ArrivalExchange arrivals;
     private final MissedMessageSweep sweep;
+    private final EarlierGateways earlierGateways;
     private volatile String startProblem = ""; // why the current step of the start is not done
     private @Nullable RepeatingTask refreshing;
     private @Nullable ReceiptDesk receipts;
@@ -250,9 +253,12 @@ public final class DataServer implements AutoCloseable {
                 .tryBrokersIn(this::trialQueue, sending.sendTimeout().toMillis(), sending.awaitSlave());
         interestedNodes = new InterestedNodes(routes);
         sweep = new MissedMessageSweep(subscribedQueues, cluster, scheduler, meters);
+        earlierGateways =
+                new EarlierGateways(NoticeProtocol.over(gateways.peers()), gateways.nodes(), gateways.peers());
         arrivals = new ArrivalExchange(
                 gateways.nodes(),
                 gateways.peers(),
+                earlierGateways,
                 interestedNodes,
                 subscribedQueues,
                 sweep,
@@ -341,6 +347,7 @@ public final class DataServer implements AutoCloseable {
             refreshing = scheduler.every(3 * refreshMillis, topics::refresh);
             routes.listen(interestedNodes);
             arrivals.start();
+            earlierGateways.start(arrivals, sweep, scheduler);
             routes.listen(arrivals);
             routes.listen(backend);
             sweep.start(
@@ -569,6 +576,7 @@ public final class DataServer implements AutoCloseable {
             refreshing.stop();
         }
         buckets.close();
+        earlierGateways.close();
         sweep.close();
         subscribedQueues.close();
         if (routeRequests != null) {

@@ -32,16 +32,15 @@ final class MissedMessageSweepTest {
     }
 
     @Test
-    void checksNewSubscriptionsAfterAReconnect() throws Exception {
+    void checksNewSubscriptionsAfterTheEndOfAGateway() throws Exception {
         Gateway a = gateways.start("gateway-a");
         Gateway b = gateways.start("gateway-b");
-        gateways.cluster().cut("gateway-a", "gateway-b");
         Subscriber first = subscribeWithoutRoute(b, "/x");
         Subscriber second = subscribeWithoutRoute(b, "/+");
         Subscriber own = Subscriber.to(topic + "/x", a.routes, a.server);
         publish(a, "/x", "1");
         await().atMost(20, SECONDS).until(() -> own.received().size() == 1); // then it is in the queue
-        gateways.cluster().mend("gateway-a", "gateway-b");
+        gateways.cluster().kill("gateway-a");
         await().atMost(20, SECONDS).untilAsserted(() -> {
             assertThat(first.payloads()).containsExactly("1");
             assertThat(second.payloads()).containsExactly("1");

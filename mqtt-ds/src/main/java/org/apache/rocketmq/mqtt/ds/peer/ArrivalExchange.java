@@ -1,16 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.peer;
 
+import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -36,6 +39,8 @@ import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.directory.InterestedNodes;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.apache.rocketmq.mqtt.ds.read.MissedMessageSweep;
+import org.apache.rocketmq.mqtt.ds.read.RecentArrivals;
+import org.apache.rocketmq.mqtt.ds.read.RecentArrivals.Arrival;
 import org.apache.rocketmq.mqtt.ds.read.SubscribedQueues;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,8 +57,14 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
     /** Bytes of a message that is sent to other gateways: 8 KB of payload, with the topic and some properties. */
     private static final int MOST_SENT = 9_000;
 
+    /** The most feeds that one message names, because its properties may have only 32,767 bytes. */
+    private static final int MOST_FEEDS = 32;
+
+    private static final int RECENT_QUEUES = 16_384;
+
     private final Nodes nodes;
     private final Peers peers;
+    private final NoticeProtocol protocol;
     private final InterestedNodes interested;
     private final SubscribedQueues own;
     private final MissedMessageSweep sweep;
@@ -62,17 +73,24 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
     private final FutureGenerationNotices futureGenerations;
     private final Meters.Counter invalid;
     private final Map<String, PeerOutbox> outboxes = new ConcurrentHashMap<>();
-    private final RecentNotices recent = new RecentNotices();
+
+    /** For subscribers at other gateways that this one learns of after it has announced a message. */
+    private final RecentArrivals recent;
+
+    /** Counts the changes of the routes that can add a recipient. */
+    private final AtomicLong revision = new AtomicLong();
+
     private final boolean isCluster; // whether there may be other nodes
     private final boolean takesMessages;
     private final String ownFeed;
     /** With the names of their feeds. */
     private volatile Map<String, String> livingPeers = Map.of();
 
-    /** @param takesMessages whether other gateways may send messages, so that they need not be read from the broker */
+    /** @param takesMessages whether subscribers get the messages that other gateways send, before they are read */
     public ArrivalExchange(
             Nodes nodes,
             Peers peers,
+            NoticeProtocol protocol,
             InterestedNodes interested,
             SubscribedQueues own,
             MissedMessageSweep sweep,
@@ -85,14 +103,16 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
         this.ownFeed = feedOf(nodes.self());
         this.peers = peers;
         this.isCluster = !(peers instanceof NoPeers);
+        this.protocol = protocol;
         this.interested = interested;
+        this.recent = new RecentArrivals(RECENT_QUEUES, cluster.host()::nanos);
         this.own = own;
         this.sweep = sweep;
         this.cluster = cluster;
         this.takesMessages = takesMessages;
         PeerOutbox.SentNotices sent = new PeerOutbox.SentNotices(meters);
         this.newOutbox = node -> new PeerOutbox(
-                node, peers, store, scheduler, sent, cluster.host().random());
+                node, peers, protocol, store, scheduler, sent, cluster.host().random());
         this.futureGenerations = new FutureGenerationNotices(
                 cluster.commitLogs()::adopt, (notice, broker) -> announce(notice.withoutMessage(), broker, 0));
         this.invalid = meters.discard("peer_events_not_understood");
@@ -100,18 +120,12 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
 
     public void start() {
         own.onStoredNotices(notices -> receive("feed", notices));
-        peers.serve(Service.ARRIVALS, (node, request) -> {
-            receive(node, request);
+        peers.serve(Service.MESSAGES, (node, request) -> {
+            if (!request.isEmpty()) { // otherwise the node asks whether the service is known
+                receive(node, () -> MessageNotices.decode(request));
+            }
             return CompletableFuture.completedStage(Payload.EMPTY);
         });
-        if (takesMessages) {
-            peers.serve(Service.MESSAGES, (node, request) -> {
-                if (!request.isEmpty()) { // otherwise the node asks whether the service is known
-                    receive(node, () -> MessageNotices.decode(request));
-                }
-                return CompletableFuture.completedStage(Payload.EMPTY);
-            });
-        }
         peers.onLink(node -> {
             PeerOutbox outbox = outboxes.get(node);
             if (outbox != null) {
@@ -126,6 +140,7 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
                 .map(Node::name)
                 .filter(name -> !name.equals(nodes.self()))
                 .collect(Collectors.toMap(name -> name, ArrivalExchange::feedOf, (one, same) -> one));
+        revision.incrementAndGet();
         outboxes.entrySet().removeIf(entry -> {
             boolean isDead = !livingPeers.containsKey(entry.getKey());
             if (isDead) {
@@ -155,70 +170,96 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
     }
 
     @Override
-    public Set<String> feedsOf(Collection<QueueName> queues) {
-        if (!nodes.allSupport(Feature.FLEETS)) {
-            return Set.of();
+    public Recipients recipientsOf(Collection<QueueName> queues, Broker broker) {
+        if (!protocol.hasFeeds()) {
+            return Recipients.UNKNOWN;
         }
-        Set<String> feeds = new LinkedHashSet<>(4);
+        long before = revision.get();
         Map<String, String> living = livingPeers;
+        // A broker at its quota would refuse the message for a feed that it lacks.
+        int most = broker.hasReachedQuota() ? 0 : MOST_FEEDS;
+        Set<String> feeds = new LinkedHashSet<>(4);
+        Map<QueueName, List<String>> readers = living.isEmpty() ? Map.of() : new HashMap<>(2);
         for (QueueName queue : queues) {
-            if (own.isSubscribed(queue)) {
+            if (most > 0 && own.isSubscribed(queue)) {
                 feeds.add(ownFeed);
             }
             if (!living.isEmpty()) {
-                interested.of(queue, node -> {
-                    if (living.containsKey(node) && feeds.size() < MOST_FEEDS) {
+                List<String> ofQueue = readersOf(queue, living);
+                readers.put(queue, ofQueue);
+                for (String node : ofQueue) {
+                    if (feeds.size() < most) {
                         feeds.add(living.get(node));
+                    } else if (!feeds.contains(living.get(node))) {
+                        // This gateway may end before it announces the message.
+                        send(node, ArrivalNotice.signal(ArrivalNotice.FEED_LEFT_OUT, broker.name()));
                     }
-                });
+                }
             }
         }
-        return feeds;
+        return new Recipients(feeds, readers, before);
+    }
+
+    /** The other gateways with subscribers of a queue. The routes can still name a dead one. */
+    private List<String> readersOf(QueueName queue, Map<String, String> living) {
+        if (living.isEmpty()) {
+            return List.of();
+        }
+        List<String> readers = new ArrayList<>(0);
+        interested.of(queue, node -> {
+            if (living.containsKey(node)) {
+                readers.add(node);
+            }
+        });
+        return readers;
+    }
+
+    private Set<String> readersOf(Collection<QueueName> queues) {
+        Set<String> readers = new HashSet<>();
+        queues.forEach(queue -> interested.of(queue, readers::add));
+        return readers;
     }
 
     @Override
     public void onArrival(QueueName queue, Broker broker, long position, @Nullable Content content, Source source) {
         own.onArrival(queue, broker, position, content, source);
-        tellPeers(queue, broker, position, content, Set.of());
+        tellPeers(queue, broker, position, content, Recipients.UNKNOWN);
     }
 
     @Override
-    public void onStored(QueueName queue, Broker broker, long position, @Nullable Content content, Set<String> feeds) {
-        own.onArrival(queue, broker, position, content, Source.OWN, feeds.contains(ownFeed));
-        tellPeers(queue, broker, position, content, feeds);
+    public void onStored(QueueName queue, Broker broker, long position, @Nullable Content content, Recipients to) {
+        own.onArrival(queue, broker, position, content, Source.OWN, to.feeds().contains(ownFeed));
+        tellPeers(queue, broker, position, content, to);
     }
 
-    private void tellPeers(
-            QueueName queue, Broker broker, long position, @Nullable Content content, Set<String> feeds) {
+    private void tellPeers(QueueName queue, Broker broker, long position, @Nullable Content content, Recipients to) {
         if (!isCluster) {
             return;
         }
-        ArrivalNotice notice = new ArrivalNotice(queue, broker.name(), position);
-        ArrivalNotice sent = content != null && content.message().weight() <= MOST_SENT
-                ? new ArrivalNotice(queue, broker.name(), position, content.message(), content.part(), false)
-                : notice;
         // Before the routes are read: a peer that subscribes in between is notified twice, never not at all.
-        recent.add(notice, cluster.host().nanos());
+        recent.add(queue, broker, position);
+        List<String> known = to.revision() == revision.get() ? to.peers().get(queue) : null;
         Map<String, String> living = livingPeers;
-        if (!living.isEmpty()) {
-            interested.of(
-                    queue, node -> send(node, feeds.contains(living.getOrDefault(node, "")) ? sent.inFeed() : sent));
+        for (String node : known == null ? readersOf(queue, living) : known) {
+            ArrivalNotice notice = content != null && content.message().weight() <= MOST_SENT
+                    ? new ArrivalNotice(queue, broker.name(), position, content.message(), content.part(), false)
+                    : new ArrivalNotice(queue, broker.name(), position);
+            send(node, to.feeds().contains(living.getOrDefault(node, "")) ? notice.inFeed() : notice);
         }
     }
 
     @Override
     public @Nullable CompletionStage<Void> whenKnownToPeers(Collection<QueueName> queues) {
-        if (outboxes.isEmpty()) {
-            return null;
-        }
-        Set<String> readers = new HashSet<>();
-        queues.forEach(queue -> interested.of(queue, readers::add));
+        Set<String> readers = null;
         CompletionStage<Void> all = null;
-        for (String node : readers) {
-            PeerOutbox outbox = outboxes.get(node);
-            CompletionStage<Void> answered = outbox == null ? null : outbox.whenKnown();
-            if (answered != null) {
-                all = all == null ? answered : all.thenCombine(answered, (one, other) -> null);
+        for (Map.Entry<String, PeerOutbox> peer : outboxes.entrySet()) {
+            if (peer.getValue().mayHaveOpenNotices()) {
+                readers = readers == null ? readersOf(queues) : readers;
+                CompletionStage<Void> answered =
+                        readers.contains(peer.getKey()) ? peer.getValue().whenKnown() : null;
+                if (answered != null) {
+                    all = all == null ? answered : all.thenCombine(answered, (one, other) -> null);
+                }
             }
         }
         return all;
@@ -226,9 +267,7 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
 
     @Override
     public boolean isReadByPeer(QueueName queue) {
-        Set<String> readers = new HashSet<>();
-        interested.of(queue, readers::add);
-        return !Collections.disjoint(readers, livingPeers.keySet());
+        return !readersOf(queue, livingPeers).isEmpty();
     }
 
     @Override
@@ -240,7 +279,7 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
         PeerOutbox outbox = outboxes.get(node);
         if (outbox == null) {
             if (!livingPeers.containsKey(node)) {
-                return; // the routes still name a dead node
+                return;
             }
             outbox = outboxes.computeIfAbsent(node, newOutbox);
         }
@@ -265,16 +304,23 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
     }
 
     private void sendRecent(QueueName queue, String node) {
-        long now = cluster.host().nanos();
-        recent.of(queue, now).forEach(notice -> send(node, notice));
-        ArrivalNotice forgotten = recent.forgotten(now);
-        if (forgotten != null) {
-            send(node, forgotten.asLost(ArrivalNotice.SOME_FORGOTTEN));
+        revision.incrementAndGet(); // first: a message that is not among the recent ones yet gets new recipients
+        for (Arrival each : recent.of(queue)) {
+            if (each.isRecent()) {
+                send(node, new ArrivalNotice(queue, each.broker().name(), each.position()));
+            }
         }
+        recent.forgotten().stream()
+                .filter(Arrival::isRecent)
+                .findFirst()
+                .ifPresent(any -> send(
+                        node,
+                        ArrivalNotice.signal(
+                                ArrivalNotice.SOME_FORGOTTEN, any.broker().name())));
     }
 
-    /** Announces the arrivals that a peer sent, over its link or through RocketMQ. */
-    private void receive(String from, Payload notices) {
+    /** Announces the arrivals that a peer has sent without their messages. */
+    public void receive(String from, Payload notices) {
         receive(from, () -> new MessageNotices(0, ArrivalNotice.decode(notices)));
     }
 
@@ -293,6 +339,8 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
                 sweep.checkAll();
             } else if (notice.queue().equals(ArrivalNotice.SOME_FORGOTTEN)) {
                 sweep.checkNewSubscriptions();
+            } else if (notice.queue().equals(ArrivalNotice.FEED_LEFT_OUT)) {
+                sweep.onFeedLeftOut();
             } else if (broker == null) {
                 invalid.increment();
                 LOG.debug("from={} broker={} queue={} unknown broker", from, notice.broker(), notice.queue());
@@ -311,7 +359,9 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
         if (isComparable && position != UNKNOWN) {
             broker.acknowledgedAt(position); // clients that connect again start behind it
         }
-        Content content = notice.message() == null ? null : new Content(notice.message(), stream, notice.part());
+        Content content = notice.message() == null || !takesMessages
+                ? null
+                : new Content(notice.message(), stream, notice.part());
         own.onArrival(
                 notice.queue(), broker, isComparable ? position : UNKNOWN, content, Source.PEER, notice.isInFeed());
     }

@@ -31,9 +31,6 @@ record ArrivalNotice(
         boolean isInFeed) {
 
     private static final byte VERSION = 1;
-    /** Only for gateways that read a feed. */
-    private static final byte VERSION_WITH_FEEDS = 2;
-
     // No queue has these names, so gateways of earlier releases ignore notices with them.
 
     /** Notices of any queue were dropped. */
@@ -41,6 +38,9 @@ record ArrivalNotice(
 
     /** Notices from just before a subscription may be missing. */
     static final QueueName SOME_FORGOTTEN = new QueueName("~forgotten");
+
+    /** The sender is about to store a message for the gateway without naming its feed. */
+    static final QueueName FEED_LEFT_OUT = new QueueName("~unfed");
 
     ArrivalNotice(QueueName queue, String broker, long position, @Nullable Message message) {
         this(queue, broker, position, message, Part.WHOLE, false);
@@ -50,9 +50,9 @@ record ArrivalNotice(
         this(queue, broker, position, null);
     }
 
-    /** A notice that stands for this one and others that are lost. */
-    ArrivalNotice asLost(QueueName how) {
-        return new ArrivalNotice(how, broker, ArrivalListener.UNKNOWN);
+    /** A notice with one of the names above. */
+    static ArrivalNotice signal(QueueName name, String broker) {
+        return new ArrivalNotice(name, broker, ArrivalListener.UNKNOWN);
     }
 
     ArrivalNotice withoutMessage() {
@@ -96,14 +96,13 @@ record ArrivalNotice(
     }
 
     /**
-     * Leaves out the messages. Binary format: version (1 byte), number of brokers (2); per broker its name and number
-     * of notices (4); per notice the queue's name and the position (8), and in version 2 whether it is in the feed
-     * (1). A name is its length (2 bytes) and its UTF-8 bytes.
+     * Leaves out the messages, and whether they are in the feed. Binary format: version (1 byte), number of brokers (2);
+     * per broker its name and number of notices (4); per notice the queue's name and the position (8). A name is its
+     * length (2 bytes) and its UTF-8 bytes.
      */
     static Payload encode(Collection<ArrivalNotice> notices) {
         Map<String, List<ArrivalNotice>> byBroker = new LinkedHashMap<>(4);
-        boolean hasFeeds = notices.stream().anyMatch(ArrivalNotice::isInFeed);
-        int length = 3 + (hasFeeds ? notices.size() : 0);
+        int length = 3;
         for (ArrivalNotice notice : notices) {
             byBroker.computeIfAbsent(notice.broker(), name -> new ArrayList<>()).add(notice);
             length += 2 + notice.queue().value().length() + Long.BYTES; // queue names are ASCII
@@ -112,16 +111,13 @@ record ArrivalNotice(
             length += 2 + bytes(broker).length + Integer.BYTES;
         }
         ByteBuffer buffer = ByteBuffer.allocate(length);
-        buffer.put(hasFeeds ? VERSION_WITH_FEEDS : VERSION).putShort((short) byBroker.size());
+        buffer.put(VERSION).putShort((short) byBroker.size());
         byBroker.forEach((broker, ofBroker) -> {
             putName(buffer, broker);
             buffer.putInt(ofBroker.size());
             ofBroker.forEach(notice -> {
                 putName(buffer, notice.queue().value());
                 buffer.putLong(notice.position());
-                if (hasFeeds) {
-                    buffer.put((byte) (notice.isInFeed() ? 1 : 0));
-                }
             });
         });
         return Payload.of(buffer.array());
@@ -132,15 +128,14 @@ record ArrivalNotice(
         ByteBuffer buffer = ByteBuffer.wrap(payload.bytes());
         try {
             byte version = buffer.get();
-            if (version != VERSION && version != VERSION_WITH_FEEDS) {
-                throw new IllegalArgumentException("version: " + version + " (expected: 1 or 2)");
+            if (version != VERSION) {
+                throw new IllegalArgumentException("version: " + version + " (expected: 1)");
             }
             List<ArrivalNotice> notices = new ArrayList<>();
             for (int brokers = Short.toUnsignedInt(buffer.getShort()); brokers > 0; brokers--) {
                 String broker = name(buffer);
                 for (int count = buffer.getInt(); count > 0; count--) {
-                    ArrivalNotice notice = new ArrivalNotice(new QueueName(name(buffer)), broker, buffer.getLong());
-                    notices.add(version == VERSION_WITH_FEEDS && buffer.get() != 0 ? notice.inFeed() : notice);
+                    notices.add(new ArrivalNotice(new QueueName(name(buffer)), broker, buffer.getLong()));
                 }
             }
             return notices;

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param stream see {@code UnreadMessages.Content}
  */
-record MessageNotices(long stream, List<ArrivalNotice> notices) {
+public record MessageNotices(long stream, List<ArrivalNotice> notices) {
 
     private static final byte VERSION = 1;
 
@@ -80,6 +80,11 @@ record MessageNotices(long stream, List<ArrivalNotice> notices) {
             throw new UncheckedIOException("writing to memory", e);
         }
         return Payload.of(bytes.toByteArray());
+    }
+
+    /** In the format of {@link ArrivalNotice#encode}. */
+    public Payload encodeWithoutMessages() {
+        return ArrivalNotice.encode(notices);
     }
 
     private static void write(DataOutputStream out, Message message) throws IOException {

@@ -16,7 +16,6 @@ import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Peers;
-import org.apache.rocketmq.mqtt.common.port.Peers.Service;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
@@ -26,17 +25,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends notices to one gateway while it lives: over the link, with messages unless its version is older. If the link
- * fails, the notices of messages that are not in its feed are stored there. Thread-safe.
+ * Sends notices to one gateway while it lives. If the link fails, the notices of messages that are not in its feed are
+ * stored there. Thread-safe.
  */
 final class PeerOutbox {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerOutbox.class);
     private static final long PAUSE_MILLIS = 500;
-    private static final Backoff ASK_PAUSES = new Backoff(250, 10_000);
+    private static final Backoff PROBE_PAUSES = new Backoff(250, 10_000);
 
     private final String node;
     private final Peers peers;
+    private final NoticeProtocol protocol;
     private final NoticeStore store;
     private final Scheduler scheduler;
     private final SentNotices sent;
@@ -44,7 +44,6 @@ final class PeerOutbox {
     private final NoticeBatcher topic;
     private final AtomicLong links = new AtomicLong();
     private final AtomicBoolean hasDropped = new AtomicBoolean();
-    private volatile boolean takesMessages;
     private volatile boolean closed;
 
     /** From a failed request until the gateway answers again, so that publishers do not wait for it a second time. */
@@ -71,12 +70,14 @@ final class PeerOutbox {
     PeerOutbox(
             String node,
             Peers peers,
+            NoticeProtocol protocol,
             NoticeStore store,
             Scheduler scheduler,
             SentNotices sent,
             RandomGenerator random) {
         this.node = node;
         this.peers = peers;
+        this.protocol = protocol;
         this.store = store;
         this.scheduler = scheduler;
         this.sent = sent;
@@ -88,34 +89,31 @@ final class PeerOutbox {
                 },
                 random.nextLong());
         this.link = new NoticeBatcher(this::sendOverLink, this::sendThroughFeed, random.nextLong());
-        linked();
     }
 
-    /** The gateway may have another version than before: asks whether it takes messages. */
     void linked() {
-        takesMessages = false;
+        links.incrementAndGet();
         isLinkFailing = false;
-        ask(Service.MESSAGES, Payload.EMPTY, () -> takesMessages = true, links.incrementAndGet(), 0);
     }
 
-    /** Repeats a question until it is answered, or there is another link. The gateway may still be starting. */
-    private void ask(Service service, Payload request, Runnable onAnswer, long ofLink, int failures) {
+    /** Sends empty requests until the gateway answers, or there is another link. */
+    private void probe(long ofLink, int failures) {
         if (closed || links.get() != ofLink) {
             return;
         }
-        CompletionStage<Payload> unused = peers.ask(node, service, request).whenComplete((answer, fault) -> {
-            if (fault == null) {
-                onAnswer.run();
-            } else {
-                scheduler.after(
-                        ASK_PAUSES.pauseMillis(failures), () -> ask(service, request, onAnswer, ofLink, failures + 1));
-            }
-        });
+        CompletionStage<Payload> unused = protocol.send(node, new MessageNotices(0, List.of()))
+                .whenComplete((answer, fault) -> {
+                    if (fault == null) {
+                        isLinkFailing = false;
+                    } else {
+                        scheduler.after(PROBE_PAUSES.pauseMillis(failures), () -> probe(ofLink, failures + 1));
+                    }
+                });
     }
 
     void offer(ArrivalNotice notice) {
-        if (peers.isLinked(node) && !isLinkFailing) {
-            link.offer(takesMessages ? notice : notice.withoutMessage());
+        if (isLinkUsable()) {
+            link.offer(notice);
         } else {
             link.beginStream();
             sendThroughFeed(notice);
@@ -123,6 +121,15 @@ final class PeerOutbox {
         if (!notice.isInFeed()) {
             unfed.incrementAndGet();
         }
+    }
+
+    private boolean isLinkUsable() {
+        return peers.isLinked(node) && !isLinkFailing;
+    }
+
+    /** False if {@link #whenKnown} is null. */
+    boolean mayHaveOpenNotices() {
+        return unfed.get() != known.get();
     }
 
     /** See {@link ArrivalListener#whenKnownToPeers}. */
@@ -160,10 +167,7 @@ final class PeerOutbox {
 
     private CompletionStage<Payload> sendOverLink(MessageNotices batch) {
         sent.requests().increment();
-        CompletionStage<Payload> answered = takesMessages
-                ? peers.ask(node, Service.MESSAGES, batch.encode())
-                : peers.ask(node, Service.ARRIVALS, ArrivalNotice.encode(batch.notices()));
-        return answered.whenComplete((answer, fault) -> {
+        return protocol.send(node, batch).whenComplete((answer, fault) -> {
             if (fault == null) {
                 sent.byLink().add(batch.notices().size());
             } else {
@@ -173,7 +177,7 @@ final class PeerOutbox {
                         batch.notices().size(),
                         fault.toString());
                 isLinkFailing = true;
-                ask(Service.ARRIVALS, ArrivalNotice.encode(List.of()), () -> isLinkFailing = false, links.get(), 0);
+                probe(links.get(), 0);
             }
         });
     }
@@ -184,35 +188,37 @@ final class PeerOutbox {
                 .add(each));
         List<CompletionStage<Void>> stores = new ArrayList<>();
         byBroker.forEach((broker, own) -> {
-            int count = own.size();
             if (hasDropped.getAndSet(false)) { // notices are dropped while others wait, so a batch follows
-                own.add(own.get(0).asLost(ArrivalNotice.SOME_DROPPED));
+                own.add(ArrivalNotice.signal(ArrivalNotice.SOME_DROPPED, broker));
             }
             CompletableFuture<Void> done = new CompletableFuture<>();
-            attempt(broker, count, ArrivalNotice.encode(own), done);
+            attempt(broker, own, false, done);
             stores.add(done);
         });
         return Stages.all(stores);
     }
 
-    /** Retries as long as the node lives. Meanwhile the next batch grows up to its limit. */
-    private void attempt(String broker, int count, Payload notices, CompletableFuture<Void> done) {
+    /** Retries as long as the node lives, over the link if that is back. Meanwhile the next batch grows up to its limit. */
+    private void attempt(String broker, List<ArrivalNotice> notices, boolean useLink, CompletableFuture<Void> done) {
         if (closed) {
             done.complete(null);
             return;
         }
+        int count = notices.size();
         CompletionStage<Void> unused = CompletableFuture.completedFuture(notices)
-                .thenCompose(each -> store.store(node, broker, each)) // in a stage, to retry after exceptions, too
+                .thenCompose(each -> useLink // in a stage, to retry after exceptions, too
+                        ? sendOverLink(new MessageNotices(0, each)).thenAccept(answer -> {})
+                        : store.store(node, broker, ArrivalNotice.encode(each))
+                                .thenRun(() -> sent.byTopic().add(count)))
                 .whenComplete((stored, fault) -> {
                     GatewayException cause = fault == null ? null : GatewayException.of(fault);
                     isStoreFailing = cause != null;
                     if (cause == null) {
-                        sent.byTopic().add(count);
                         done.complete(null);
                     } else if (cause.category() == Category.RETRY) {
                         LOG.debug("node={} notices={} not stored yet: {}", node, count, cause.toString());
                         topic.endWaits();
-                        scheduler.after(PAUSE_MILLIS, () -> attempt(broker, count, notices, done));
+                        scheduler.after(PAUSE_MILLIS, () -> attempt(broker, notices, isLinkUsable(), done));
                     } else {
                         LOG.error("node={} notices={} cannot be stored", node, count, cause);
                         done.completeExceptionally(cause);

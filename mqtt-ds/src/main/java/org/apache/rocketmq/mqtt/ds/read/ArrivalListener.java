@@ -2,6 +2,8 @@
 package org.apache.rocketmq.mqtt.ds.read;
 
 import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.Offer;
@@ -17,9 +19,6 @@ public interface ArrivalListener {
     /** Position of a message that may have been stored. */
     long UNKNOWN = -1;
 
-    /** The most feeds that one message names, because its properties may have only 32,767 bytes. */
-    int MOST_FEEDS = 32;
-
     /**
      * @param position the message's log position, see {@link Broker#positionOf}, or {@link #UNKNOWN}
      * @param content null if subscribers must read the message from the broker
@@ -30,18 +29,14 @@ public interface ArrivalListener {
         onArrival(queue, broker, position, null, source);
     }
 
-    /**
-     * Like {@link #onArrival}, for a message that this gateway has stored.
-     *
-     * @param feeds that the message names
-     */
-    default void onStored(QueueName queue, Broker broker, long position, @Nullable Content content, Set<String> feeds) {
+    /** Like {@link #onArrival}, for a message that this gateway has stored. */
+    default void onStored(QueueName queue, Broker broker, long position, @Nullable Content content, Recipients to) {
         onArrival(queue, broker, position, content, Source.OWN);
     }
 
-    /** The feeds that a message for some queues has to name: those of the gateways with connected subscribers. */
-    default Set<String> feedsOf(Collection<QueueName> queues) {
-        return Set.of();
+    /** To be called before a message for some queues is sent to a broker. */
+    default Recipients recipientsOf(Collection<QueueName> queues, Broker broker) {
+        return Recipients.UNKNOWN;
     }
 
     /**
@@ -80,6 +75,17 @@ public interface ArrivalListener {
         AT_PEERS,
         /** By a subscriber of this gateway, and perhaps at peers. */
         HERE
+    }
+
+    /**
+     * The gateways with connected subscribers for a message.
+     *
+     * @param feeds that the message has to name
+     * @param peers the other gateways, by queue
+     * @param revision of the routes from which {@code peers} were taken
+     */
+    record Recipients(Set<String> feeds, Map<QueueName, List<String>> peers, long revision) {
+        public static final Recipients UNKNOWN = new Recipients(Set.of(), Map.of(), -1);
     }
 
     enum Source {

@@ -2,10 +2,8 @@
 package org.apache.rocketmq.mqtt.ds.read;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.internal.WillBacklog;
@@ -13,21 +11,17 @@ import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.Nodes.Node;
 import org.apache.rocketmq.mqtt.common.port.Peers;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler.RepeatingTask;
-import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.read.SweepPlan.Check;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks for messages in the subscribed queues that are in no feed, and that no gateway has announced. Checks all queues if
- * others may have declared this gateway dead, or have dropped notices. When a gateway ends or is linked again, only
- * subscriptions that it may not have known are checked. Otherwise it follows a {@link SweepPlan}. One round runs at a time,
- * with a limited number of requests. After its first checks, it respects the {@link WillPriority}. Owned by the scheduler's
- * thread.
+ * Looks for messages in the subscribed queues that are in no feed, and that no gateway has announced: see ADR 012. It
+ * follows a {@link SweepPlan}, one round at a time and with a limited number of requests. After its first checks, a round
+ * respects the {@link WillPriority}. Owned by the scheduler's thread.
  */
 public final class MissedMessageSweep implements AutoCloseable {
 
@@ -56,10 +50,9 @@ public final class MissedMessageSweep implements AutoCloseable {
     private int requestsPerStep;
     private boolean isUrgentDue; // after the running round
     private List<Node> knownNodes = List.of();
-    /** When each gateway was last linked, or else first listed. */
-    private final Map<String, Long> seenAtNanos = new HashMap<>();
+    /** When all other gateways were last linked. One that has ended since has had its routes from about then. */
+    private long allLinkedAtNanos;
 
-    private boolean namedFeeds;
     private boolean leaseWasSure = true;
 
     public MissedMessageSweep(SubscribedQueues queues, Cluster cluster, Scheduler scheduler, Meters meters) {
@@ -73,6 +66,7 @@ public final class MissedMessageSweep implements AutoCloseable {
 
     public void start(Nodes nodes, Peers peers, long everyMillis) {
         plan.startWith(cluster.brokers());
+        allLinkedAtNanos = cluster.host().nanos();
         if (nodes instanceof WillBacklog backlog) {
             wills = new WillPriority(backlog::hasDueWills);
         }
@@ -80,7 +74,6 @@ public final class MissedMessageSweep implements AutoCloseable {
                 scheduler.every(everyMillis, this::startRegularRound),
                 scheduler.every(LEASE_MILLIS, () -> observe(nodes, peers)));
         queues.onGapInFeed(this::checkAll);
-        peers.onLink(node -> scheduler.after(0, () -> checkWhatItMayHaveMissed(node)));
         nodes.listen(() -> scheduler.after(0, () -> onNodes(nodes.living())));
     }
 
@@ -92,41 +85,29 @@ public final class MissedMessageSweep implements AutoCloseable {
 
     /** Notices from just before recent subscriptions may be lost. Any thread. */
     public void checkNewSubscriptions() {
-        plan.checkNewSubscriptions(cluster.host().nanos());
+        plan.checkSince(cluster.host().nanos());
     }
 
-    /** A node that died may not have announced its last messages. */
+    /** A message for an old subscription may now depend on its sender's notice. Any thread. */
+    public void onFeedLeftOut() {
+        plan.onFeedLeftOut(cluster.host().nanos());
+    }
+
+    /** A gateway that has ended may not have announced its last messages. */
     private void onNodes(List<Node> living) {
-        List<Node> gone = new ArrayList<>(knownNodes);
-        gone.removeAll(living);
+        boolean hasEnded = !living.containsAll(knownNodes);
         knownNodes = List.copyOf(living);
-        if (!gone.isEmpty()) {
+        if (hasEnded) {
             wills.onGatewayDeath(cluster.host().nanos(), running);
-        }
-        gone.forEach(node -> checkWhatItMayHaveMissed(node.name()));
-        seenAtNanos.keySet().retainAll(living.stream().map(Node::name).toList());
-    }
-
-    /** Its messages for the subscriptions that it knew are in the feeds, unless it had to leave these out. */
-    private void checkWhatItMayHaveMissed(String node) {
-        if (namedFeeds) {
-            plan.checkSince(seenAtNanos.getOrDefault(node, cluster.host().nanos()));
+            plan.onGatewayEnd(allLinkedAtNanos, cluster.brokers());
             startUrgentRound();
-        } else {
-            checkAll();
         }
     }
 
     private void observe(Nodes nodes, Peers peers) {
-        long now = cluster.host().nanos();
-        List<Node> living = nodes.living();
-        for (Node node : living) {
-            boolean isLinked = !node.name().equals(nodes.self()) && peers.isLinked(node.name());
-            seenAtNanos.merge(node.name(), now, (before, same) -> isLinked ? now : before);
+        if (knownNodes.stream().map(Node::name).allMatch(name -> name.equals(nodes.self()) || peers.isLinked(name))) {
+            allLinkedAtNanos = cluster.host().nanos();
         }
-        namedFeeds = nodes.allSupport(Feature.FLEETS)
-                && living.size() <= ArrivalListener.MOST_FEEDS
-                && cluster.brokers().stream().noneMatch(Broker::hasReachedQuota);
         onLease(nodes.isLeaseSure());
     }
 

@@ -23,6 +23,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch.Found;
 import org.apache.rocketmq.mqtt.ds.fetch.QueueReader;
 import org.apache.rocketmq.mqtt.ds.read.QueueWindow.Start;
+import org.apache.rocketmq.mqtt.ds.read.RecentArrivals.Arrival;
 import org.jspecify.annotations.Nullable;
 
 /** The subscribers of a light queue on this node, and its shared reader at each broker with messages. Thread-safe. */
@@ -85,7 +86,7 @@ final class SubscribedQueue {
      * Removes a subscriber. The last one closes the queue; {@code arrivals} then gets the latest ones, for a subscriber
      * that has its start point already. Returns whether the queue is closed now.
      */
-    synchronized boolean remove(Subscriber subscriber, EarlyArrivals arrivals) {
+    synchronized boolean remove(Subscriber subscriber, RecentArrivals arrivals) {
         if (!subscribers.remove(subscriber) || !subscribers.isEmpty()) {
             return false;
         }
@@ -100,7 +101,7 @@ final class SubscribedQueue {
     }
 
     /** Closes idle readers, in each sweep. Those of several subscribers cost each of them little, and stay. */
-    void closeIdleReaders(EarlyArrivals arrivals) {
+    void closeIdleReaders(RecentArrivals arrivals) {
         readers.forEach((broker, reader) -> {
             long position = reader.idlePosition(IDLE_SWEEPS);
             if (position >= 0 && subscribers.size() == 1) {
@@ -111,7 +112,7 @@ final class SubscribedQueue {
     }
 
     private void closeIdle(
-            Subscriber only, Broker broker, SharedQueueReader reader, long position, EarlyArrivals arrivals) {
+            Subscriber only, Broker broker, SharedQueueReader reader, long position, RecentArrivals arrivals) {
         if (reader.isClosed() || !only.listener.onIdle(reader, position)) {
             return;
         }
@@ -413,6 +414,11 @@ final class SubscribedQueue {
         @Override
         public boolean equals(@Nullable Object other) {
             return this == other;
+        }
+
+        /** False also for an arrival without a position. */
+        boolean needs(Arrival arrival) {
+            return arrival.position() >= Math.max(0, from.at(arrival.broker().name()));
         }
 
         void signal(SharedQueueReader queue) {

@@ -45,12 +45,14 @@ import org.apache.rocketmq.mqtt.ds.fetch.QueueReader;
 import org.apache.rocketmq.mqtt.ds.fetch.RecentBursts;
 import org.apache.rocketmq.mqtt.ds.fetch.SharedEntries;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Source;
+import org.apache.rocketmq.mqtt.ds.read.RecentArrivals.Arrival;
 import org.jspecify.annotations.Nullable;
 
 /** The light queues with subscribers on this node, read at a broker from the first message on. Thread-safe. */
 public final class SubscribedQueues implements LightQueues, ArrivalListener, BrokerListener, MemoryBudget.Owner {
 
     private static final int END_REQUESTS_PER_MINUTE = 600;
+    private static final int EARLY_QUEUES = 1_024;
 
     private final LateCopies copies = new LateCopies();
     private final Cluster cluster;
@@ -61,7 +63,10 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
     private final RecentBursts bursts;
     private final Map<QueueName, SubscribedQueue> queues = new ConcurrentHashMap<>();
     private final Feeds feeds;
-    private final EarlyArrivals earlyArrivals;
+
+    /** In queues without a subscriber: a message may be stored between the start point of one and its first read. */
+    private final RecentArrivals earlyArrivals;
+
     private final StartingSubscriptions starting;
     private final StartPointRequests startRequests;
 
@@ -86,7 +91,7 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
             Function<TopicFilter, CompletionStage<Void>> readBackendTopics,
             Scheduler scheduler,
             Meters meters) {
-        this.earlyArrivals = new EarlyArrivals(cluster.host()::nanos);
+        this.earlyArrivals = new RecentArrivals(EARLY_QUEUES, cluster.host()::nanos);
         this.endRequests = new Allowance(END_REQUESTS_PER_MINUTE, cluster.host().nanos());
         this.cluster = cluster;
         this.starting = new StartingSubscriptions(
@@ -241,12 +246,14 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
         }
         SubscribedQueue joined = queue;
         cluster.brokers().forEach(feeds::at);
-        earlyArrivals
-                .since(name, subscriber.from)
-                .forEach((broker, position) -> joined.onArrival(broker, position, null, null));
+        for (Arrival early : earlyArrivals.of(name)) {
+            if (subscriber.needs(early)) {
+                joined.onArrival(early.broker(), early.position(), null, null);
+            }
+        }
         long now = cluster.host().nanos();
         joined.checks.subscribed(now);
-        if (earlyArrivals.mayHaveForgotten(subscriber.from, now)) {
+        if (earlyArrivals.forgotten().stream().anyMatch(early -> early.isRecent() && subscriber.needs(early))) {
             joined.checks.add(1, now);
         }
         return joined;

@@ -10,7 +10,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.jspecify.annotations.Nullable;
@@ -22,9 +21,6 @@ import org.jspecify.annotations.Nullable;
 final class SweepPlan {
 
     static final int SAMPLE = 100;
-
-    /** A notice that another gateway has forgotten was from at most this long before the subscription. */
-    private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final Collection<SubscribedQueue> queues;
 
@@ -39,8 +35,11 @@ final class SweepPlan {
 
     private Iterator<SubscribedQueue> unsampled = Collections.emptyIterator();
     private List<Broker> sampledBrokers = List.of();
-    private @Nullable Long newSinceNanos;
-    private @Nullable Long urgentSinceNanos;
+
+    /** The subscriptions from this time on must be checked. */
+    private @Nullable Long sinceNanos;
+
+    private @Nullable Long leftOutAtNanos;
 
     /** @param isSample nothing suggests that the queue has messages without a notice */
     record Check(SubscribedQueue queue, Broker broker, boolean isSample) {}
@@ -59,29 +58,36 @@ final class SweepPlan {
         suspect.addAll(brokers);
     }
 
-    synchronized void checkNewSubscriptions(long nowNanos) {
-        if (newSinceNanos == null) {
-            newSinceNanos = nowNanos - RECENT_NANOS;
+    synchronized void onFeedLeftOut(long nowNanos) {
+        leftOutAtNanos = nowNanos;
+    }
+
+    /** Its messages for the subscriptions that it knew are in the feeds, unless it had to leave these out. */
+    synchronized void onGatewayEnd(long linkedAtNanos, Collection<Broker> brokers) {
+        if (leftOutAtNanos != null && linkedAtNanos - leftOutAtNanos < RecentArrivals.AGE_NANOS) {
+            checkAllAt(brokers);
+        } else {
+            checkSince(linkedAtNanos);
         }
     }
 
     /** Another gateway may not have known the subscriptions from shortly before a time on. */
     synchronized void checkSince(long nanos) {
-        if (urgentSinceNanos == null || nanos - RECENT_NANOS - urgentSinceNanos < 0) {
-            urgentSinceNanos = nanos - RECENT_NANOS;
+        if (sinceNanos == null || nanos - RecentArrivals.AGE_NANOS - sinceNanos < 0) {
+            sinceNanos = nanos - RecentArrivals.AGE_NANOS;
         }
     }
 
     /**
-     * All queues at the suspect brokers and the suspect ones at the others, the likeliest first: those that had messages there, then those of filters, then
-     * those of clients. Brokers that cannot be asked yet stay suspect.
+     * All queues at the suspect brokers and the new subscriptions at the others, the likeliest first: those that had
+     * messages there, then those of filters, then those of clients. Brokers that cannot be asked yet stay suspect.
      */
     synchronized List<Check> takeUrgent(Collection<Broker> brokers) {
         suspect.retainAll(brokers);
         List<Check> checks = new ArrayList<>();
         List<Check> ofFilters = new ArrayList<>();
         List<Check> ofClients = new ArrayList<>();
-        Long since = urgentSinceNanos;
+        Long since = sinceNanos;
         List<SubscribedQueue> recent = since == null
                 ? List.of()
                 : queues.stream()
@@ -89,7 +95,7 @@ final class SweepPlan {
                         .toList();
         for (Broker broker : brokers) {
             if (!broker.isKnown()) {
-                if (urgentSinceNanos != null) {
+                if (since != null) {
                     suspect.add(broker);
                 }
                 continue;
@@ -99,7 +105,7 @@ final class SweepPlan {
                 (queue.readers().containsKey(broker) ? checks : quiet).add(new Check(queue, broker, false));
             }
         }
-        urgentSinceNanos = null;
+        sinceNanos = null;
         checks.addAll(ofFilters);
         checks.addAll(ofClients);
         return checks;
@@ -111,12 +117,10 @@ final class SweepPlan {
         List<Check> checks = takeUrgent(brokers);
         List<Broker> known = brokers.stream().filter(Broker::isKnown).toList();
         for (SubscribedQueue queue : queues) {
-            boolean isNew = newSinceNanos != null && queue.checks.hasSubscriberSince(newSinceNanos);
-            if (queue.checks.take(nowNanos) || isNew) {
+            if (queue.checks.take(nowNanos)) {
                 known.forEach(broker -> checks.add(new Check(queue, broker, false)));
             }
         }
-        newSinceNanos = null;
         checks.addAll(takeSample(known));
         return checks;
     }

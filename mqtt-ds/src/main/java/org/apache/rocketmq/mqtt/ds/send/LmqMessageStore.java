@@ -111,7 +111,7 @@ public final class LmqMessageStore implements MessageStore {
                 settings.sendTimeout().toMillis(),
                 directories.placement(),
                 new PropertyRules(directories.topics()::isCompacted, cluster.calls()::queueExists, host::nanos, meters),
-                arrivals::feedsOf,
+                arrivals::recipientsOf,
                 new SendResultLog(meters, host::nanos),
                 replication);
         this.senders = new Senders(

@@ -7,7 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -20,6 +19,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.format.OnceKeys;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Recipients;
 import org.jspecify.annotations.Nullable;
 
 /** One RocketMQ message that waits for a broker. {@code stored} completes with its position. */
@@ -37,13 +37,12 @@ final class Outgoing {
      * @param position in the commit log, see {@link Broker#positionOf}
      * @param queue null if a search found the message
      * @param queueOffset -1 if it is not known
-     * @param feeds that the message is known to name
      */
-    record Stored(Broker broker, long position, @Nullable QueueAddress queue, long queueOffset, Set<String> feeds) {
+    record Stored(Broker broker, long position, @Nullable QueueAddress queue, long queueOffset, Recipients recipients) {
 
         /** A message that a search found. */
         Stored(Broker broker, long position) {
-            this(broker, position, null, -1, Set.of());
+            this(broker, position, null, -1, Recipients.UNKNOWN);
         }
 
         boolean isLost() {

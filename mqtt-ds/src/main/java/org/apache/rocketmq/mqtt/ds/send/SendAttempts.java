@@ -6,7 +6,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
@@ -24,6 +23,7 @@ import org.apache.rocketmq.mqtt.ds.broker.SendResult.Again;
 import org.apache.rocketmq.mqtt.ds.broker.SendResult.IsStored;
 import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Recipients;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Search;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Stored;
 import org.jspecify.annotations.Nullable;
@@ -291,7 +291,7 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
     }
 
     /** @param properties without the feeds */
-    private record Sent(Map<String, String> properties, Set<String> feeds) {}
+    private record Sent(Map<String, String> properties, Recipients recipients) {}
 
     private List<CompletionStage<Stored>> send(List<Outgoing> messages, QueueAddress home) {
         List<Sent> sent = new ArrayList<>(messages.size());
@@ -300,13 +300,11 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
             each.addKeysFor(home.broker());
             context.placement().place(home.broker(), each.properties);
             Map<String, String> accepted = context.rules().apply(key, home.broker(), each);
-            // A broker at its quota would refuse the message for a feed that it lacks.
-            Set<String> feeds = accepted.containsKey(MessageProperties.DISPATCH_LIST)
-                            && !home.broker().hasReachedQuota()
-                    ? context.feeds().apply(each.queues())
-                    : Set.of();
-            sent.add(new Sent(accepted, feeds));
-            contents.add(new Content(DispatchLists.withFeeds(accepted, feeds), Payload.of(each.body)));
+            Recipients recipients = accepted.containsKey(MessageProperties.DISPATCH_LIST)
+                    ? context.recipients().apply(each.queues(), home.broker())
+                    : Recipients.UNKNOWN;
+            sent.add(new Sent(accepted, recipients));
+            contents.add(new Content(DispatchLists.withFeeds(accepted, recipients.feeds()), Payload.of(each.body)));
         }
         boolean asBatch = messages.get(0).canBeInBatch() && takesBatches(home);
         CompletionStage<List<SendResponse>> batch = asBatch ? sendBatch(messages, contents, home) : null;
@@ -361,8 +359,8 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
                     if (uniqueKey != null) {
                         context.calls().keys().stored(home.broker(), home.topic(), uniqueKey, message.body.length);
                     }
-                    Stored stored =
-                            new Stored(home.broker(), response.position(), home, response.queueOffset(), sent.feeds());
+                    Stored stored = new Stored(
+                            home.broker(), response.position(), home, response.queueOffset(), sent.recipients());
                     boolean isAtSlave = response.result() == SendResult.STORED
                             && home.broker().capabilities().waitsForSlave();
                     return acknowledged(message, home, stored, isAtSlave);

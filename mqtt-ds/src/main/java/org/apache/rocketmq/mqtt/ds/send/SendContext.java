@@ -2,8 +2,7 @@
 package org.apache.rocketmq.mqtt.ds.send;
 
 import java.util.Collection;
-import java.util.Set;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
@@ -12,6 +11,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
 import org.apache.rocketmq.mqtt.ds.bucket.QueuePlacement;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Recipients;
 import org.jspecify.annotations.Nullable;
 
 /** Shared by all {@link OrderedSender}s. {@code replication} is null if messages are acknowledged without a slave. */
@@ -28,6 +28,6 @@ record SendContext(
         long sendTimeoutMillis,
         QueuePlacement placement,
         PropertyRules rules,
-        Function<Collection<QueueName>, Set<String>> feeds,
+        BiFunction<Collection<QueueName>, Broker, Recipients> recipients,
         SendResultLog log,
         @Nullable ReplicationWaiter replication) {}

@@ -270,7 +270,7 @@ record Senders(
             Part part = new Part(
                     number, content.countIn(queue.value()), content.targets().size());
             Content early = isInMemory ? new Content(publication.message(), OWN_STREAM, part) : null;
-            arrivals.onStored(queue, stored.broker(), position, early, stored.feeds());
+            arrivals.onStored(queue, stored.broker(), position, early, stored.recipients());
         }
     }
 
@@ -297,7 +297,7 @@ record Senders(
     /** @param position of the stored message, or of one that it refers to */
     void announce(Collection<QueueName> queues, Stored stored, long position, @Nullable Content content) {
         for (QueueName queue : queues) {
-            arrivals.onStored(queue, stored.broker(), position, content, stored.feeds());
+            arrivals.onStored(queue, stored.broker(), position, content, stored.recipients());
         }
     }
 

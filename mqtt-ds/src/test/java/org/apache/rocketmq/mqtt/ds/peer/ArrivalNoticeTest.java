@@ -19,7 +19,7 @@ final class ArrivalNoticeTest {
     void decodesWhatWasEncoded() {
         List<ArrivalNotice> notices = List.of(
                 new ArrivalNotice(QUEUE, "broker-a", 7),
-                new ArrivalNotice(QUEUE, "broker-a", 8).inFeed(),
+                new ArrivalNotice(QUEUE, "broker-a", 8),
                 new ArrivalNotice(QUEUE, "broker-a", ArrivalListener.UNKNOWN),
                 new ArrivalNotice(new QueueName("%LMQ%" + "x".repeat(250)), "brökér-b", Long.MAX_VALUE));
         assertThat(ArrivalNotice.decode(ArrivalNotice.encode(notices))).containsExactlyElementsOf(notices);

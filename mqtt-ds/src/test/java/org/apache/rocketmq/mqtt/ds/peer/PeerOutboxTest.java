@@ -31,21 +31,18 @@ final class PeerOutboxTest {
     /** The connection to a gateway that answers at once. */
     private static final class OneGateway implements Peers {
         private final List<MessageNotices> withMessages = new ArrayList<>();
-        private final List<ArrivalNotice> withoutMessages = new ArrayList<>();
-        private boolean isOld;
         private boolean isBroken;
         private boolean isLinked = true;
         private CompletionStage<Payload> answer = CompletableFuture.completedStage(Payload.EMPTY);
 
         @Override
         public CompletionStage<Payload> ask(String node, Service service, Payload request) {
-            if (isBroken || (isOld && service == Service.MESSAGES)) {
+            if (isBroken) {
                 return CompletableFuture.failedStage(new GatewayException(Category.RETRY, "on purpose"));
             }
-            if (service == Service.ARRIVALS) {
-                withoutMessages.addAll(ArrivalNotice.decode(request));
-            } else if (!request.isEmpty()) {
-                withMessages.add(MessageNotices.decode(request));
+            MessageNotices decoded = MessageNotices.decode(request);
+            if (!decoded.notices().isEmpty()) {
+                withMessages.add(decoded);
             }
             return answer;
         }
@@ -70,6 +67,7 @@ final class PeerOutboxTest {
         return new PeerOutbox(
                 "other",
                 other,
+                NoticeProtocol.over(other),
                 (node, broker, notices) -> {
                     stored.addAll(ArrivalNotice.decode(notices));
                     return storing;
@@ -85,38 +83,6 @@ final class PeerOutboxTest {
         assertThat(other.withMessages.get(0).notices())
                 .usingRecursiveFieldByFieldElementComparator()
                 .containsExactly(notice(1));
-        assertThat(other.withoutMessages).isEmpty();
-    }
-
-    @Test
-    void sendsOnlyNoticesToAnOlderGatewayUntilItIsReplaced() {
-        other.isOld = true;
-        PeerOutbox outbox = outbox();
-        outbox.offer(notice(1));
-        assertThat(other.withoutMessages).containsExactly(notice(1).withoutMessage());
-        assertThat(stored).isEmpty();
-
-        other.isOld = false;
-        outbox.linked();
-        outbox.offer(notice(2));
-
-        assertThat(other.withMessages.get(0).notices())
-                .usingRecursiveFieldByFieldElementComparator()
-                .containsExactly(notice(2));
-    }
-
-    @Test
-    void asksAGatewayThatIsStillStartingUntilItTakesMessages() {
-        other.isOld = true;
-        PeerOutbox outbox = outbox();
-        delayed.run();
-
-        other.isOld = false;
-        delayed.run();
-        outbox.offer(notice(1));
-
-        assertThat(other.withMessages).hasSize(1);
-        assertThat(delayed.isEmpty()).isTrue();
     }
 
     @Test
@@ -233,6 +199,21 @@ final class PeerOutboxTest {
 
         assertThat(known).isCompleted();
         assertThat(outbox.whenKnown()).isNull();
+    }
+
+    @Test
+    void aNoticeThatNoBrokerStoresTakesTheLinkWhenThatIsBack() {
+        other.isLinked = false;
+        storing = CompletableFuture.failedFuture(new GatewayException(Category.RETRY, "quota of light queues"));
+        outbox().offer(notice(1));
+
+        other.isLinked = true;
+        delayed.run();
+
+        assertThat(other.withMessages)
+                .flatExtracting(MessageNotices::notices)
+                .containsExactly(notice(1).withoutMessage());
+        assertThat(delayed.isEmpty()).isTrue();
     }
 
     private static ArrivalNotice notice(long position) {

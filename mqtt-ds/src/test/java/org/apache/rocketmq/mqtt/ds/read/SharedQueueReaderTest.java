@@ -369,7 +369,7 @@ final class SharedQueueReaderTest {
         SharedQueueReader first = Objects.requireNonNull(own.readers().get(broker));
 
         await().atMost(20, SECONDS).until(() -> {
-            own.closeIdleReaders(new EarlyArrivals(System::nanoTime));
+            own.closeIdleReaders(new RecentArrivals(1, System::nanoTime));
             return first.isClosed();
         });
         if (!messageComesMeanwhile) {

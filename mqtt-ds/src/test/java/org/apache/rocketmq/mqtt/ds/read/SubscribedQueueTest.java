@@ -20,6 +20,7 @@ import org.apache.rocketmq.mqtt.ds.fetch.LateCopies;
 import org.apache.rocketmq.mqtt.ds.fetch.LmqMeters;
 import org.apache.rocketmq.mqtt.ds.fetch.QueueReader;
 import org.apache.rocketmq.mqtt.ds.fetch.RecentBursts;
+import org.apache.rocketmq.mqtt.ds.read.RecentArrivals.Arrival;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -98,18 +99,27 @@ final class SubscribedQueueTest {
     @Test
     void theNextSubscriberLearnsOfArrivalsThatAClosedQueueReceived() {
         SubscribedQueue.Subscriber leaving = subscriber(StartPoint.EARLIEST, false);
-        EarlyArrivals arrivals = new EarlyArrivals(System::nanoTime);
+        RecentArrivals arrivals = new RecentArrivals(1, System::nanoTime);
         queue.add(leaving);
         assertThat(queue.onArrival(broker, 900, null, null)).isTrue();
 
         assertThat(queue.remove(leaving, arrivals)).isTrue();
 
-        assertThat(arrivals.since(QUEUE, StartPoint.EARLIEST)).isEqualTo(Map.of(broker, 900L));
+        assertThat(arrivals.of(QUEUE)).containsExactly(new Arrival(broker, 900, true));
         assertThat(queue.onArrival(broker, 901, null, null))
                 .as("nothing reads the message")
                 .isFalse();
         assertThat(queue.add(leaving)).isFalse();
         assertThat(queue.remove(leaving, arrivals)).as("removed before").isFalse();
+    }
+
+    @Test
+    void aSubscriberNeedsTheEarlyArrivalsFromItsStartPointOn() {
+        SubscribedQueue.Subscriber subscriber = subscriber(new StartPoint(Map.of(broker.name(), 100L)), false);
+        assertThat(subscriber.needs(new Arrival(broker, 100, false))).isTrue();
+        assertThat(subscriber.needs(new Arrival(broker, 99, true))).isFalse();
+        assertThat(subscriber.needs(new Arrival(broker, ArrivalListener.UNKNOWN, true)))
+                .isFalse();
     }
 
     private SharedQueueReader readerAfterAnArrival() {

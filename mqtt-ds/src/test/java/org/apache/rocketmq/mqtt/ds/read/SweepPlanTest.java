@@ -88,6 +88,18 @@ final class SweepPlanTest {
     }
 
     @Test
+    void checksAllQueuesAtTheEndOfAGatewayOnlyIfAFeedWasLeftOutShortlyBefore() {
+        SubscribedQueue old = subscribeToClient("old");
+        now += MINUTE;
+        plan.onFeedLeftOut(now);
+        plan.onGatewayEnd(now + 1, brokers);
+        assertThat(plan.takeUrgent(brokers)).extracting(Check::queue).containsExactly(old);
+
+        plan.onGatewayEnd(now + MINUTE, brokers);
+        assertThat(plan.takeUrgent(brokers)).isEmpty();
+    }
+
+    @Test
     void checksTheQueuesOfFiltersBeforeThoseOfClients() {
         SubscribedQueue direct = subscribeToClient("a");
         SubscribedQueue ofFilter = subscribe(new QueueName("%LMQ%a"));
@@ -111,7 +123,7 @@ final class SweepPlanTest {
         subscribeToClient("old");
         now += MINUTE;
         SubscribedQueue recent = subscribeToClient("new");
-        plan.checkNewSubscriptions(now);
+        plan.checkSince(now);
         assertThat(next()).containsExactly(new Check(recent, broker, false));
         assertThat(next()).isEmpty();
     }

@@ -28,6 +28,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
 import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Recipients;
 import org.junit.jupiter.api.Test;
 
 /** The cluster is not connected: all sends fail and are retried. */
@@ -128,7 +129,7 @@ final class OrderedSenderTest {
                 1_000,
                 Buckets.inOwnQueues(),
                 new PropertyRules(topic -> false, calls::queueExists, System::nanoTime, meters),
-                queues -> Set.of(),
+                (queues, broker) -> Recipients.UNKNOWN,
                 new SendResultLog(meters, System::nanoTime),
                 null);
     }

@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.upgrade;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.port.Nodes;
+import org.apache.rocketmq.mqtt.common.port.Peers;
+import org.apache.rocketmq.mqtt.common.port.Peers.Service;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.common.runtime.Scheduler.RepeatingTask;
+import org.apache.rocketmq.mqtt.ds.peer.ArrivalExchange;
+import org.apache.rocketmq.mqtt.ds.peer.MessageNotices;
+import org.apache.rocketmq.mqtt.ds.peer.NoticeProtocol;
+import org.apache.rocketmq.mqtt.ds.read.MissedMessageSweep;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Exchanges notices as release 9dc8cae3 and earlier ones do, until all gateways support {@link Feature#FLEETS}. No
+ * message names a feed then, and notices have no messages. Thread-safe.
+ */
+public final class EarlierGateways implements NoticeProtocol, AutoCloseable {
+
+    private static final long REMINDER_MILLIS = 1_000;
+
+    private final NoticeProtocol present;
+    private final Nodes nodes;
+    private final Peers peers;
+
+    private volatile @Nullable RepeatingTask reminder;
+
+    /** @param present is used after the upgrade */
+    public EarlierGateways(NoticeProtocol present, Nodes nodes, Peers peers) {
+        this.present = present;
+        this.nodes = nodes;
+        this.peers = peers;
+    }
+
+    public void start(ArrivalExchange arrivals, MissedMessageSweep sweep, Scheduler scheduler) {
+        peers.serve(Service.ARRIVALS, (node, request) -> {
+            arrivals.receive(node, request);
+            return CompletableFuture.completedStage(Payload.EMPTY);
+        });
+        // Earlier releases do not use a new link for notices that they could not store.
+        peers.onLink(node -> {
+            if (!hasFeeds()) {
+                sweep.checkAll();
+            }
+        });
+        // They do not tell that they leave feeds out.
+        Runnable remind = () -> {
+            if (!hasFeeds()) {
+                sweep.onFeedLeftOut();
+            }
+        };
+        remind.run();
+        reminder = scheduler.every(REMINDER_MILLIS, remind);
+    }
+
+    @Override
+    public boolean hasFeeds() {
+        return nodes.allSupport(Feature.FLEETS);
+    }
+
+    @Override
+    public CompletionStage<Payload> send(String node, MessageNotices notices) {
+        return hasFeeds()
+                ? present.send(node, notices)
+                : peers.ask(node, Service.ARRIVALS, notices.encodeWithoutMessages());
+    }
+
+    @Override
+    public void close() {
+        RepeatingTask running = reminder;
+        if (running != null) {
+            running.stop();
+        }
+    }
+}

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.upgrade;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
+import org.apache.rocketmq.mqtt.common.port.Peers.Service;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+import org.apache.rocketmq.mqtt.ds.peer.MessageNotices;
+import org.apache.rocketmq.mqtt.ds.peer.NoticeProtocol;
+import org.junit.jupiter.api.Test;
+
+final class EarlierGatewaysTest {
+
+    private final InMemoryCluster cluster = new InMemoryCluster();
+    private final InMemoryCluster.Member own = cluster.join("own");
+    private final EarlierGateways protocol = new EarlierGateways(NoticeProtocol.over(own), own, own);
+
+    @Test
+    void usesTheFormerServiceAndNoFeedsUntilTheLastEarlierGatewayHasEnded() {
+        InMemoryCluster.Member other = cluster.join("other");
+        for (Service service : List.of(Service.ARRIVALS, Service.MESSAGES)) {
+            other.serve(service, (node, request) -> CompletableFuture.completedStage(Payload.ofUtf8(service.name())));
+        }
+        cluster.join("earlier", Feature.compatibleWith("9dc8cae3"));
+        assertThat(protocol.hasFeeds()).isFalse();
+        assertThat(serviceOfANotice()).succeedsWithin(Duration.ofSeconds(20)).isEqualTo("ARRIVALS");
+
+        cluster.kill("earlier");
+
+        assertThat(protocol.hasFeeds()).isTrue();
+        assertThat(serviceOfANotice()).succeedsWithin(Duration.ofSeconds(20)).isEqualTo("MESSAGES");
+    }
+
+    private CompletionStage<String> serviceOfANotice() {
+        return protocol.send("other", new MessageNotices(0, List.of())).thenApply(Payload::utf8);
+    }
+}
