@@ -13,9 +13,11 @@ public final class DeliveryReport {
 
     private DeliveryReport() {}
 
-    /** The messages that were sent and not acknowledged, in no order. */
+    /** The messages that were sent and not acknowledged, in no order. Without those that have no entry yet. */
     public static List<Delivery> inflight(SessionDelivery session) {
-        return session.window.inflight().all();
+        return session.window.inflight().all().stream()
+                .filter(each -> !InflightWindow.isUnplaced(each))
+                .toList();
     }
 
     public static int inflightCount(SessionDelivery session) {

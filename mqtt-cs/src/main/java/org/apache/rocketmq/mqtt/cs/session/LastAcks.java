@@ -97,7 +97,9 @@ final class LastAcks {
         isWaiting = false;
         if (reason == DisconnectReason.SHUTDOWN && writer.isStored()) {
             // this gateway may be gone when the client's next gateway asks for the changes
-            CompletionStage<Void> unused = writer.flushAll().whenComplete((stored, fault) -> finish());
+            delivery.afterPlaces(none -> {
+                CompletionStage<Void> unused = writer.flushAll().whenComplete((stored, fault) -> finish());
+            });
         } else {
             finish();
         }

@@ -140,7 +140,6 @@ final class QueueDispatcher implements QueueHandler {
         return true;
     }
 
-    /** If the batch before is read again, so is this one: it must not overtake those messages. */
     @Override
     public void endOfBatch() {
         OpenBatch ended = batch;
@@ -152,9 +151,7 @@ final class QueueDispatcher implements QueueHandler {
         List<Dispatch> all = List.copyOf(ended.messages);
         ended.messages.clear();
         ended.end()
-                .exceptionallyCompose(fault -> MergingReader.isPermanent(fault) && !assignment.isOver()
-                        ? CompletableFuture.completedStage(null)
-                        : CompletableFuture.failedStage(fault))
+                .exceptionallyCompose(this::unlessSkipped)
                 .thenCompose(before -> needed(all))
                 .thenCompose(needed -> inTurn(DispatchStep.plan(needed, broker, store.references()), this::run))
                 .thenRun(() -> earlier.pass(all))
@@ -270,10 +267,17 @@ final class QueueDispatcher implements QueueHandler {
                 .thenCompose(isStored -> isStored || !waiting.add(message.message(), stored)
                         ? stored
                         : CompletableFuture.<Void>completedStage(null))
-                .exceptionally(fault -> {
+                .exceptionallyCompose(fault -> {
                     finish(message.done(), fault);
-                    return null;
+                    return unlessSkipped(fault);
                 });
+    }
+
+    /** Later messages must not overtake one that is read again. */
+    private CompletionStage<Void> unlessSkipped(Throwable fault) {
+        return MergingReader.isPermanent(fault) && !assignment.isOver()
+                ? CompletableFuture.completedStage(null)
+                : CompletableFuture.failedStage(fault);
     }
 
     private static void finish(CompletableFuture<Void> done, @Nullable Throwable fault) {

@@ -36,7 +36,7 @@ final class Offers {
 
         @Override
         public int hashCode() {
-            return message.topic().hashCode();
+            return System.identityHashCode(message); // a whole fleet may publish to one topic
         }
     }
 

@@ -48,6 +48,7 @@ final class QueueDispatcherTest {
     private final List<FakeConsumeQueue> sources = new ArrayList<>(List.of(source));
     private final FakeLightQueues lightQueues = new FakeLightQueues(broker);
     private final DelayedTasks delayed = new DelayedTasks();
+    private final FakeAssignment assignment = new FakeAssignment();
     private final InMemoryRoutes routes = new InMemoryRoutes();
     private final AtomicLong checkpoint = new AtomicLong(ShardCheckpoints.NONE);
     private final List<AtomicLong> checkpoints = new ArrayList<>(List.of(checkpoint));
@@ -326,6 +327,24 @@ final class QueueDispatcherTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    void finishesItsMessagesAtAHandoverUnlessAnEarlierOneIsLeft_MQTT_4_6_0_5(boolean isLeft) {
+        subscribe("t/a");
+        lightQueues.copiesWithoutMemory = isLeft ? 1 : 0;
+        start();
+        for (int i = 0; i < 2; i++) {
+            send("t/a");
+            sources.forEach(FakeConsumeQueue::wake);
+        }
+
+        assignment.over = true;
+        delayed.run();
+        dispatch();
+
+        assertThat(lightQueues.stored).isEqualTo(isLeft ? List.of() : List.of("0", "1"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
     void repeatsNoMessageOfAReferenceWithoutAnAnswer(boolean isAtHome) {
         subscribe("t/a");
         lightQueues.losesAnswers = true;
@@ -487,7 +506,7 @@ final class QueueDispatcherTest {
                 at -> sources.get(at.queueId()),
                 (at, topic) -> CompletableFuture.completedStage(FakeConsumeQueue.endsOf(sources)),
                 new ShardCheckpoints(),
-                new FakeAssignment(),
+                assignment,
                 delayed,
                 Runnable::run,
                 terms,
