@@ -119,7 +119,7 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
     }
 
     public void start() {
-        own.onStoredNotices(notices -> receive("feed", notices));
+        own.onStoredNotices(notices -> receive("feed", () -> protocol.fromStored(notices)));
         peers.serve(Service.MESSAGES, (node, request) -> {
             if (!request.isEmpty()) { // otherwise the node asks whether the service is known
                 receive(node, () -> MessageNotices.decode(request));
@@ -319,12 +319,8 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
                                 ArrivalNotice.SOME_FORGOTTEN, any.broker().name())));
     }
 
-    /** Announces the arrivals that a peer has sent without their messages. */
-    public void receive(String from, Payload notices) {
-        receive(from, () -> new MessageNotices(0, ArrivalNotice.decode(notices)));
-    }
-
-    private void receive(String from, Supplier<MessageNotices> decoder) {
+    /** Announces the arrivals that a peer has sent, over its link or through RocketMQ. */
+    public void receive(String from, Supplier<MessageNotices> decoder) {
         MessageNotices decoded;
         try {
             decoded = decoder.get();

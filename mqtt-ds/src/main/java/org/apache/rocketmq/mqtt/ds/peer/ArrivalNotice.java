@@ -1,16 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.peer;
 
-import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import org.apache.rocketmq.mqtt.common.model.Message;
-import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Part;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
@@ -22,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param message null if the gateway must read the message from the broker
  * @param isInFeed whether the message names the feed of that gateway
  */
-record ArrivalNotice(
+public record ArrivalNotice(
         QueueName queue,
         String broker,
         long position,
@@ -30,7 +21,6 @@ record ArrivalNotice(
         Part part,
         boolean isInFeed) {
 
-    private static final byte VERSION = 1;
     // No queue has these names, so gateways of earlier releases ignore notices with them.
 
     /** Notices of any queue were dropped. */
@@ -46,7 +36,7 @@ record ArrivalNotice(
         this(queue, broker, position, message, Part.WHOLE, false);
     }
 
-    ArrivalNotice(QueueName queue, String broker, long position) {
+    public ArrivalNotice(QueueName queue, String broker, long position) {
         this(queue, broker, position, null);
     }
 
@@ -93,69 +83,5 @@ record ArrivalNotice(
             int byFeed = byKind != 0 ? byKind : Boolean.compare(isInFeed, other.isInFeed);
             return byFeed != 0 ? byFeed : Long.compare(messageAt, other.messageAt);
         }
-    }
-
-    /**
-     * Leaves out the messages, and whether they are in the feed. Binary format: version (1 byte), number of brokers (2);
-     * per broker its name and number of notices (4); per notice the queue's name and the position (8). A name is its
-     * length (2 bytes) and its UTF-8 bytes.
-     */
-    static Payload encode(Collection<ArrivalNotice> notices) {
-        Map<String, List<ArrivalNotice>> byBroker = new LinkedHashMap<>(4);
-        int length = 3;
-        for (ArrivalNotice notice : notices) {
-            byBroker.computeIfAbsent(notice.broker(), name -> new ArrayList<>()).add(notice);
-            length += 2 + notice.queue().value().length() + Long.BYTES; // queue names are ASCII
-        }
-        for (String broker : byBroker.keySet()) {
-            length += 2 + bytes(broker).length + Integer.BYTES;
-        }
-        ByteBuffer buffer = ByteBuffer.allocate(length);
-        buffer.put(VERSION).putShort((short) byBroker.size());
-        byBroker.forEach((broker, ofBroker) -> {
-            putName(buffer, broker);
-            buffer.putInt(ofBroker.size());
-            ofBroker.forEach(notice -> {
-                putName(buffer, notice.queue().value());
-                buffer.putLong(notice.position());
-            });
-        });
-        return Payload.of(buffer.array());
-    }
-
-    /** @throws IllegalArgumentException if the format is not that of {@link #encode} */
-    static List<ArrivalNotice> decode(Payload payload) {
-        ByteBuffer buffer = ByteBuffer.wrap(payload.bytes());
-        try {
-            byte version = buffer.get();
-            if (version != VERSION) {
-                throw new IllegalArgumentException("version: " + version + " (expected: 1)");
-            }
-            List<ArrivalNotice> notices = new ArrayList<>();
-            for (int brokers = Short.toUnsignedInt(buffer.getShort()); brokers > 0; brokers--) {
-                String broker = name(buffer);
-                for (int count = buffer.getInt(); count > 0; count--) {
-                    notices.add(new ArrivalNotice(new QueueName(name(buffer)), broker, buffer.getLong()));
-                }
-            }
-            return notices;
-        } catch (BufferUnderflowException e) {
-            throw new IllegalArgumentException("notices: cut off after " + buffer.limit() + " bytes", e);
-        }
-    }
-
-    private static void putName(ByteBuffer buffer, String name) {
-        byte[] bytes = bytes(name);
-        buffer.putShort((short) bytes.length).put(bytes);
-    }
-
-    private static String name(ByteBuffer buffer) {
-        byte[] bytes = new byte[Math.min(Short.toUnsignedInt(buffer.getShort()), buffer.remaining() + 1)];
-        buffer.get(bytes);
-        return new String(bytes, StandardCharsets.UTF_8);
-    }
-
-    private static byte[] bytes(String name) {
-        return name.getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record MessageNotices(long stream, List<ArrivalNotice> notices) {
 
-    private static final byte VERSION = 1;
+    /** Earlier releases send the same format as version 1, which means another one in a feed. */
+    private static final byte VERSION = 2;
 
     // What follows the position of a notice:
     private static final byte NOTHING = 0;
@@ -34,9 +35,9 @@ public record MessageNotices(long stream, List<ArrivalNotice> notices) {
 
     /** The message of the last notice that has one, which is also in this queue. */
     private static final byte SAME_MESSAGE = 2;
-    /** The {@link Part} of a message in its burst (3 bytes), and then one of the above. Only for gateways that read references. */
+    /** The {@link Part} of a message in its burst (3 bytes), and then one of the above. */
     private static final byte PART = 3;
-    /** The message is in the feed; then one of the above. Only for gateways that read a feed. */
+    /** The message is in the feed; then one of the above. */
     private static final byte IN_FEED = 4;
 
     /**
@@ -82,11 +83,6 @@ public record MessageNotices(long stream, List<ArrivalNotice> notices) {
         return Payload.of(bytes.toByteArray());
     }
 
-    /** In the format of {@link ArrivalNotice#encode}. */
-    public Payload encodeWithoutMessages() {
-        return ArrivalNotice.encode(notices);
-    }
-
     private static void write(DataOutputStream out, Message message) throws IOException {
         MessageCodec.Encoded encoded = MessageCodec.encode(message, MessageCodec.NOT_STORED);
         block(out, Payload.ofUtf8(MessageDecoder.messageProperties2String(encoded.properties())));
@@ -103,8 +99,8 @@ public record MessageNotices(long stream, List<ArrivalNotice> notices) {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(payload.bytes()));
         try {
             byte version = in.readByte();
-            if (version != VERSION) {
-                throw new IllegalArgumentException("version: " + version + " (expected: " + VERSION + ")");
+            if (version < 1 || version > VERSION) {
+                throw new IllegalArgumentException("version: " + version + " (expected: 1.." + VERSION + ")");
             }
             long stream = in.readLong();
             List<ArrivalNotice> notices = new ArrayList<>();

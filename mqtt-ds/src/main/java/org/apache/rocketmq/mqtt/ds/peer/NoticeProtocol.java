@@ -17,6 +17,16 @@ public interface NoticeProtocol {
     /** Completes when the gateway has taken the notices. */
     CompletionStage<Payload> send(String node, MessageNotices notices);
 
+    /** The body of a message that stores notices in a feed. */
+    default Payload toStored(MessageNotices notices) {
+        return notices.encode();
+    }
+
+    /** @throws IllegalArgumentException if the format is not that of {@link #toStored} */
+    default MessageNotices fromStored(Payload body) {
+        return MessageNotices.decode(body);
+    }
+
     /** Whether messages may name feeds. */
     default boolean hasFeeds() {
         return true;

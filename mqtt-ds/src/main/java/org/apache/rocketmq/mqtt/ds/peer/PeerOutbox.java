@@ -205,10 +205,10 @@ final class PeerOutbox {
             return;
         }
         int count = notices.size();
-        CompletionStage<Void> unused = CompletableFuture.completedFuture(notices)
+        CompletionStage<Void> unused = CompletableFuture.completedFuture(new MessageNotices(0, notices))
                 .thenCompose(each -> useLink // in a stage, to retry after exceptions, too
-                        ? sendOverLink(new MessageNotices(0, each)).thenAccept(answer -> {})
-                        : store.store(node, broker, ArrivalNotice.encode(each))
+                        ? sendOverLink(each).thenAccept(answer -> {})
+                        : store.store(node, broker, protocol.toStored(each))
                                 .thenRun(() -> sent.byTopic().add(count)))
                 .whenComplete((stored, fault) -> {
                     GatewayException cause = fault == null ? null : GatewayException.of(fault);

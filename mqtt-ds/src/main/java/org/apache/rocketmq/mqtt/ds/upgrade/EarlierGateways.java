@@ -39,7 +39,7 @@ public final class EarlierGateways implements NoticeProtocol, AutoCloseable {
 
     public void start(ArrivalExchange arrivals, MissedMessageSweep sweep, Scheduler scheduler) {
         peers.serve(Service.ARRIVALS, (node, request) -> {
-            arrivals.receive(node, request);
+            arrivals.receive(node, () -> new MessageNotices(0, EarlierNotices.decode(request)));
             return CompletableFuture.completedStage(Payload.EMPTY);
         });
         // Earlier releases do not use a new link for notices that they could not store.
@@ -67,7 +67,20 @@ public final class EarlierGateways implements NoticeProtocol, AutoCloseable {
     public CompletionStage<Payload> send(String node, MessageNotices notices) {
         return hasFeeds()
                 ? present.send(node, notices)
-                : peers.ask(node, Service.ARRIVALS, notices.encodeWithoutMessages());
+                : peers.ask(node, Service.ARRIVALS, EarlierNotices.encode(notices.notices()));
+    }
+
+    @Override
+    public Payload toStored(MessageNotices notices) {
+        return hasFeeds() ? present.toStored(notices) : EarlierNotices.encode(notices.notices());
+    }
+
+    /** Such notices can still be in a feed when the upgrade has ended. */
+    @Override
+    public MessageNotices fromStored(Payload body) {
+        return !body.isEmpty() && body.bytes()[0] == EarlierNotices.VERSION
+                ? new MessageNotices(0, EarlierNotices.decode(body))
+                : present.fromStored(body);
     }
 
     @Override

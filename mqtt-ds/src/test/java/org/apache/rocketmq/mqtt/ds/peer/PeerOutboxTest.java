@@ -69,7 +69,7 @@ final class PeerOutboxTest {
                 other,
                 NoticeProtocol.over(other),
                 (node, broker, notices) -> {
-                    stored.addAll(ArrivalNotice.decode(notices));
+                    stored.addAll(MessageNotices.decode(notices).notices());
                     return storing;
                 },
                 delayed,

@@ -8,9 +8,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
 import org.apache.rocketmq.mqtt.common.port.Peers.Service;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+import org.apache.rocketmq.mqtt.ds.peer.ArrivalNotice;
 import org.apache.rocketmq.mqtt.ds.peer.MessageNotices;
 import org.apache.rocketmq.mqtt.ds.peer.NoticeProtocol;
 import org.junit.jupiter.api.Test;
@@ -35,6 +37,20 @@ final class EarlierGatewaysTest {
 
         assertThat(protocol.hasFeeds()).isTrue();
         assertThat(serviceOfANotice()).succeedsWithin(Duration.ofSeconds(20)).isEqualTo("MESSAGES");
+    }
+
+    @Test
+    void readsTheNoticesThatWereStoredDuringAndAfterAnUpgrade() {
+        MessageNotices notices =
+                new MessageNotices(0, List.of(new ArrivalNotice(new QueueName("%LMQ%a"), "broker-a", 7)));
+        cluster.join("earlier", Feature.compatibleWith("9dc8cae3"));
+        Payload during = protocol.toStored(notices);
+        cluster.kill("earlier");
+        Payload after = protocol.toStored(notices);
+
+        assertThat(EarlierNotices.decode(during)).isEqualTo(notices.notices());
+        assertThat(after).isNotEqualTo(during);
+        assertThat(List.of(during, after)).map(protocol::fromStored).containsExactly(notices, notices);
     }
 
     private CompletionStage<String> serviceOfANotice() {

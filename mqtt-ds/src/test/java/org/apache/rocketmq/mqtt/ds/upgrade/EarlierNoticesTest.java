@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.ds.peer;
+package org.apache.rocketmq.mqtt.ds.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,10 +8,11 @@ import java.util.Arrays;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.ds.peer.ArrivalNotice;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.junit.jupiter.api.Test;
 
-final class ArrivalNoticeTest {
+final class EarlierNoticesTest {
 
     private static final QueueName QUEUE = new QueueName("%LMQ%a%b%");
 
@@ -22,19 +23,19 @@ final class ArrivalNoticeTest {
                 new ArrivalNotice(QUEUE, "broker-a", 8),
                 new ArrivalNotice(QUEUE, "broker-a", ArrivalListener.UNKNOWN),
                 new ArrivalNotice(new QueueName("%LMQ%" + "x".repeat(250)), "brökér-b", Long.MAX_VALUE));
-        assertThat(ArrivalNotice.decode(ArrivalNotice.encode(notices))).containsExactlyElementsOf(notices);
-        assertThat(ArrivalNotice.decode(ArrivalNotice.encode(List.of()))).isEmpty();
+        assertThat(EarlierNotices.decode(EarlierNotices.encode(notices))).containsExactlyElementsOf(notices);
+        assertThat(EarlierNotices.decode(EarlierNotices.encode(List.of()))).isEmpty();
     }
 
     @Test
     void rejectsTruncatedDataAndOtherVersions() {
-        byte[] whole = ArrivalNotice.encode(List.of(new ArrivalNotice(QUEUE, "broker-a", 7)))
+        byte[] whole = EarlierNotices.encode(List.of(new ArrivalNotice(QUEUE, "broker-a", 7)))
                 .bytes();
         for (int length = 0; length < whole.length; length++) {
             Payload cut = Payload.of(Arrays.copyOf(whole, length));
-            assertThatThrownBy(() -> ArrivalNotice.decode(cut)).isInstanceOf(IllegalArgumentException.class);
+            assertThatThrownBy(() -> EarlierNotices.decode(cut)).isInstanceOf(IllegalArgumentException.class);
         }
         whole[0] = 3;
-        assertThatThrownBy(() -> ArrivalNotice.decode(Payload.of(whole))).hasMessageContaining("version");
+        assertThatThrownBy(() -> EarlierNotices.decode(Payload.of(whole))).hasMessageContaining("version");
     }
 }
