@@ -99,8 +99,14 @@ heap_options() {
 common_options() {
     case $(heap_options "$1") in
         *GC*) ;; # Java refuses to start with two collectors
-        # What survives two collections belongs to a session. Copying it 15 times would only lengthen the pauses, in which no message moves.
-        *) printf '%s' "-XX:+UseG1GC -XX:MaxGCPauseMillis=50 -XX:MaxTenuringThreshold=1 " ;;
+        *)
+            # What survives two collections belongs to a session. Copying it 15 times would only lengthen the pauses, in which no message moves.
+            # Their length follows the number of active sessions, so a low MaxGCPauseMillis would only make them frequent.
+            printf '%s' "-XX:+UseG1GC -XX:MaxTenuringThreshold=1 "
+            # Each message changes its sessions. Before Java 20, G1 would scan them again after each one, not once in a pause.
+            # And it would find them by walking through large copy buffers, which takes most of the pause.
+            [ "$JAVA_MAJOR" -ge 20 ] || printf '%s' "-XX:G1ConcRefinementGreenZone=128 -XX:-ResizePLAB "
+            ;;
     esac
     printf '%s' "-XX:+ExitOnOutOfMemoryError -Dfile.encoding=UTF-8 -Dio.netty.allocator.type=pooled -Dfastjson2.parser.safeMode=true"
     # For a faster start: Netty would load the flight recorder, and calendars a second set of locales.
