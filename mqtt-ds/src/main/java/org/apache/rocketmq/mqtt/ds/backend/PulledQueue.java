@@ -196,7 +196,7 @@ final class PulledQueue {
         if (response.next() == from) {
             throw new GatewayException(Category.RETRY, address.broker() + " returned no messages and no next offset");
         }
-        List<MessageExt> messages = response.messages();
+        List<MessageExt> messages = response.withoutContentOfGateways();
         if (!messages.isEmpty()) {
             long last = messages.get(messages.size() - 1).getCommitLogOffset();
             completeTo = Math.max(completeTo, last);

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.ds.broker;
 
 import java.util.List;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.ds.broker.remoting.EncodedMessages;
 
 /** A response to a pull. {@code next} is the offset for the next one, {@code max} that after the newest message. */
 public record PullResponse(Outcome outcome, List<MessageExt> messages, long next, long min, long max) {
@@ -13,6 +14,11 @@ public record PullResponse(Outcome outcome, List<MessageExt> messages, long next
      */
     public long firstFrom(long offset) {
         return Math.max(offset, next - messages.size());
+    }
+
+    /** For readers that need only the messages of services: see {@link EncodedMessages#withoutContentOfGateways}. */
+    public List<MessageExt> withoutContentOfGateways() {
+        return messages instanceof EncodedMessages encoded ? encoded.withoutContentOfGateways() : messages;
     }
 
     public enum Outcome {

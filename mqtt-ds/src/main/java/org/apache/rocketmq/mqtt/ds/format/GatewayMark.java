@@ -2,8 +2,10 @@
 package org.apache.rocketmq.mqtt.ds.format;
 
 import java.util.Map;
+import java.util.function.BiFunction;
 import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tells the messages that gateways wrote from those of backend services, which may copy all properties of a device's
@@ -33,15 +35,24 @@ public final class GatewayMark {
 
     /** Whether a gateway wrote this very message. */
     static boolean isOn(MessageExt stored) {
-        return stored.getProperty(MessageProperties.GATEWAY) != null && !isCopied(stored);
+        return isOn(stored, MessageExt::getProperty);
+    }
+
+    /** The same for a message in another form, with a function that finds a property by its name. */
+    public static <T> boolean isOn(T message, BiFunction<T, String, @Nullable String> property) {
+        return property.apply(message, MessageProperties.GATEWAY) != null && !isCopied(message, property);
     }
 
     /** Whether a service has copied the properties of a gateway's message into this one. */
     public static boolean isCopied(MessageExt stored) {
-        String marked = stored.getProperty(MessageProperties.MARKED_KEY);
+        return isCopied(stored, MessageExt::getProperty);
+    }
+
+    private static <T> boolean isCopied(T message, BiFunction<T, String, @Nullable String> property) {
+        String marked = property.apply(message, MessageProperties.MARKED_KEY);
         return marked != null
-                && (!marked.equals(stored.getProperty(MessageProperties.UNIQUE_KEY))
-                        || stored.getProperty(MessageConst.PROPERTY_MAX_OFFSET) != null
-                        || stored.getProperty(MessageConst.PROPERTY_CONSUME_START_TIMESTAMP) != null);
+                && (!marked.equals(property.apply(message, MessageProperties.UNIQUE_KEY))
+                        || property.apply(message, MessageConst.PROPERTY_MAX_OFFSET) != null
+                        || property.apply(message, MessageConst.PROPERTY_CONSUME_START_TIMESTAMP) != null);
     }
 }

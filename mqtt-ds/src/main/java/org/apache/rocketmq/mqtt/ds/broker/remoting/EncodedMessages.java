@@ -2,12 +2,19 @@
 package org.apache.rocketmq.mqtt.ds.broker.remoting;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.apache.rocketmq.common.message.MessageAccessor;
 import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.common.sysflag.MessageSysFlag;
+import org.apache.rocketmq.mqtt.ds.format.GatewayMark;
 import org.apache.rocketmq.mqtt.ds.format.InnerBatches;
+import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +28,14 @@ public final class EncodedMessages extends AbstractList<MessageExt> {
 
     private static final int COMMIT_LOG_OFFSET_AT = 28;
     private static final int MIN_LENGTH = 36;
+
+    private static final int MAGIC_CODE_AT = 4;
+    private static final int FLAGS_AT = 36;
+    /** With two IPv4 addresses before it. */
+    private static final int BODY_LENGTH_AT = 84;
+
+    private static final int MORE_BYTES_OF_IPV6 = 12;
+    private static final Map<String, String> ONLY_MARK = Map.of(MessageProperties.GATEWAY, "1");
 
     private final List<ByteBuffer> encoded = new ArrayList<>();
     private final @Nullable MessageExt[] decoded;
@@ -73,6 +88,57 @@ public final class EncodedMessages extends AbstractList<MessageExt> {
         return null;
     }
 
+    /** All messages, but those of gateways have only their offsets and their mark. Decoding takes ten times the memory. */
+    public List<MessageExt> withoutContentOfGateways() {
+        List<MessageExt> messages = new ArrayList<>(size());
+        for (ByteBuffer each : encoded) {
+            if (GatewayMark.isOn(propertiesOf(each), EncodedMessages::property)) {
+                MessageExt empty = withoutTopic(each);
+                MessageAccessor.setProperties(empty, ONLY_MARK);
+                messages.add(empty);
+            } else {
+                messages.add(get(messages.size()));
+            }
+        }
+        return messages;
+    }
+
+    /** One character for each byte. Empty for a batch, whose messages have their own, and for a damaged message. */
+    private static String propertiesOf(ByteBuffer one) {
+        try {
+            int flags = one.getInt(FLAGS_AT);
+            int addresses = flags & (MessageSysFlag.BORNHOST_V6_FLAG | MessageSysFlag.STOREHOSTADDRESS_V6_FLAG);
+            int at = BODY_LENGTH_AT + Integer.bitCount(addresses) * MORE_BYTES_OF_IPV6;
+            at += Integer.BYTES + one.getInt(at);
+            boolean hasLongTopic = one.getInt(MAGIC_CODE_AT) == MessageDecoder.MESSAGE_MAGIC_CODE_V2;
+            at += hasLongTopic ? Short.BYTES + one.getShort(at) : Byte.BYTES + one.get(at);
+            int length = MessageSysFlag.check(flags, MessageSysFlag.INNER_BATCH_FLAG) ? 0 : one.getShort(at);
+            int from = Objects.checkFromIndexSize(at + Short.BYTES, length, one.limit());
+            return new String(one.array(), one.arrayOffset() + from, length, StandardCharsets.ISO_8859_1);
+        } catch (IndexOutOfBoundsException e) {
+            return "";
+        }
+    }
+
+    /** Null also for an empty value, as in RocketMQ. */
+    private static @Nullable String property(String properties, String name) {
+        for (int at = properties.indexOf(name); at >= 0; at = properties.indexOf(name, at + 1)) {
+            int behind = at + name.length();
+            if ((at == 0 || properties.charAt(at - 1) == MessageDecoder.PROPERTY_SEPARATOR)
+                    && behind < properties.length()
+                    && properties.charAt(behind) == MessageDecoder.NAME_VALUE_SEPARATOR) {
+                int end = properties.indexOf(MessageDecoder.PROPERTY_SEPARATOR, behind);
+                String value = properties.substring(behind + 1, end < 0 ? properties.length() : end);
+                return value.isEmpty() ? null : value;
+            }
+        }
+        return null;
+    }
+
+    private static MessageExt withoutTopic(ByteBuffer one) {
+        return InnerBatches.withoutTopic(one.getLong(QUEUE_OFFSET_AT), one.getLong(COMMIT_LOG_OFFSET_AT));
+    }
+
     public int bytes() {
         return bytes;
     }
@@ -80,7 +146,7 @@ public final class EncodedMessages extends AbstractList<MessageExt> {
     private MessageExt decode(ByteBuffer one) {
         MessageExt message = MessageDecoder.decode(one.duplicate(), true, true, true);
         if (message == null) {
-            message = InnerBatches.withoutTopic(one.getLong(QUEUE_OFFSET_AT), one.getLong(COMMIT_LOG_OFFSET_AT));
+            message = withoutTopic(one);
         }
         message.setBrokerName(broker);
         return message;
