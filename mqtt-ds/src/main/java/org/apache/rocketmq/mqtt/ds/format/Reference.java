@@ -11,6 +11,7 @@ import java.nio.LongBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.AbstractList;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,8 @@ public record Reference(String id, List<Target> targets, Map<String, Long> queue
 
     private static final byte OF_BURST = 1;
     private static final byte OF_SERVICES = 2;
+    /** Of a target and one light queue in the body. */
+    private static final int USUAL_BYTES = 96;
 
     public Reference(String id, List<Target> targets, Map<String, Long> queues) {
         this(id, targets, queues, List.of());
@@ -48,8 +51,13 @@ public record Reference(String id, List<Target> targets, Map<String, Long> queue
 
     /** Tells the lifetimes of the messages, if readers may be able to skip some of them. */
     public Reference withLifetimesOf(List<Message> messages) {
-        List<Lifetimes> all = messages.stream().map(Lifetimes::of).toList();
-        return all.stream().anyMatch(Lifetimes::areShort) ? new Reference(id, targets, queues, all) : this;
+        return messages.stream().anyMatch(each -> Lifetimes.of(each).areShort())
+                ? new Reference(
+                        id,
+                        targets,
+                        queues,
+                        messages.stream().map(Lifetimes::of).toList())
+                : this;
     }
 
     /**
@@ -145,8 +153,8 @@ public record Reference(String id, List<Target> targets, Map<String, Long> queue
 
     /** The numbers of the messages that belong to a light queue. */
     public List<Integer> numbersIn(String queue) {
-        List<Integer> numbers = new ArrayList<>();
         long bits = queues.getOrDefault(queue, 0L) & (-1L >>> (MOST - targets.size()));
+        List<Integer> numbers = new ArrayList<>(Long.bitCount(bits));
         for (; bits != 0; bits &= bits - 1) {
             numbers.add(Long.numberOfTrailingZeros(bits));
         }
@@ -209,7 +217,7 @@ public record Reference(String id, List<Target> targets, Map<String, Long> queue
      * The expiry of each message may follow (8), negative for QoS 0. Readers ignore further bytes.
      */
     public MessageCodec.Encoded encode() {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(1_024);
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream(USUAL_BYTES * targets.size());
         try (DataOutputStream out = new DataOutputStream(bytes)) {
             out.writeByte(isOfServices() ? OF_SERVICES : OF_BURST);
             for (Target target : targets) {
@@ -265,18 +273,7 @@ public record Reference(String id, List<Target> targets, Map<String, Long> queue
         ByteBuffer in = ByteBuffer.wrap(body).position(1);
         try {
             List<Target> targets = new EncodedTargets(in, size, body[0] == OF_SERVICES);
-            Map<String, Long> queues = new LinkedHashMap<>();
-            ByteBuffer wanted =
-                    ByteBuffer.wrap(onlyQueue == null ? new byte[0] : onlyQueue.getBytes(StandardCharsets.ISO_8859_1));
-            for (int count = Short.toUnsignedInt(in.getShort()); count > 0; count--) {
-                if (onlyQueue == null) {
-                    queues.put(readName(in), in.getLong());
-                } else if (skipName(in, wanted)) {
-                    queues.put(onlyQueue, in.getLong());
-                } else {
-                    in.position(in.position() + Long.BYTES);
-                }
-            }
+            Map<String, Long> queues = onlyQueue == null ? readQueues(in) : readQueue(in, onlyQueue);
             List<Lifetimes> lifetimes = in.remaining() < size * Long.BYTES
                     ? List.of()
                     : new EncodedLifetimes(in.asLongBuffer().limit(size));
@@ -287,19 +284,41 @@ public record Reference(String id, List<Target> targets, Map<String, Long> queue
         }
     }
 
-    /** Names of topics and light queues are ASCII. */
-    private static String readName(ByteBuffer in) {
-        byte[] name = new byte[Short.toUnsignedInt(in.getShort())];
-        in.get(name);
-        return new String(name, StandardCharsets.ISO_8859_1);
+    private static Map<String, Long> readQueues(ByteBuffer in) {
+        Map<String, Long> queues = new LinkedHashMap<>();
+        for (int count = Short.toUnsignedInt(in.getShort()); count > 0; count--) {
+            queues.put(readName(in), in.getLong());
+        }
+        return queues;
     }
 
-    /** Returns whether it is the wanted one. */
-    private static boolean skipName(ByteBuffer in, ByteBuffer wanted) {
+    /** Passes all light queues, and returns the wanted one. */
+    private static Map<String, Long> readQueue(ByteBuffer in, String wanted) {
+        byte[] name = wanted.getBytes(StandardCharsets.ISO_8859_1);
+        Map<String, Long> found = Map.of();
+        for (int count = Short.toUnsignedInt(in.getShort()); count > 0; count--) {
+            int from = in.arrayOffset() + skipName(in);
+            int to = in.arrayOffset() + in.position();
+            long bits = in.getLong();
+            if (Arrays.equals(in.array(), from, to, name, 0, name.length)) {
+                found = Map.of(wanted, bits);
+            }
+        }
+        return found;
+    }
+
+    /** Names of topics and light queues are ASCII. */
+    private static String readName(ByteBuffer in) {
+        int from = skipName(in);
+        return new String(in.array(), in.arrayOffset() + from, in.position() - from, StandardCharsets.ISO_8859_1);
+    }
+
+    /** Returns where its text begins. */
+    private static int skipName(ByteBuffer in) {
         int length = Short.toUnsignedInt(in.getShort());
         int from = in.position();
         in.position(from + length);
-        return length == wanted.remaining() && in.slice(from, length).equals(wanted);
+        return from;
     }
 
     /** The lifetimes in a body. Immutable. */
@@ -329,17 +348,20 @@ public record Reference(String id, List<Target> targets, Map<String, Long> queue
         private static final int NUMBER_BYTES = 2 * Integer.BYTES + 2 * Long.BYTES;
         private static final int SERVICE_BYTES = Integer.BYTES + 1;
 
-        private final ByteBuffer body;
-        private final int[] starts;
+        private final ByteBuffer encoded;
+        private final int size;
         private final boolean isOfServices;
 
         /** Moves the buffer behind the targets. */
         EncodedTargets(ByteBuffer in, int size, boolean isOfServices) {
-            this.body = in.duplicate();
-            this.starts = new int[size];
+            this.encoded = in.slice();
+            this.size = size;
             this.isOfServices = isOfServices;
-            for (int number = 0; number < size; number++) {
-                starts[number] = in.position();
+            skip(in, size);
+        }
+
+        private void skip(ByteBuffer in, int targets) {
+            for (int left = targets; left > 0; left--) {
                 int topicBytes = Short.toUnsignedInt(in.getShort());
                 in.position(in.position() + topicBytes + NUMBER_BYTES + (isOfServices ? SERVICE_BYTES : 0));
             }
@@ -347,7 +369,8 @@ public record Reference(String id, List<Target> targets, Map<String, Long> queue
 
         @Override
         public Target get(int number) {
-            ByteBuffer in = body.duplicate().position(starts[number]);
+            ByteBuffer in = encoded.duplicate();
+            skip(in, Objects.checkIndex(number, size));
             return new Target(
                     readName(in),
                     in.getInt(),
@@ -359,7 +382,7 @@ public record Reference(String id, List<Target> targets, Map<String, Long> queue
 
         @Override
         public int size() {
-            return starts.length;
+            return size;
         }
     }
 }
