@@ -58,6 +58,8 @@ public final class Codec<T> {
     /** All remaining bytes. */
     public static final Codec<byte[]> BYTES = new Codec<>(ByteWriter::raw, ByteReader::rest);
 
+    private static final Object[] NO_ARGUMENTS = {};
+
     private final BiConsumer<ByteWriter, T> writer;
     private final Function<ByteReader, T> reader;
 
@@ -310,7 +312,7 @@ public final class Codec<T> {
 
     private static Object get(Method accessor, Object value) {
         try {
-            return accessor.invoke(value);
+            return accessor.invoke(value, NO_ARGUMENTS);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(accessor + " failed", e);
         }

@@ -97,8 +97,10 @@ public final class MessageWindow {
 
     /** The same window with other {@link #early} messages. */
     public MessageWindow withEarly(MessageWindow messages) {
-        return new MessageWindow(
-                generation, slots, start, size, first, weight, removedWeight, messages.size == 0 ? null : messages);
+        MessageWindow next = messages.size == 0 ? null : messages;
+        return next == early
+                ? this
+                : new MessageWindow(generation, slots, start, size, first, weight, removedWeight, next);
     }
 
     /** @throws IndexOutOfBoundsException unless {@code first() <= offset < end()} */
@@ -171,7 +173,7 @@ public final class MessageWindow {
         StoredMessage[] target = slots;
         int from = start + drop;
         if (from + total > slots.length || removedWeightAfter > weightAfter) {
-            target = total == 0 ? NO_SLOTS : new StoredMessage[Math.max(16, total * 2)];
+            target = total == 0 ? NO_SLOTS : new StoredMessage[total * 2];
             System.arraycopy(slots, from, target, 0, kept);
             from = 0;
             removedWeightAfter = 0;

@@ -61,8 +61,8 @@ public record StoredMessage(
     /** The approximate size in memory, in bytes. */
     public int weight() {
         int weight = message.weight();
-        for (StoredMessage part : parts) {
-            weight += part.weight();
+        for (int i = 0; i < parts.size(); i++) {
+            weight += parts.get(i).weight();
         }
         return weight;
     }

@@ -439,7 +439,11 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
 
     /** How many messages are in the queue behind the last one that was read. */
     public long backlog() {
-        return deliveries.stream().mapToLong(QueueDelivery::backlog).sum();
+        long messages = 0;
+        for (QueueDelivery each : deliveries) {
+            messages += each.backlog();
+        }
+        return messages;
     }
 
     /** The session has had no entry at a broker from this offset on, unless the cursor passes it. */

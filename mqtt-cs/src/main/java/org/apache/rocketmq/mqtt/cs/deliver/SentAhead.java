@@ -68,6 +68,8 @@ final class SentAhead {
     }
 
     List<Long> toList() {
-        return Arrays.stream(positions, first, end).boxed().toList();
+        return first == end
+                ? List.of()
+                : Arrays.stream(positions, first, end).boxed().toList();
     }
 }

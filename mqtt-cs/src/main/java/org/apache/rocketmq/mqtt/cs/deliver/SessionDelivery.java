@@ -273,7 +273,11 @@ public final class SessionDelivery {
 
     /** How many messages are in the light queues behind the last ones that were read. */
     public long backlog() {
-        return subscriptions.stream().mapToLong(QueueSubscription::backlog).sum();
+        long messages = 0; // not a stream: the charts ask each session
+        for (QueueSubscription each : subscriptions) {
+            messages += each.backlog();
+        }
+        return messages;
     }
 
     /** The message that an acknowledgement with this packet id must match; null if there is none. */

@@ -97,13 +97,13 @@ final class Tallies {
 
     private static Map<String, Lifetimes> shortLifetimesOf(Content message) {
         String names = message.properties().get(MessageProperties.DISPATCH_LIST);
-        int feeds = names == null ? -1 : names.indexOf(FIRST_FEED);
-        List<String> queues = names == null
-                ? List.of()
-                : List.of((feeds < 0 ? names : names.substring(0, feeds)).split(",", MOST_QUEUES + 1));
-        return queues.isEmpty() || queues.size() > MOST_QUEUES
-                ? Map.of()
-                : new MessageCodec.Encoded(message.properties(), message.body()).shortLifetimes(queues);
+        MessageCodec.Encoded encoded = new MessageCodec.Encoded(message.properties(), message.body());
+        if (names == null || !encoded.mayHaveShortLifetimes()) {
+            return Map.of();
+        }
+        int feeds = names.indexOf(FIRST_FEED);
+        List<String> queues = List.of((feeds < 0 ? names : names.substring(0, feeds)).split(",", MOST_QUEUES + 1));
+        return queues.size() > MOST_QUEUES ? Map.of() : encoded.shortLifetimes(queues);
     }
 
     private static Map<String, String> with(String tally, Map<String, String> properties) {

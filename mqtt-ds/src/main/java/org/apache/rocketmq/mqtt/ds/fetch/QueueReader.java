@@ -125,9 +125,9 @@ public record QueueReader(
             references.add(new Unresolved(messages.size(), reference, numbers));
             messages.add(StoredMessage.undeliverable(at, position, stored.getStoreTimestamp()));
             referenced += numbers.size();
-            referencedBytes += numbers.stream()
-                    .mapToLong(number -> reference.targets().get(number).bytes())
-                    .sum();
+            for (int number : numbers) {
+                referencedBytes += reference.targets().get(number).bytes();
+            }
             if (referenced >= max || referencedBytes >= MOST_REFERENCED_BYTES) {
                 break;
             }
@@ -149,7 +149,11 @@ public record QueueReader(
                                     response,
                                     first,
                                     messages,
-                                    unannounced.stream().map(Unresolved::index).toList());
+                                    unannounced.isEmpty()
+                                            ? List.of()
+                                            : unannounced.stream()
+                                                    .map(Unresolved::index)
+                                                    .toList());
                         });
     }
 
@@ -171,6 +175,15 @@ public record QueueReader(
         long firstPosition(List<StoredMessage> entries) {
             return entries.get(index).commitLogOffset() - (reference.targets().size() - 1);
         }
+
+        boolean isAmong(Map<Long, Message> byPosition, long firstPosition) {
+            for (int number : numbers) {
+                if (!byPosition.containsKey(firstPosition + number)) {
+                    return false;
+                }
+            }
+            return true;
+        }
     }
 
     /** Like {@link #resolve}, for the references that have only announced messages. Returns the others. */
@@ -179,7 +192,7 @@ public record QueueReader(
         List<Unresolved> others = new ArrayList<>(0);
         for (Unresolved each : references) {
             long first = each.firstPosition(entries);
-            if (each.numbers.stream().allMatch(number -> announced.containsKey(first + number))) {
+            if (each.isAmong(announced, first)) {
                 replace(each, entries, number -> announced.get(first + number));
             } else {
                 others.add(each);

@@ -42,13 +42,14 @@ public final class CopiedProperties {
 
     /** @param body null if it is just the payload */
     static String digest(byte[] topic, boolean isRetained, byte @Nullable [] body) {
-        return part(TOPIC, topic) + (isRetained ? " " + RETAINED : "") + (body == null ? "" : " " + part(BODY, body));
+        String digest = isRetained ? part(TOPIC, topic) + " " + RETAINED : part(TOPIC, topic);
+        return body == null ? digest : digest + " " + part(BODY, body);
     }
 
     private static String part(String kind, byte[] value) {
         CRC32C checksum = new CRC32C();
         checksum.update(value);
-        return kind + HexFormat.of().toHexDigits((int) checksum.getValue());
+        return kind.concat(HexFormat.of().toHexDigits((int) checksum.getValue()));
     }
 
     /**

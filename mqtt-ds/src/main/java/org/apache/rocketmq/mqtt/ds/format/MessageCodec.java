@@ -58,7 +58,14 @@ public final class MessageCodec {
         }
 
         public boolean isAtMostOnce() {
-            return Integer.toString(Qos.AT_MOST_ONCE.level()).equals(properties.get(MessageProperties.QOS));
+            return levelOf(Qos.AT_MOST_ONCE).equals(properties.get(MessageProperties.QOS));
+        }
+
+        /** False if {@link #shortLifetimes} would find none. */
+        public boolean mayHaveShortLifetimes() {
+            return isAtMostOnce()
+                    || properties.containsKey(MessageProperties.EXPIRES_AT)
+                    || properties.containsKey(MessageProperties.REFERENCE_SIZE);
         }
 
         /** The light queues in which this message or reference has only short lifetimes. */
@@ -96,7 +103,7 @@ public final class MessageCodec {
                 properties.put(MessageProperties.CLIENT_ID, message.publisher().value());
             }
         }
-        properties.put(MessageProperties.QOS, Integer.toString(message.qos().level()));
+        properties.put(MessageProperties.QOS, levelOf(message.qos()));
         properties.put(MessageProperties.RETAIN, Boolean.toString(message.retain()));
         properties.put(
                 MessageProperties.EMPTY, Boolean.toString(message.payload().isEmpty()));
@@ -127,6 +134,14 @@ public final class MessageCodec {
                 MessageProperties.DIGEST,
                 CopiedProperties.digest(topic, message.retain(), isJustPayload ? null : body));
         return new Encoded(properties, Payload.of(body));
+    }
+
+    private static String levelOf(Qos qos) {
+        return switch (qos) {
+            case AT_MOST_ONCE -> "0";
+            case AT_LEAST_ONCE -> "1";
+            case EXACTLY_ONCE -> "2";
+        };
     }
 
     private static byte[] join(byte[] first, byte[] second) {
@@ -284,7 +299,7 @@ public final class MessageCodec {
     public static Map<QueueName, Long> queueOffsets(MessageExt stored) {
         String[] names = split(stored.getProperty(MessageProperties.DISPATCH_LIST));
         String[] offsets = split(stored.getProperty(MessageProperties.QUEUE_OFFSETS));
-        Map<QueueName, Long> queues = new LinkedHashMap<>(4);
+        Map<QueueName, Long> queues = new LinkedHashMap<>(2 * names.length);
         for (int i = 0; i < names.length; i++) {
             putQueue(queues, names[i], i < offsets.length ? numberIn(offsets[i], Long.MAX_VALUE) : -1);
         }

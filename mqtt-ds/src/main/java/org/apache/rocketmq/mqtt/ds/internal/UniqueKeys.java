@@ -49,8 +49,7 @@ public final class UniqueKeys {
             current = Month.at(now);
             month = current;
         }
-        return prefix
-                + HEX.toHexDigits(
-                        ((now - current.startMillis) << Short.SIZE) | (counter.getAndIncrement() & 0xFFFF), 12);
+        return prefix.concat(HEX.toHexDigits(
+                ((now - current.startMillis) << Short.SIZE) | (counter.getAndIncrement() & 0xFFFF), 12));
     }
 }

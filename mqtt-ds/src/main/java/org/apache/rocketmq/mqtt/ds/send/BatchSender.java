@@ -101,8 +101,8 @@ final class BatchSender {
     }
 
     private CompletionStage<List<SendResponse>> requestFor(QueueAddress queue, List<Group> groups) {
-        List<Content> messages =
-                groups.stream().flatMap(group -> group.messages.stream()).toList();
+        List<Content> messages = new ArrayList<>(groups.size());
+        groups.forEach(group -> group.messages.forEach(messages::add));
         // in a stage, to handle exceptions, too
         return CompletableFuture.completedStage(messages).thenCompose(all -> request(queue, all));
     }

@@ -21,7 +21,12 @@ final class BurstSize {
     private long bytes;
 
     boolean addAll(List<Publication> publications) {
-        return publications.stream().allMatch(this::add);
+        for (Publication each : publications) {
+            if (!add(each)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Counts a message, and returns whether all counted ones fit one burst. */

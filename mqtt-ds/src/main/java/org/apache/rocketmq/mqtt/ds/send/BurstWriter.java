@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -97,7 +96,7 @@ final class BurstWriter {
             if (send.outgoing().properties.remove(MessageProperties.DISPATCH_LIST) != null) {
                 send.outgoing().properties.put(MessageProperties.REFERENCE, id);
             }
-            bySender.computeIfAbsent(send.sender(), first -> new ArrayList<>()).add(send.outgoing());
+            bySender.computeIfAbsent(send.sender(), first -> new ArrayList<>(1)).add(send.outgoing());
             originals[i] = send.outgoing().stored;
         }
         senders.context().batches().sendTogether(() -> bySender.forEach(senders::submitAll));
@@ -111,7 +110,9 @@ final class BurstWriter {
         Map<@Nullable ClientId, Throwable> firstFaults = new HashMap<>();
         for (Publication each : burst) {
             CompletableFuture<Stored> original = each.original().outgoing().stored;
-            Throwable fault = original.handle((stored, failure) -> failure).join();
+            Throwable fault = original.isCompletedExceptionally()
+                    ? original.handle((stored, failure) -> failure).join()
+                    : null;
             Throwable firstFault = firstFaults.get(each.message().publisher());
             if (fault != null || !each.hasSubscribers()) {
                 if (firstFault == null && each.comesAgainAfter(fault)) {
@@ -181,11 +182,10 @@ final class BurstWriter {
     private CompletionStage<Void> refer(String id, Broker broker, List<Unlisted> messages) {
         List<Reference.Target> targets = new ArrayList<>(messages.size());
         Map<String, Long> bits = new LinkedHashMap<>();
-        Set<QueueName> queues = new LinkedHashSet<>();
+
         for (Unlisted each : messages) {
             for (QueueName queue : each.publication().original().queues()) {
                 bits.merge(queue.value(), 1L << targets.size(), (one, other) -> one | other);
-                queues.add(queue);
             }
             targets.add(targetOf(each));
         }
@@ -210,7 +210,7 @@ final class BurstWriter {
                     } else {
                         LOG.debug("broker={} reference={} not stored: {}", broker, id, fault.toString());
                         identifyCopies(messages, reference.identity(), StartPoint.EARLIEST.with(broker.name(), mark));
-                        notReferred(broker, reference, queues, messages);
+                        notReferred(broker, reference, messages);
                     }
                     return null;
                 });
@@ -291,9 +291,9 @@ final class BurstWriter {
      * Only messages of QoS 1 may get a copy while the reference may be stored, too. Those behind a message that the client
      * sends again must not overtake it.
      */
-    private void notReferred(Broker broker, Outgoing reference, Set<QueueName> queues, List<Unlisted> messages) {
+    private void notReferred(Broker broker, Outgoing reference, List<Unlisted> messages) {
         if (reference.isUnanswered()) {
-            senders.announce(queues, broker, ArrivalListener.UNKNOWN, null);
+            senders.announce(reference.queues(), broker, ArrivalListener.UNKNOWN, null);
         }
         GatewayException fault =
                 new GatewayException(Category.RETRY, broker + " has not added the message to its light queues");

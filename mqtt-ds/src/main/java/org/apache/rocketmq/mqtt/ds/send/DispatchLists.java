@@ -29,8 +29,8 @@ final class DispatchLists {
 
     /** Splits the queues into as few lists as fit one message each; returns one empty list if there are no queues. */
     static List<List<QueueName>> portions(Collection<QueueName> targets) {
-        List<List<QueueName>> portions = new ArrayList<>();
-        List<QueueName> current = new ArrayList<>();
+        List<List<QueueName>> portions = new ArrayList<>(1);
+        List<QueueName> current = new ArrayList<>(Math.min(targets.size(), MAX_QUEUES));
         int bytes = 0;
         for (QueueName queue : targets) {
             int length = queue.value().length() + 1;
@@ -47,6 +47,9 @@ final class DispatchLists {
     }
 
     static String join(List<QueueName> queues) {
+        if (queues.size() == 1) {
+            return queues.get(0).value();
+        }
         StringJoiner names = new StringJoiner(",");
         queues.forEach(queue -> names.add(queue.value()));
         return names.toString();

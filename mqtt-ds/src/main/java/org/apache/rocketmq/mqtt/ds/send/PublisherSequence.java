@@ -213,7 +213,12 @@ final class PublisherSequence extends Owners.Owner<Publication> {
 
     /** Such messages need not wait for other gateways: the light queues themselves keep their order. */
     private boolean haveLastQueues(List<Publication> burst) {
-        return burst.stream().allMatch(each -> each.queues().equals(lastQueues));
+        for (Publication each : burst) {
+            if (!each.queues().equals(lastQueues)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private boolean mustWait(Publication next) {
@@ -246,8 +251,10 @@ final class PublisherSequence extends Owners.Owner<Publication> {
         return isFaster ? burst : List.of();
     }
 
-    private static Set<QueueName> queuesOf(List<Publication> burst) {
-        return burst.stream().flatMap(each -> each.queues().stream()).collect(Collectors.toSet());
+    private static Collection<QueueName> queuesOf(List<Publication> burst) {
+        return burst.size() == 1
+                ? burst.get(0).queues()
+                : burst.stream().flatMap(each -> each.queues().stream()).collect(Collectors.toSet());
     }
 
     private void store(Publication next) {

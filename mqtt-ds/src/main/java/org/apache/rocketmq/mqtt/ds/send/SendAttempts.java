@@ -325,8 +325,12 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
      */
     private CompletionStage<List<SendResponse>> sendBatch(
             List<Outgoing> messages, List<Content> contents, QueueAddress home) {
-        boolean mayWait = messages.stream().allMatch(each -> each.key == null);
-        long bytes = messages.stream().mapToLong(Outgoing::weight).sum();
+        boolean mayWait = true;
+        long bytes = 0;
+        for (Outgoing each : messages) {
+            mayWait &= each.key == null;
+            bytes += each.weight();
+        }
         return context.batches().send(home, contents, bytes, mayWait);
     }
 
