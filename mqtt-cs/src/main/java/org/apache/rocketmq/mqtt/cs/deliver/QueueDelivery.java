@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.Receipts;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Omission;
@@ -280,7 +279,8 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         if (qos != Qos.AT_MOST_ONCE && merge.room() == 0) {
             return Result.WINDOW_FULL;
         }
-        if (qos == Qos.EXACTLY_ONCE && leavesToOverlap(next, others)) {
+        boolean passesTogether = qos == Qos.EXACTLY_ONCE && !others.isEmpty() && storesOnlyPositions();
+        if (passesTogether && leavesToOverlap(next, others)) {
             return Result.LEFT_TO_OVERLAP;
         }
         boolean mustWait = window.mustWaitAhead(qos, queue());
@@ -299,8 +299,8 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             QueueDelivery overlap = other.at(broker);
             overlap.sentAlready(next.commitLogOffset());
             overlap.onMoved();
-            if (qos == Qos.EXACTLY_ONCE) {
-                overlap.storePassing(next.commitLogOffset());
+            if (passesTogether) {
+                StoredMessage unused = overlap.peek(); // moves its position behind the message
             }
         }
         send(next, qos, subscription.optionsWith(others), mustWait);
@@ -311,6 +311,10 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
      * With {@code compatibleWith=d44a9946}, a session stores only the positions of its queues. So all queues with a message
      * of QoS 2 must pass it together, or the next connection would get it again from one of them [MQTT-4.3.3-1].
      */
+    private boolean storesOnlyPositions() {
+        return context.writer.isStored() && !context.loop.sessions.storesSentAhead();
+    }
+
     private boolean leavesToOverlap(StoredMessage next, List<QueueSubscription> others) {
         for (QueueSubscription other : others) {
             QueueDelivery overlap = other.at(broker);
@@ -320,14 +324,6 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             }
         }
         return false;
-    }
-
-    /** Lets the next write show that this queue has passed a message, also if it is paused or cannot be read. */
-    private void storePassing(long position) {
-        StoredMessage unused = peek(); // moves its position behind the message
-        if (sentAhead.contains(position)) {
-            CompletionStage<Void> unusedWrite = context.writer.flushAll();
-        }
     }
 
     /** Passes the result of the last {@link #peek}, also for the next connection. */

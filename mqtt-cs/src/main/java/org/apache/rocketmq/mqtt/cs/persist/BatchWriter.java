@@ -43,9 +43,6 @@ final class BatchWriter implements SessionWriter {
     /** Packet ids of messages that were not taken from their shared group. */
     private final Set<Integer> notTaken = new HashSet<>(0);
 
-    /** Queues that may have sent messages ahead since {@link #addSentAhead}. */
-    private final ProgressSet used = new ProgressSet();
-
     /** Whether a commit or a flush has found another write in progress. */
     private boolean isDue;
 
@@ -85,9 +82,6 @@ final class BatchWriter implements SessionWriter {
 
     @Override
     public void add(SessionChange change) {
-        if (change instanceof SessionChange.Unsubscribed unsubscribed) {
-            used.remove(unsubscribed.queue());
-        }
         next.add(change);
         schedule();
         if (change instanceof SessionChange.Released && pause != null && --awaitedPubRecs == 0) {
@@ -114,24 +108,12 @@ final class BatchWriter implements SessionWriter {
 
     @Override
     public void progressed(QueueProgress progress) {
-        used.add(progress);
         next.addProgress(progress);
         if (next.movedQueues() >= Slices.SIZE && !isDue) { // what is not written must fit into the answer to a takeover
             isDue = true;
             PortCall.execute(timer.loop, this::writeNow);
         }
         schedule();
-    }
-
-    /**
-     * Adds the messages that were sent beyond the positions. A flush leaves them to the next commit, because it can be
-     * as frequent as messages of QoS 2.
-     */
-    private void addSentAhead() {
-        if (used.queues() > 0 && timer.store.storesSentAhead()) {
-            used.all().forEach(next::addSentAhead);
-        }
-        used.clear();
     }
 
     private void schedule() {
@@ -144,14 +126,7 @@ final class BatchWriter implements SessionWriter {
     /** Writes all that a crash must not undo. */
     void commit(PackedWrites.Pack pack) {
         isScheduled = false;
-        addSentAhead();
         writeTo(pack);
-    }
-
-    @Override
-    public CompletionStage<Void> flushAll() {
-        addSentAhead();
-        return flush();
     }
 
     @Override
@@ -205,7 +180,7 @@ final class BatchWriter implements SessionWriter {
         begunAtNanos = timer.loop.ticker().nanoTime();
         current = next;
         next = new ChangeBatch();
-        List<SessionChange> changes = current.changes();
+        List<SessionChange> changes = current.changes(timer.store.storesSentAhead());
         PortCall.call(
                 owner,
                 () -> pack.write(claim, changes),
@@ -289,9 +264,8 @@ final class BatchWriter implements SessionWriter {
             current.append(next);
             next = current;
         }
-        addSentAhead();
         // The store knows whether a message was taken. If it was not, the group delivers it to another member.
-        List<SessionChange> changes = next.changes().stream()
+        List<SessionChange> changes = next.changes(timer.store.storesSentAhead()).stream()
                 .filter(change -> !(change instanceof SessionChange.Taken))
                 .toList();
         if (next.hasWaiters()) { // a stack trace is expensive

@@ -37,9 +37,6 @@ final class ChangeBatch {
     private Map<QueueName, RetainedChange> retained = Map.of();
     private final Queue<CompletableFuture<Void>> waiters = new ArrayDeque<>(1);
 
-    /** Whether the messages that were sent beyond the positions are written too. */
-    private boolean hasSentAhead;
-
     private record RetainedChange(List<SessionChange> changes, boolean isUnknownToStore) {}
 
     void add(SessionChange change) {
@@ -107,13 +104,6 @@ final class ChangeBatch {
         progress.add(changed);
     }
 
-    void addSentAhead(QueueProgress used) {
-        if (!used.sentAhead().isEmpty()) {
-            progress.add(used);
-            hasSentAhead = true;
-        }
-    }
-
     void addRetained(QueueName name, RetainedPosition position, boolean isFirst) {
         RetainedChange before = retained.get(name);
         putRetained(name, position.changes(name), before == null ? isFirst : before.isUnknownToStore);
@@ -147,7 +137,6 @@ final class ChangeBatch {
     void append(ChangeBatch later) {
         later.subscriptions.forEach(this::addQueue);
         later.progress.all().forEach(progress::add);
-        hasSentAhead |= later.hasSentAhead;
         unknownToStore.clear();
         later.unknownToStore.stream()
                 .filter(packetId -> !sent.containsKey(packetId))
@@ -189,14 +178,19 @@ final class ChangeBatch {
                 && retained.isEmpty();
     }
 
-    /** The changes to write now, with the present position in each queue. */
-    List<SessionChange> changes() {
+    /**
+     * The changes to write now, with the present position in each queue.
+     *
+     * @param withSentAhead whether the store keeps the messages that were sent beyond a position. Each write has them, or
+     *     one of QoS 2 would come again after a crash as soon as it is no longer in flight [MQTT-4.3.3-1]
+     */
+    List<SessionChange> changes(boolean withSentAhead) {
         List<SessionChange> changes = new ArrayList<>(subscriptions);
         for (QueueProgress one : progress.all()) {
             if (one.sentUpTo() >= 0) {
                 changes.add(new SessionChange.Moved(one.queue(), one.broker(), one.sentUpTo()));
             }
-            List<Long> ahead = hasSentAhead ? one.sentAhead() : List.of();
+            List<Long> ahead = withSentAhead ? one.sentAhead() : List.of();
             if (!ahead.isEmpty()) {
                 changes.add(new SessionChange.SentAhead(one.queue(), one.broker(), ahead));
             }

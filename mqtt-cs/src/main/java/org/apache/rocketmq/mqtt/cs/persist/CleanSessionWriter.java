@@ -44,11 +44,6 @@ enum CleanSessionWriter implements SessionWriter {
     }
 
     @Override
-    public CompletionStage<Void> flushAll() {
-        return flush();
-    }
-
-    @Override
     public boolean wasTaken(int packetId) {
         return true;
     }

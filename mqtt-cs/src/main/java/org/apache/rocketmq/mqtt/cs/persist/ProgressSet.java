@@ -32,8 +32,4 @@ final class ProgressSet {
     int queues() {
         return byQueue.size();
     }
-
-    void clear() {
-        byQueue.clear();
-    }
 }

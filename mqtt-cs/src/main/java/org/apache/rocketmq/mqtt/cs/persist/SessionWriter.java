@@ -70,9 +70,6 @@ public interface SessionWriter {
      */
     void flush(Runnable onStored);
 
-    /** Like {@link #flush()}, with the messages that were sent ahead: leaves nothing for {@link #close}. */
-    CompletionStage<Void> flushAll();
-
     /**
      * Whether a message that was written as {@link SessionChange.Taken} belongs to this session now. To be called once,
      * when the change is stored.

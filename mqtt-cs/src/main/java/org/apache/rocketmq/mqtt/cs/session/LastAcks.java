@@ -98,7 +98,7 @@ final class LastAcks {
         if (reason == DisconnectReason.SHUTDOWN && writer.isStored()) {
             // this gateway may be gone when the client's next gateway asks for the changes
             delivery.afterPlaces(none -> {
-                CompletionStage<Void> unused = writer.flushAll().whenComplete((stored, fault) -> finish());
+                CompletionStage<Void> unused = writer.flush().whenComplete((stored, fault) -> finish());
             });
         } else {
             finish();

@@ -292,10 +292,8 @@ final class OrderAcrossQueuesTest {
         assertThat(client.received()).containsExactly("PUBLISH q1 id=1 c/1 both", "PUBLISH q0 c/2 one");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"c/#", "c/1"})
-    void storesThePositionsOfAllOverlappingFiltersBeforeItSendsWithQos2(String behind) {
-        List<String> both = List.of("c/#", "c/1");
+    /** Returns the log position of the message. */
+    private long makeRoomForAMessageThatOneFilterMustFetch(List<String> both, String behind) {
         both.forEach(filter -> client.subscribe(filter, 2));
         IntStream.range(0, WINDOW).forEach(number -> gateway.store("c/1", "fills", 1));
         long position = logEnd();
@@ -303,8 +301,26 @@ final class OrderAcrossQueuesTest {
         client.ignore();
         queue(behind).forgetRead();
         queue(behind).failNext(1);
-
         client.send(pubAck(1));
+        return position;
+    }
+
+    @Test
+    void aMessageOfQos2DoesNotWaitForAnOverlappingFilter() {
+        long position = makeRoomForAMessageThatOneFilterMustFetch(List.of("c/#", "c/1"), "c/#");
+
+        assertThat(client.payloads()).containsExactly("once");
+        assertThat(fakes.metadata.state(new ClientId("c")).sentAhead())
+                .containsEntry(fakes.store.queueOf(new TopicFilter("c/#")), Map.of("broker-0", List.of(position)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"c/#", "c/1"})
+    void formerFormatsStoreThePositionsOfAllOverlappingFiltersBeforeAMessageOfQos2(String behind) {
+        fakes.metadata.hasFormerFormats = true;
+        List<String> both = List.of("c/#", "c/1");
+        long position = makeRoomForAMessageThatOneFilterMustFetch(both, behind);
+
         assertThat(client.payloads()).isEmpty();
         gateway.pass(Duration.ofSeconds(1));
 

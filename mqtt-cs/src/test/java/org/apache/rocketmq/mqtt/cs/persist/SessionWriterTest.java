@@ -114,8 +114,8 @@ final class SessionWriterTest {
 
     @Test
     void theEndWritesWhatWasSentAhead() {
-        SessionWriter writer = flushed(metadata);
-        assertThat(metadata.state(CLIENT).sentAhead()).isEmpty();
+        SessionWriter writer = open(metadata);
+        writer.progressed(new Progress(QUEUE, "b", 10, List.of(20L, 30L)));
 
         assertThat(metadata.state(CLIENT).after(writer.close()).sentAhead(QUEUE))
                 .isEqualTo(Map.of("b", List.of(20L, 30L)));
@@ -135,19 +135,8 @@ final class SessionWriterTest {
     }
 
     @Test
-    void theCommitAfterAFlushWritesWhatWasSentAhead() {
-        flushed(metadata);
-
-        passCommitInterval();
-
-        assertThat(metadata.state(CLIENT).sentAhead(QUEUE)).isEqualTo(Map.of("b", List.of(20L, 30L)));
-    }
-
-    @Test
-    void flushAllLeavesNothingForTheEnd() {
+    void aFlushWritesWhatWasSentAhead() {
         SessionWriter writer = flushed(metadata);
-
-        assertWritten(writer.flushAll());
 
         assertThat(metadata.state(CLIENT).sentAhead(QUEUE)).isEqualTo(Map.of("b", List.of(20L, 30L)));
         assertThat(writer.close()).isEmpty();
