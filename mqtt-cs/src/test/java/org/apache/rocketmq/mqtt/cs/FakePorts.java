@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs;
 
+import org.apache.rocketmq.mqtt.common.internal.PublishStore;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -143,6 +145,9 @@ public final class FakePorts {
 
     /** Messages that were sent again and may have been stored before. */
     public final AtomicInteger lookedFor = new AtomicInteger();
+
+    /** For each stored message of QoS 2, whether subscribers could have got it from memory. */
+    public final List<Boolean> qos2FromMemory = new CopyOnWriteArrayList<>();
 
     /** The clock of {@link #stalls}. */
     public final AtomicLong stallClock = new AtomicLong();
@@ -369,7 +374,11 @@ public final class FakePorts {
         public CompletionStage<Void> appendOnce(Message message, String key, boolean again, BooleanSupplier wanted) {
             lookedFor.addAndGet(again ? 1 : 0);
             return appends.pass(() -> store.appendOnce(message, key, again, wanted))
-                    .thenCompose(stored -> appendAnswers.pass(() -> CompletableFuture.completedStage(null)));
+                    .thenCompose(stored -> appendAnswers.pass(() -> {
+                        PublishHistory history = wanted instanceof PublishStore.Attempt attempt ? attempt.history() : null;
+                        qos2FromMemory.add(history != null && history.stored(message, "broker-0"));
+                        return CompletableFuture.completedStage(null);
+                    }));
         }
     }
 

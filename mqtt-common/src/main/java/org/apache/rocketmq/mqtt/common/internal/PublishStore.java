@@ -92,6 +92,11 @@ public final class PublishStore {
             return false;
         }
 
+        /** That of the publisher's connection; null if subscribers must read the message from the store. */
+        default @Nullable PublishHistory history() {
+            return null;
+        }
+
         /** The message is stored, or the store has given up. */
         void finished();
     }

@@ -22,6 +22,7 @@ public final class PublishHistory {
     private volatile boolean isWithdrawn;
     private long lastNanos;
     private final BooleanSupplier isOvertaken;
+    private final BooleanSupplier allowsQos2;
 
     public PublishHistory() {
         this(() -> false);
@@ -29,15 +30,20 @@ public final class PublishHistory {
 
     /** @param isOvertaken whether the client may have published later messages on its next connection */
     public PublishHistory(BooleanSupplier isOvertaken) {
+        this(isOvertaken, () -> false);
+    }
+
+    /** @param allowsQos2 asked when a message of QoS 2 is stored: whether subscribers get it only once if they get it now */
+    public PublishHistory(BooleanSupplier isOvertaken, BooleanSupplier allowsQos2) {
         this.isOvertaken = isOvertaken;
+        this.allowsQos2 = allowsQos2;
     }
 
     /**
      * A message was stored. Returns whether subscribers may get it before they could read it from the broker.
      *
      * <p>Not if the connection's last message to the topic was stored elsewhere: the client may have sent the one
-     * before through another gateway, which has not announced it yet [MQTT-4.6.0-5]. And not at QoS 2: a subscriber
-     * that connects again could get it twice.
+     * before through another gateway, which has not announced it yet [MQTT-4.6.0-5].
      */
     public synchronized boolean stored(Message message, String broker) {
         if (brokers == null) {
@@ -48,7 +54,7 @@ public final class PublishHistory {
                 }
             };
         }
-        return broker.equals(brokers.put(message.topic(), broker)) && message.qos() != Qos.EXACTLY_ONCE;
+        return broker.equals(brokers.put(message.topic(), broker)) && (message.qos() != Qos.EXACTLY_ONCE || allowsQos2.getAsBoolean());
     }
 
     /**

@@ -29,6 +29,7 @@ import org.apache.rocketmq.mqtt.common.model.TraceStep.Kind;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.PublishHistory;
+import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
@@ -86,9 +87,10 @@ final class PublishFlow {
     /** The same of earlier connections, with the keys of the messages, which may be stored. Only shrinks. */
     private Map<Integer, String> earlierUnreleased = Collections.emptyMap();
 
-    private final PublishHistory history = new PublishHistory(this::isOvertaken);
+    private final PublishHistory history = new PublishHistory(this::isOvertaken, this::allowsQos2FromMemory);
     private final ConnectionSlot slot;
     private final Nodes nodes;
+    private final SessionStore sessions;
 
     private final PublishPermit permit;
 
@@ -143,6 +145,7 @@ final class PublishFlow {
         this.origin = new Origin.Published(slot.claim());
         this.slot = slot;
         this.nodes = node.ports().nodes();
+        this.sessions = node.ports().sessions();
         this.permit = slot.permit;
         this.settings = node.settings();
         this.meters = node.meters();
@@ -318,6 +321,19 @@ final class PublishFlow {
         return slot.successor != null && (slot.hasLostLease() || !nodes.isLeaseSure());
     }
 
+    /**
+     * A message that is stored while this connection has its lease and its client is the first copy, which readers deliver
+     * too. Otherwise the next connection may have stored it before. Earlier releases forget in a crash that they have sent
+     * it from memory. Any thread.
+     */
+    private boolean allowsQos2FromMemory() {
+        return nodes.isLeaseSure() // first, because only this can become true again
+                && !slot.hasLostLease()
+                && !permit.hasEnded()
+                && nodes.allSupport(Feature.FLEETS)
+                && sessions.storesSentAhead();
+    }
+
     private CompletionStage<Void> store(Publish publish, Message message) {
         CompletionStage<Message> ahead = retainedAhead == null ? null : retainedAhead.remove(publish);
         return inOrder(() -> {
@@ -413,7 +429,7 @@ final class PublishFlow {
         unreleased.set(packetId);
         Reservation reserved = isNew ? takeReservation(packetId) : null;
         String key = completeKey(earlierKey != null ? earlierKey : reserved != null ? reserved.key : newKey(), publish);
-        StoreAttempt attempt = permit.attempt(key, !isNew, pauses.now(), () -> hasJustLeft(Qos.EXACTLY_ONCE));
+        StoreAttempt attempt = permit.attempt(key, !isNew, pauses.now(), () -> hasJustLeft(Qos.EXACTLY_ONCE), history);
         PendingAck ack = pubRecs.add(packetId);
         if (writer.isStored()) {
             if (!isNew) {

@@ -5,6 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
+import org.apache.rocketmq.mqtt.common.port.PublishHistory;
+import org.jspecify.annotations.Nullable;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 
 /**
@@ -37,9 +39,11 @@ final class PublishPermit {
         private final boolean mayBeStored;
         private final long receivedAt;
         private final BooleanSupplier hasJustLeft;
+        private final @Nullable PublishHistory history;
         private boolean begun;
 
-        private StoreAttempt(String key, boolean mayBeStored, long receivedAt, BooleanSupplier hasJustLeft) {
+        private StoreAttempt(String key, boolean mayBeStored, long receivedAt, BooleanSupplier hasJustLeft, @Nullable PublishHistory history) {
+            this.history = history;
             this.hasJustLeft = hasJustLeft;
             this.key = key;
             this.mayBeStored = mayBeStored;
@@ -64,6 +68,11 @@ final class PublishPermit {
         @Override
         public boolean hasJustLeft() {
             return hasJustLeft.getAsBoolean();
+        }
+
+        @Override
+        public @Nullable PublishHistory history() {
+            return mayBeStored ? null : history;
         }
 
         @Override
@@ -92,11 +101,11 @@ final class PublishPermit {
      * @param receivedAt on the clock of {@link PauseDetector}
      */
     StoreAttempt attempt(String key, boolean mayBeStored, long receivedAt) {
-        return attempt(key, mayBeStored, receivedAt, () -> false);
+        return attempt(key, mayBeStored, receivedAt, () -> false, null);
     }
 
-    StoreAttempt attempt(String key, boolean mayBeStored, long receivedAt, BooleanSupplier hasJustLeft) {
-        return new StoreAttempt(key, mayBeStored, receivedAt, hasJustLeft);
+    StoreAttempt attempt(String key, boolean mayBeStored, long receivedAt, BooleanSupplier hasJustLeft, @Nullable PublishHistory history) {
+        return new StoreAttempt(key, mayBeStored, receivedAt, hasJustLeft, history);
     }
 
     /** May be called again. */

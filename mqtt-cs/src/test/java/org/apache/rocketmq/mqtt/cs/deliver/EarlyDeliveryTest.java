@@ -175,7 +175,7 @@ final class EarlyDeliveryTest {
     /** The publisher connects to another gateway, or to the same one again. */
     private void move(Publisher publisher) {
         publisher.gateway = any(announcers);
-        publisher.history = new PublishHistory();
+        publisher.history = new PublishHistory(() -> false, () -> true);
     }
 
     private void publish(int topic) {

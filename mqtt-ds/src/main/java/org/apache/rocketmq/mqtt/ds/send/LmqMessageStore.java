@@ -27,6 +27,7 @@ import org.apache.rocketmq.mqtt.common.model.TraceStep;
 import org.apache.rocketmq.mqtt.common.port.MessageStore;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
+import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 import org.apache.rocketmq.mqtt.common.port.PublishHistory;
 import org.apache.rocketmq.mqtt.common.port.SingleNode;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
@@ -179,7 +180,8 @@ public final class LmqMessageStore implements MessageStore {
 
     @Override
     public CompletionStage<Void> appendOnce(Message message, String key, boolean mayBeStored, BooleanSupplier permit) {
-        return append(message, new Once(key, mayBeStored, permit), null);
+        PublishHistory history = permit instanceof PublishStore.Attempt attempt ? attempt.history() : null;
+        return append(message, new Once(key, mayBeStored, permit), history);
     }
 
     private CompletionStage<Void> append(

@@ -3,6 +3,8 @@ package org.apache.rocketmq.mqtt.simulation.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.rocketmq.mqtt.simulation.faults.NetworkFault;
+import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -40,6 +42,32 @@ final class ExactlyOnceTest {
     @ValueSource(ints = {0, 7})
     void theLeadingMemberIsKilled(int millis) {
         assertEachArrivesOnce(new MemberFault(FAULT_AT.plusMillis(millis), Target.LEADER, MemberFault.How.CRASH, DOWN));
+    }
+
+    /** The first gateway still gets its answer, after the next one has stored the repetition. */
+    @Test
+    void aLateFirstCopyDoesNotComeFromMemory() {
+        Profile reader = Profile.of("reader", Profile.Protocol.MQTT5, 2, Profile.LASTING);
+        Profile writer = Profile.of("writer", Profile.Protocol.MQTT5, 0, Profile.LASTING);
+        Action publish = new Action.Publish(writer, Content.of("a/x", 2));
+        Target first = Target.gateway(0);
+        Duration late = Duration.ofSeconds(3);
+
+        Outcome outcome = Run.of(new Plan<>(
+                1,
+                Variant.plain(),
+                List.of(
+                        new ClientStep(Plans.BEGIN, new Action.Subscribe(reader, "a/x", 2, List.of())),
+                        new ClientStep(FAULT_AT.minusSeconds(3), publish),new ClientStep(FAULT_AT.minusSeconds(2), publish),
+                        new ClientStep(FAULT_AT.minusSeconds(1), publish),
+                        new NetworkFault(FAULT_AT, first, List.of(Target.master(0)), NetworkFault.How.LATE_REQUESTS, late),
+                        new NetworkFault(FAULT_AT, Target.gateway(1), List.of(first), NetworkFault.How.PARTITION, late), new NetworkFault(FAULT_AT.plusMillis(1), Target.gateway(1), List.of(first), NetworkFault.How.RESET, Duration.ofMillis(1)),
+                        new ClientStep(FAULT_AT.plusMillis(10), publish),
+                        new ClientStep(FAULT_AT.plusMillis(50), new Action.Leave(writer, Connection.End.CLOSED, 0, 1)))));
+
+        assertThat(outcome.findings()).isEmpty();
+        assertThat(outcome.counts().keySet()).noneMatch(key -> key.startsWith("qos2-twice excused"));
+        assertThat(outcome.counts()).containsKeys("mqtt_deliver_from_memory", "stored-twice excused: LATE_SEND");
     }
 
     @Test
@@ -87,5 +115,6 @@ final class ExactlyOnceTest {
         assertThat(outcome.findings()).isEmpty();
         assertThat(outcome.counts().keySet()).noneMatch(key -> key.matches("(lost|.*twice) excused.*"));
         assertThat(outcome.counts()).containsEntry("qos2-twice judged", 1L + BACKLOG + 4 * PUBLISHERS);
+        assertThat(outcome.counts()).containsKey("mqtt_deliver_from_memory");
     }
 }
