@@ -29,7 +29,7 @@ final class ChangeBatchTest {
         batch.add(sent(1, 1));
         batch.add(sent(2, 2));
         batch.add(new Completed(1));
-        assertThat(batch.changes()).containsExactly(sent(2, 2));
+        assertThat(batch.changes(true)).containsExactly(sent(2, 2));
     }
 
     @Test
@@ -38,7 +38,7 @@ final class ChangeBatchTest {
         batch.add(new Completed(1));
         batch.add(sent(1, 2));
         batch.add(new Completed(1));
-        assertThat(batch.changes()).containsExactly(new Completed(1));
+        assertThat(batch.changes(true)).containsExactly(new Completed(1));
     }
 
     /** Writes fail at random, and the store may have the changes nevertheless. */
@@ -60,7 +60,7 @@ final class ChangeBatchTest {
                 }
                 if (random.nextInt(5) == 0) {
                     ChangeBatch current = next;
-                    List<SessionChange> written = current.changes();
+                    List<SessionChange> written = current.changes(true);
                     next = new ChangeBatch();
                     boolean isStored = random.nextBoolean();
                     boolean isAnswered = isStored && random.nextBoolean();
@@ -75,7 +75,7 @@ final class ChangeBatchTest {
                     }
                 }
             }
-            store = store.after(next.changes());
+            store = store.after(next.changes(true));
             assertThat(store.inflight()).as("run %d", run).containsExactlyInAnyOrderElementsOf(inflight.values());
         }
     }

@@ -22,6 +22,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
+import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -309,7 +310,9 @@ public final class MetaMember implements AutoCloseable {
                 .setType(RaftClientRequest.writeRequestType())
                 .build();
         try {
-            return server.submitClientRequestAsync(request).thenApply(reply -> MetaCodec.REPLY.decode(content(reply)));
+            // The server itself would wait here for another thread to make the same call.
+            RaftClientAsynchronousProtocol target = division() instanceof RaftClientAsynchronousProtocol own ? own : server;
+            return target.submitClientRequestAsync(request).thenApply(reply -> MetaCodec.REPLY.decode(content(reply)));
         } catch (IOException | RuntimeException e) { // the server is closed or closing
             return CompletableFuture.failedStage(new GatewayException(Category.RETRY, "not submitted: " + e, e));
         }

@@ -49,8 +49,9 @@ public final class RaftSetup {
         // elected since
         RaftServerConfigKeys.Read.setLeaderLeaseEnabled(properties, true);
         RaftServerConfigKeys.Read.setLeaderLeaseTimeoutRatio(properties, 0.7);
-        // the state detects repeated entries itself, so the library need not remember them for long
-        RaftServerConfigKeys.RetryCache.setExpiryTime(properties, millis(10_000));
+        // the state detects repeated entries itself, so the library need not remember them for long; a single
+        // member gets no request twice, and the collector would copy what it remembers
+        RaftServerConfigKeys.RetryCache.setExpiryTime(properties, millis(settings.isAlone() ? 100 : 10_000));
         // a new member does not answer while it installs a large snapshot
         RaftServerConfigKeys.setStagingTimeout(properties, millis(30_000));
         // otherwise the library would stop a member after a long suspension of the process

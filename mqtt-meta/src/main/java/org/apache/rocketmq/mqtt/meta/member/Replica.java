@@ -13,6 +13,7 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Command;
+import org.apache.rocketmq.mqtt.meta.command.Entry;
 import org.apache.rocketmq.mqtt.meta.command.MetaCodec;
 import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.state.MetaState;
@@ -101,18 +102,19 @@ public final class Replica implements AutoCloseable {
      */
     public byte[] stamped(ByteBuffer entry) {
         byte[] stamped = MetaCodec.stamped(entry, clockMillis());
-        return with(with(stamped, newRestore()), newClockLag()); // the last one takes effect first
-    }
-
-    private static byte[] with(byte[] entry, Optional<Command> last) {
-        return last.map(added ->
-                        MetaCodec.ENTRY.encode(MetaCodec.ENTRY.decode(entry).with(added)))
-                .orElse(entry);
+        Optional<Command> restore = newRestore();
+        Optional<Command> lag = newClockLag();
+        if (restore.isEmpty() && lag.isEmpty()) {
+            return stamped;
+        }
+        Entry decoded = MetaCodec.ENTRY.decode(stamped);
+        Entry restored = restore.map(decoded::with).orElse(decoded);
+        return MetaCodec.ENTRY.encode(lag.map(restored::with).orElse(restored)); // the last one takes effect first
     }
 
     private Optional<Command> newRestore() {
         long term = owner.backupTerm();
-        return term > 0 && term > state().backupTerm() ? Optional.of(new Command.Restored(term)) : Optional.empty();
+        return term > state().backupTerm() ? Optional.of(new Command.Restored(term)) : Optional.empty();
     }
 
     /** The stored lag is rather too high, so that a correct time of a gateway does not seem to be in the future. */

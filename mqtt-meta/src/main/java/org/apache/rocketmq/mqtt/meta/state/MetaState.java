@@ -127,14 +127,13 @@ public final class MetaState implements AutoCloseable {
 
     /** See {@link Command.SetClockLag}. Empty while members of an earlier release may run, which do not know it. */
     public OptionalLong clockLag() {
-        return head.uses(Feature.FLEETS)
-                ? OptionalLong.of(whileOpen(() -> StateTransaction.clockLag(store)))
-                : OptionalLong.empty();
+        StateHeader now = head;
+        return now.uses(Feature.FLEETS) ? OptionalLong.of(now.clockLag) : OptionalLong.empty();
     }
 
     /** See {@link Command.Restored}; 0 if the state does not continue from a backup. */
     public long backupTerm() {
-        return whileOpen(() -> StateTransaction.backupTerm(store));
+        return head.backupTerm;
     }
 
     public boolean hasRetained() {

@@ -26,6 +26,11 @@ final class StateHeader {
     /** The number of due wills of which each node must be told, if it is not 0. Not written, but counted at the start. */
     final Map<String, Integer> willsToTell = new HashMap<>();
 
+    // These have rows of their own: see StateTransaction.
+    long clockLag;
+    long backupTerm;
+    long backupEpoch;
+
     long term;
     long index = -1;
     long epoch;
@@ -90,6 +95,9 @@ final class StateHeader {
         copy.featuresInUse = featuresInUse;
         copy.ending.putAll(ending);
         copy.willsToTell.putAll(willsToTell);
+        copy.clockLag = clockLag;
+        copy.backupTerm = backupTerm;
+        copy.backupEpoch = backupEpoch;
         copy.term = term;
         copy.index = index;
         copy.epoch = epoch;

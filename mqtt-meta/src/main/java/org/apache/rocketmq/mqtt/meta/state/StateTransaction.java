@@ -53,6 +53,9 @@ final class StateTransaction implements AutoCloseable {
     static StateHeader head(TableStore store) {
         byte[] row = store.get(Table.HEAD, HEAD_KEY);
         StateHeader head = row == null ? new StateHeader() : StateHeader.read(row);
+        head.clockLag = number(store, LAG_KEY);
+        head.backupTerm = number(store, BACKUP_TERM_KEY);
+        head.backupEpoch = number(store, BACKUP_EPOCH_KEY);
         try (RangeScan scan = store.scan(Table.DUE_OF, null)) {
             for (scan.seek(Table.NONE); scan.isValid(); scan.next()) {
                 String node = Keys.nodeToTell(scan.key());
@@ -64,32 +67,26 @@ final class StateTransaction implements AutoCloseable {
         return head;
     }
 
-    static long clockLag(TableStore store) {
-        return number(store, LAG_KEY);
-    }
-
-    /** The term of the last backup that was restored; 0 if there was none. */
-    static long backupTerm(TableStore store) {
-        return number(store, BACKUP_TERM_KEY);
-    }
-
     private static long number(TableStore store, byte[] key) {
         byte[] row = store.get(Table.HEAD, key);
         return row == null ? 0 : Codec.I64.decode(row);
     }
 
     void setClockLag(long millis) {
+        head.clockLag = millis;
         put(Table.HEAD, LAG_KEY, Codec.I64.encode(millis));
     }
 
     /** About what the leader's system clock shows, for comparisons with the times of gateways and brokers. */
     long systemMillis() {
-        return nowMillis + clockLag(store);
+        return nowMillis + head.clockLag;
     }
 
     /** Skips the epochs that were used after the backup: brokers have messages and wills with keys made of them. */
     void restored(long backupTerm) {
-        if (backupTerm > backupTerm(store)) {
+        if (backupTerm > head.backupTerm) {
+            head.backupTerm = backupTerm;
+            head.backupEpoch = head.epoch;
             put(Table.HEAD, BACKUP_TERM_KEY, Codec.I64.encode(backupTerm));
             put(Table.HEAD, BACKUP_EPOCH_KEY, Codec.I64.encode(head.epoch));
             head.epoch = Math.max(head.epoch, systemMillis() * EPOCHS_PER_MILLISECOND);
@@ -98,7 +95,7 @@ final class StateTransaction implements AutoCloseable {
 
     /** Whether a claim is from a restored backup, which lacks what its client did afterwards. */
     boolean isFromBackup(long epoch) {
-        return epoch <= number(store, BACKUP_EPOCH_KEY);
+        return epoch <= head.backupEpoch;
     }
 
     void clusterStateChanged() {
