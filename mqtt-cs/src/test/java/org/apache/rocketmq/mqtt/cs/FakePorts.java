@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs;
 
-import org.apache.rocketmq.mqtt.common.internal.PublishStore;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -12,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -24,6 +23,7 @@ import org.apache.rocketmq.mqtt.common.internal.DrainedWills;
 import org.apache.rocketmq.mqtt.common.internal.FencedWills;
 import org.apache.rocketmq.mqtt.common.internal.LoginAttempt;
 import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
+import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 import org.apache.rocketmq.mqtt.common.internal.QueuingAuthenticator;
 import org.apache.rocketmq.mqtt.common.internal.SessionParking;
 import org.apache.rocketmq.mqtt.common.internal.UntriedWills;
@@ -375,7 +375,8 @@ public final class FakePorts {
             lookedFor.addAndGet(again ? 1 : 0);
             return appends.pass(() -> store.appendOnce(message, key, again, wanted))
                     .thenCompose(stored -> appendAnswers.pass(() -> {
-                        PublishHistory history = wanted instanceof PublishStore.Attempt attempt ? attempt.history() : null;
+                        PublishHistory history =
+                                wanted instanceof PublishStore.Attempt attempt ? attempt.history() : null;
                         qos2FromMemory.add(history != null && history.stored(message, "broker-0"));
                         return CompletableFuture.completedStage(null);
                     }));

@@ -54,7 +54,8 @@ public final class PublishHistory {
                 }
             };
         }
-        return broker.equals(brokers.put(message.topic(), broker)) && (message.qos() != Qos.EXACTLY_ONCE || allowsQos2.getAsBoolean());
+        return broker.equals(brokers.put(message.topic(), broker))
+                && (message.qos() != Qos.EXACTLY_ONCE || allowsQos2.getAsBoolean());
     }
 
     /**

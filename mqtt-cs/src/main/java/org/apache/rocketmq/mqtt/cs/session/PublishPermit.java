@@ -6,8 +6,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 import org.apache.rocketmq.mqtt.common.port.PublishHistory;
-import org.jspecify.annotations.Nullable;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The right of one connection to store messages, and the owner of those that are unfinished at its end. It ends with the
@@ -42,7 +42,12 @@ final class PublishPermit {
         private final @Nullable PublishHistory history;
         private boolean begun;
 
-        private StoreAttempt(String key, boolean mayBeStored, long receivedAt, BooleanSupplier hasJustLeft, @Nullable PublishHistory history) {
+        private StoreAttempt(
+                String key,
+                boolean mayBeStored,
+                long receivedAt,
+                BooleanSupplier hasJustLeft,
+                @Nullable PublishHistory history) {
             this.history = history;
             this.hasJustLeft = hasJustLeft;
             this.key = key;
@@ -104,7 +109,12 @@ final class PublishPermit {
         return attempt(key, mayBeStored, receivedAt, () -> false, null);
     }
 
-    StoreAttempt attempt(String key, boolean mayBeStored, long receivedAt, BooleanSupplier hasJustLeft, @Nullable PublishHistory history) {
+    StoreAttempt attempt(
+            String key,
+            boolean mayBeStored,
+            long receivedAt,
+            BooleanSupplier hasJustLeft,
+            @Nullable PublishHistory history) {
         return new StoreAttempt(key, mayBeStored, receivedAt, hasJustLeft, history);
     }
 

@@ -311,7 +311,8 @@ public final class MetaMember implements AutoCloseable {
                 .build();
         try {
             // The server itself would wait here for another thread to make the same call.
-            RaftClientAsynchronousProtocol target = division() instanceof RaftClientAsynchronousProtocol own ? own : server;
+            RaftClientAsynchronousProtocol target =
+                    division() instanceof RaftClientAsynchronousProtocol own ? own : server;
             return target.submitClientRequestAsync(request).thenApply(reply -> MetaCodec.REPLY.decode(content(reply)));
         } catch (IOException | RuntimeException e) { // the server is closed or closing
             return CompletableFuture.failedStage(new GatewayException(Category.RETRY, "not submitted: " + e, e));

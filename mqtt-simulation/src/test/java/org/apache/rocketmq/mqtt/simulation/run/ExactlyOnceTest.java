@@ -3,8 +3,6 @@ package org.apache.rocketmq.mqtt.simulation.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.apache.rocketmq.mqtt.simulation.faults.NetworkFault;
-import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,8 +12,10 @@ import org.apache.rocketmq.mqtt.simulation.clients.ClientStep;
 import org.apache.rocketmq.mqtt.simulation.clients.Content;
 import org.apache.rocketmq.mqtt.simulation.cluster.Variant;
 import org.apache.rocketmq.mqtt.simulation.faults.MemberFault;
+import org.apache.rocketmq.mqtt.simulation.faults.NetworkFault;
 import org.apache.rocketmq.mqtt.simulation.faults.ServerFault;
 import org.apache.rocketmq.mqtt.simulation.faults.Target;
+import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.Profile;
 import org.apache.rocketmq.mqtt.simulation.kernel.Plan;
 import org.apache.rocketmq.mqtt.simulation.kernel.Step;
@@ -58,12 +58,21 @@ final class ExactlyOnceTest {
                 Variant.plain(),
                 List.of(
                         new ClientStep(Plans.BEGIN, new Action.Subscribe(reader, "a/x", 2, List.of())),
-                        new ClientStep(FAULT_AT.minusSeconds(3), publish),new ClientStep(FAULT_AT.minusSeconds(2), publish),
+                        new ClientStep(FAULT_AT.minusSeconds(3), publish),
+                        new ClientStep(FAULT_AT.minusSeconds(2), publish),
                         new ClientStep(FAULT_AT.minusSeconds(1), publish),
-                        new NetworkFault(FAULT_AT, first, List.of(Target.master(0)), NetworkFault.How.LATE_REQUESTS, late),
-                        new NetworkFault(FAULT_AT, Target.gateway(1), List.of(first), NetworkFault.How.PARTITION, late), new NetworkFault(FAULT_AT.plusMillis(1), Target.gateway(1), List.of(first), NetworkFault.How.RESET, Duration.ofMillis(1)),
+                        new NetworkFault(
+                                FAULT_AT, first, List.of(Target.master(0)), NetworkFault.How.LATE_REQUESTS, late),
+                        new NetworkFault(FAULT_AT, Target.gateway(1), List.of(first), NetworkFault.How.PARTITION, late),
+                        new NetworkFault(
+                                FAULT_AT.plusMillis(1),
+                                Target.gateway(1),
+                                List.of(first),
+                                NetworkFault.How.RESET,
+                                Duration.ofMillis(1)),
                         new ClientStep(FAULT_AT.plusMillis(10), publish),
-                        new ClientStep(FAULT_AT.plusMillis(50), new Action.Leave(writer, Connection.End.CLOSED, 0, 1)))));
+                        new ClientStep(
+                                FAULT_AT.plusMillis(50), new Action.Leave(writer, Connection.End.CLOSED, 0, 1)))));
 
         assertThat(outcome.findings()).isEmpty();
         assertThat(outcome.counts().keySet()).noneMatch(key -> key.startsWith("qos2-twice excused"));
