@@ -66,9 +66,6 @@ final class MetaClient implements AutoCloseable {
     /** The time after which a command fails with an unknown result. */
     static final Duration PATIENCE = Duration.ofSeconds(10);
 
-    /** See {@link #pausesAfter}. About as long as an entry takes. */
-    private static final long PAUSE_MILLIS = 1;
-
     private static final long EXPIRY_CHECK_MILLIS = 500;
     private static final long RETRY_MILLIS = 100;
     private static final long WARN_MILLIS = 10_000;
@@ -93,9 +90,6 @@ final class MetaClient implements AutoCloseable {
     private long queuedMessageBytes;
     private boolean isSending;
     private boolean closed;
-
-    /** The sequence number of the last entry during a pause; otherwise 0. */
-    private long pausedAfter;
 
     // used by the thread mqtt-meta-client only
     private List<PendingCommand> batch = List.of();
@@ -161,8 +155,7 @@ final class MetaClient implements AutoCloseable {
             // the caller holds the payload, and a waiting copy would double its memory
             return send(command.getClass(), () -> MetaCodec.COMMAND.encode(command), encoded.length);
         }
-        boolean mayWait = command instanceof Command.WriteProgress progress && !progress.holdsUpMessage();
-        return send(command.getClass(), () -> encoded, encoded.length, mayWait);
+        return send(command.getClass(), () -> encoded, encoded.length);
     }
 
     /**
@@ -172,13 +165,7 @@ final class MetaClient implements AutoCloseable {
      * @param command returns the encoded command, of at most {@value #COMMAND_BYTES} bytes
      */
     CompletionStage<Outcome> send(Class<? extends Command> kind, Supplier<byte[]> command, int weight) {
-        return send(kind, command, weight, false);
-    }
-
-    private CompletionStage<Outcome> send(
-            Class<? extends Command> kind, Supplier<byte[]> command, int weight, boolean mayWait) {
-        PendingCommand pending =
-                new PendingCommand(kind, command, weight, mayWait, host.nanos(), new CompletableFuture<>());
+        PendingCommand pending = new PendingCommand(kind, command, weight, host.nanos(), new CompletableFuture<>());
         count(kind);
         boolean begins;
         synchronized (queue) {
@@ -201,7 +188,7 @@ final class MetaClient implements AutoCloseable {
                 queue.addLast(pending);
             }
             addQueued(pending, weight);
-            begins = !isSending || (!mayWait && endPause(pausedAfter));
+            begins = !isSending;
             isSending = true;
         }
         if (begins) {
@@ -294,9 +281,7 @@ final class MetaClient implements AutoCloseable {
             return;
         }
         List<PendingCommand> answered = batch;
-        if (!pausesAfter(answered)) {
-            next();
-        }
+        next();
         if (reply.results().size() != answered.size()) {
             LOG.error("{} results for {} commands", reply.results().size(), answered.size());
             fail(answered, "the metadata did not answer every command");
@@ -307,40 +292,6 @@ final class MetaClient implements AutoCloseable {
             PendingCommand pending = answered.get(i);
             latency.recordNanos(now - pending.atNanos());
             pending.outcome().complete(new Outcome(reply.results().get(i), reply.revision()));
-        }
-    }
-
-    /**
-     * Each message of QoS 2 is followed by the writes for a PUBREL and a PUBCOMP. A pause lets them share an entry, and
-     * keeps the log free for the next message. Any other command ends the pause.
-     */
-    private boolean pausesAfter(List<PendingCommand> answered) {
-        if (answered.stream().noneMatch(each -> each.kind() == Command.WriteProgress.class && !each.mayWait())) {
-            return false;
-        }
-        long last = sequence;
-        synchronized (queue) {
-            if (!queue.stream().allMatch(PendingCommand::mayWait)) {
-                return false;
-            }
-            pausedAfter = last;
-        }
-        scheduler.after(PAUSE_MILLIS, () -> {
-            if (endPause(last)) {
-                onThread(this::next);
-            }
-        });
-        return true;
-    }
-
-    /** Returns whether the pause behind an entry was still running. Then the caller must begin the next entry. */
-    private boolean endPause(long entry) {
-        synchronized (queue) {
-            if (pausedAfter == 0 || pausedAfter != entry) {
-                return false;
-            }
-            pausedAfter = 0;
-            return true;
         }
     }
 
@@ -404,14 +355,12 @@ final class MetaClient implements AutoCloseable {
      *
      * @param command the encoded command; called once, for the log entry
      * @param weight size in bytes, which may be estimated
-     * @param mayWait whether it waits for the end of a {@linkplain #pausesAfter pause}
      * @param atNanos when the command was queued
      */
     private record PendingCommand(
             Class<? extends Command> kind,
             Supplier<byte[]> command,
             int weight,
-            boolean mayWait,
             long atNanos,
             CompletableFuture<Outcome> outcome) {
 

@@ -7,7 +7,6 @@ import java.util.Set;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.OwnedSessions;
 import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
-import org.apache.rocketmq.mqtt.common.internal.ReservedKeys;
 import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
@@ -83,20 +82,6 @@ public sealed interface Command {
                     throw new IllegalArgumentException("changes of " + write.claim() + " (expected: only progress)");
                 }
             }
-        }
-
-        /** Whether a message may wait for this command, to be stored or sent. Otherwise only PUBREL and PUBCOMP do. */
-        public boolean holdsUpMessage() {
-            for (WriteSession write : writes) {
-                for (SessionChange change : write.changes()) {
-                    if (change instanceof SessionChange.Sent
-                            || (change instanceof SessionChange.Received received
-                                    && !ReservedKeys.isReserved(received.key()))) {
-                        return true;
-                    }
-                }
-            }
-            return false;
         }
 
         /** Whether the changes affect neither routes nor other sessions, and contain no message. */
