@@ -89,7 +89,8 @@ public final class MessageWindow {
     /**
      * The messages that a reader of the whole window may take next, although their queue offsets are not known yet: see
      * {@link UnreadMessages}. In this inner window, the offset of a message is its number. A reader that has taken a
-     * message meets it again behind {@link #end}, at the same commit log offset.
+     * message meets it again behind {@link #end}, at the same commit log offset. A message that is not {@linkplain
+     * StoredMessage#isDeliverable deliverable} has left the memory, and must be read.
      */
     public MessageWindow early() {
         return early == null ? NO_MESSAGES : early;

@@ -35,6 +35,9 @@ public final class UnreadMessages {
 
     private final InstantSource clock;
     private long heldWeight;
+    /** Of the early messages that have only their position left. */
+    private long releasedWeight;
+
     private long readTo = -1;
 
     public UnreadMessages() {
@@ -89,6 +92,10 @@ public final class UnreadMessages {
         /** Where the broker has stored the entry of the queue. */
         long start() {
             return entry.commitLogOffset() - Math.max(0, part.number());
+        }
+
+        boolean isReleased() {
+            return !entry.firstMessage().isDeliverable();
         }
     }
 
@@ -147,8 +154,26 @@ public final class UnreadMessages {
 
     private void dropReadEntries() {
         while (shown.size() > early.size()) {
-            shown.removeFirst();
+            Shown read = shown.removeFirst();
+            releasedWeight -= read.isReleased() ? read.entry.weight() : 0;
         }
+    }
+
+    /** Keeps only the positions of the {@link #early} messages up to a commit log offset. */
+    public void release(long position) {
+        List<StoredMessage> entries = new ArrayList<>(shown.size());
+        for (int left = shown.size(); left > 0; left--) {
+            Shown each = shown.removeFirst();
+            StoredMessage entry = each.entry;
+            if (entry.commitLogOffset() <= position && !each.isReleased()) {
+                entry = StoredMessage.undeliverable(entry.offset(), entry.commitLogOffset(), entry.storedAtMillis());
+                each = new Shown(entry, each.part);
+                releasedWeight += entry.weight();
+            }
+            shown.addLast(each);
+            entries.add(entry);
+        }
+        early = MessageWindow.emptyAt(early.first()).append(entries, MOST, Long.MAX_VALUE);
     }
 
     private void hold(Announced announced) {
@@ -188,6 +213,7 @@ public final class UnreadMessages {
         held.clear();
         streams = new long[0];
         heldWeight = 0;
+        releasedWeight = 0;
     }
 
     /** The available messages, numbered without gaps. Those read meanwhile may still be among them. */
@@ -200,7 +226,9 @@ public final class UnreadMessages {
         Map<Long, Message> contents = new HashMap<>();
         for (long number = early.first(); number < early.end(); number++) {
             StoredMessage each = early.get(number).firstMessage();
-            contents.put(each.commitLogOffset(), each.message());
+            if (each.isDeliverable()) {
+                contents.put(each.commitLogOffset(), each.message());
+            }
         }
         for (Announced each : held) {
             if (each.content() != null) {
@@ -253,6 +281,6 @@ public final class UnreadMessages {
     }
 
     public long weight() {
-        return early.weight() + heldWeight;
+        return early.weight() - releasedWeight + heldWeight;
     }
 }

@@ -9,6 +9,7 @@ import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.Skipped;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.Unwanted;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One light queue on one broker, read once for all subscribers of this node. Safe for any thread; no method blocks.
@@ -43,6 +44,14 @@ public interface SharedQueue {
         return false;
     }
 
+    /** The entries that the {@link #window} has left out last, although subscribers were at its end; null if none. */
+    default @Nullable Passed passed() {
+        return null;
+    }
+
+    /** A subscriber needs the {@linkplain MessageWindow#early early} message at a commit log offset in the window. */
+    default void read(long position) {}
+
     /** The latest messages. */
     MessageWindow window();
 
@@ -62,6 +71,15 @@ public interface SharedQueue {
 
     /** A subscriber drops the messages that it reads. The window should leave out a backlog, so that it can {@link #skip}. */
     default void expectSkips() {}
+
+    /**
+     * Entries whose messages were all {@linkplain MessageWindow#early early} ones. A subscriber that has taken these
+     * continues behind them; any other has to {@link #fetch}.
+     *
+     * @param positions commit log offsets of the messages
+     * @param lastPosition no later message is before {@code to}, and no earlier one behind it
+     */
+    record Passed(long generation, long from, long to, List<Long> positions, long lastPosition) {}
 
     /**
      * Consecutive messages of a queue.

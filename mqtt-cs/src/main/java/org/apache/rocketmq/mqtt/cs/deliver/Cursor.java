@@ -7,12 +7,14 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.model.MessageWindow;
 import org.apache.rocketmq.mqtt.common.model.Skipped;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.Unwanted;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue;
+import org.apache.rocketmq.mqtt.common.port.SharedQueue.Passed;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue.Slice;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,6 +57,10 @@ final class Cursor {
     private long seenNext = -1;
     /** Whether the next message was not read from the broker yet, so that its queue offset is not known. */
     private boolean isEarly;
+    /** The log position of the next message if it is early and has left the memory; otherwise {@link #NONE}. */
+    private long released = NONE;
+    /** The early message that the queue was last asked to read. */
+    private long expected = -1;
     /** Whether the entry of the next message has further ones. */
     private boolean hasFurtherParts;
 
@@ -131,7 +137,20 @@ final class Cursor {
                             .filter(part -> part.commitLogOffset() >= lowestPosition())
                             .count();
         }
-        return known == 0 ? entries : messages * entries / known;
+        return (known == 0 ? entries : messages * entries / known) + untakenIn(window.early());
+    }
+
+    /** With buckets, messages stay early for long. */
+    private long untakenIn(MessageWindow messages) {
+        return !queue.mayHaveEntriesOfOthers()
+                ? 0
+                : LongStream.range(messages.first(), messages.end())
+                        .filter(number -> !hasTaken(messages.get(number).commitLogOffset()))
+                        .count();
+    }
+
+    private boolean hasTaken(long position) {
+        return position < lowestPosition() || sentAhead.contains(position);
     }
 
     /** No message that the cursor has yet to return is before this log position; {@link #NONE} if it knows of none. */
@@ -144,11 +163,15 @@ final class Cursor {
         if (state != State.LOCATED || behind) {
             return Math.max(lowestPosition(), seenNext);
         }
-        return Math.min(Math.max(unread, lowestPosition()), next == null ? NONE : next.commitLogOffset());
+        return Math.min(Math.max(unread, lowestPosition()), next == null ? released : next.commitLogOffset());
     }
 
-    /** The log position behind the latest message that is known from the broker's index. */
+    /** The log position behind the latest message that is known from the broker's index. The next one follows soon. */
     long indexedEnd() {
+        StoredMessage next = queue.mayHaveEntriesOfOthers() ? peek() : null;
+        if (next != null && isEarly) {
+            expect(next);
+        }
         MessageWindow window = queue.window();
         return 1 + (window.size() == 0 ? seenNext : window.get(window.end() - 1).commitLogOffset());
     }
@@ -176,6 +199,7 @@ final class Cursor {
     @Nullable
     StoredMessage peek() {
         isEarly = false;
+        released = NONE;
         if (state == State.UNLOCATED) {
             locate();
         }
@@ -185,10 +209,13 @@ final class Cursor {
                 restart();
                 continue;
             }
+            if (offset < window.first()) {
+                passIfTaken(queue.passed(), window);
+            }
             StoredMessage entry = entryIn(window);
             if (entry == null) {
                 isEarly = !behind;
-                return behind ? null : early.first(window.early(), lowestPosition(), sentAhead);
+                return behind ? null : firstEarly(window);
             }
             StoredMessage next = messageOf(entry);
             if (next == null) {
@@ -205,6 +232,37 @@ final class Cursor {
             }
         }
         return null;
+    }
+
+    private void passIfTaken(@Nullable Passed passed, MessageWindow window) {
+        if (passed != null
+                && passed.generation() == generation
+                && passed.from() == offset
+                && passed.to() <= window.end()
+                && passed.positions().stream().allMatch(this::hasTaken)) {
+            offset = passed.to() - 1;
+            pass(passed.lastPosition(), false);
+            if (sentUpTo > startPosition) {
+                listener.onMoved();
+            }
+        }
+    }
+
+    private @Nullable StoredMessage firstEarly(MessageWindow window) {
+        StoredMessage first = early.first(window.early(), lowestPosition(), sentAhead);
+        if (first == null || first.isDeliverable()) {
+            return first;
+        }
+        released = first.commitLogOffset();
+        expect(first);
+        return null;
+    }
+
+    private void expect(StoredMessage message) {
+        if (expected != message.commitLogOffset()) {
+            expected = message.commitLogOffset();
+            queue.read(expected);
+        }
     }
 
     /** Whether the last {@link #peek} returned a message that was not read from the broker yet. */

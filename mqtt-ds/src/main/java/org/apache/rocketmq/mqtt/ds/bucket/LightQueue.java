@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.apache.rocketmq.common.MixAll;
@@ -21,6 +22,7 @@ import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.ReadSource;
 import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch;
 import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch.Found;
+import org.apache.rocketmq.mqtt.ds.bucket.Splits.Split;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * buckets begins. Thread-safe.
  */
 public final class LightQueue {
+
+    private static final int SEARCHED_IN_INDEX = 128;
 
     private final BrokerCalls calls;
     private final BucketUse buckets;
@@ -127,6 +131,31 @@ public final class LightQueue {
                 merged -> endAtMaster(own).thenCombine(endAtMaster(bucket()), Long::sum));
     }
 
+    /** Begins to collect the feed's entries from an offset on. */
+    public UnconfirmedEntries unconfirmedFrom(long offset) {
+        View known = view;
+        Split split = known != null && known.source.equals(broker().readSource()) ? known.merged.splitAt(offset) : null;
+        // Most queues that were not pulled yet do not exist. For the others, the confirmation fails.
+        return new UnconfirmedEntries(this, split == null ? new Split(0, offset) : split);
+    }
+
+    /** Whether the ends of the two parts pass their tests. A part without a test is not asked. */
+    CompletionStage<Boolean> confirm(Split split, @Nullable LongPredicate ofOwn, @Nullable LongPredicate ofBucket) {
+        return askBoth(merged -> test(own, ofOwn).thenCombine(test(bucket(), ofBucket), (inOwn, inBucket) -> {
+            if (inOwn && inBucket) {
+                merged.remember(split);
+            }
+            return inOwn && inBucket;
+        }));
+    }
+
+    /** A slave may lack entries that the master has shown in the feed. */
+    private CompletionStage<Boolean> test(QueueAddress part, @Nullable LongPredicate ofEnd) {
+        return ofEnd == null || broker().readSource().serverId() != MixAll.MASTER_ID
+                ? CompletableFuture.completedStage(ofEnd == null)
+                : calls.endAtMaster(part).thenApply(ofEnd::test);
+    }
+
     private CompletionStage<Long> endAtMaster(QueueAddress queue) {
         return calls.maxOffsetIfExists(queue).thenApply(end -> end.orElse(0L));
     }
@@ -198,7 +227,26 @@ public final class LightQueue {
 
         @Override
         public CompletionStage<Found> locate(long position) {
-            return end().thenCompose(new QueueOffsetSearch(calls, queue, position)::runBefore);
+            QueueOffsetSearch search = new QueueOffsetSearch(calls, queue, position);
+            return end().thenCompose(end -> bound(position, end)
+                    .thenCompose(search::runBefore)
+                    .thenApply(found -> new Found(found.offset(), end, found.from())));
+        }
+
+        /**
+         * The lowest known offset from which on no entry is before a log position. A session is usually some dozen entries
+         * behind the end, and one look at the index saves ten pulls.
+         */
+        private CompletionStage<Long> bound(long position, long end) {
+            if (end <= 2) {
+                return CompletableFuture.completedStage(end);
+            }
+            long first = Math.max(0, end - SEARCHED_IN_INDEX);
+            return calls.logPositions(queue, first, SEARCHED_IN_INDEX).thenApply(index -> {
+                long before =
+                        index.positions().stream().filter(at -> at < position).count();
+                return before < index.positions().size() ? Math.min(end, first + before) : end;
+            });
         }
 
         @Override

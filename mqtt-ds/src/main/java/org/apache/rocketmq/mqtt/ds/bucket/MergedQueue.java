@@ -132,6 +132,18 @@ final class MergedQueue implements OffsetQueue {
         splits.reached(end, 0);
     }
 
+    /** Null unless the offset was read or {@linkplain #remember remembered} recently. */
+    @Nullable
+    Split splitAt(long offset) {
+        return splits.find(offset);
+    }
+
+    /** The parts were found to divide an offset like this, without a pull. */
+    void remember(Split split) {
+        splits.reached(split.own(), split.bucket());
+        splits.add(split, new BitSet(0), 0);
+    }
+
     @Override
     public CompletionStage<PullResponse> pull(long offset, int max) {
         Split known = splits.find(offset);

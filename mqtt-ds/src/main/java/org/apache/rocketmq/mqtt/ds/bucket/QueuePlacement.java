@@ -50,6 +50,7 @@ public final class QueuePlacement {
     private final LongSupplier nanoClock;
     private final Meters.Counter entries;
     private final BusyQueues busy = new BusyQueues();
+    private final BucketFeeds bucketFeeds = new BucketFeeds();
 
     /** None at first: a broker whose room is scarce from the start may have used its reserve. */
     private final AtomicLong entriesBeforeWait = new AtomicLong();
@@ -149,6 +150,18 @@ public final class QueuePlacement {
         for (String indexed : now == LightQueueRoom.AMPLE ? queues : useBuckets(broker, queues, now, properties)) {
             onUse.accept(indexed);
         }
+    }
+
+    /** The feeds that a {@linkplain #place placed} message names: those that it needs, and the {@link BucketFeeds}. */
+    public Set<String> feedsOf(Broker broker, Map<String, String> properties, Set<String> needed) {
+        String named = properties.get(MessageProperties.DISPATCH_LIST);
+        if (named == null || !properties.containsKey(MessageProperties.IN_BUCKETS) || broker.hasReachedQuota()) {
+            return needed;
+        }
+        List<String> used = Stream.of(named.split(",", -1))
+                .filter(name -> name.startsWith(LmqNames.BUCKET))
+                .toList();
+        return bucketFeeds.of(used, needed, nanoClock.getAsLong());
     }
 
     private void countBeforeBuckets(int added) {

@@ -76,10 +76,25 @@ public final class LateCopies {
                 .thenApply(read -> {
                     Set<Long> copies = new HashSet<>();
                     entries.forEach(entry -> range.add(queue, entry, copies));
-                    range.trim();
+                    range.trim(MOST_MESSAGES);
                     ranges.put(end, range);
                     return copies;
                 });
+    }
+
+    /**
+     * A reader has passed entries without reading them. The keys before them stay known.
+     *
+     * @param position log position behind the messages among these entries
+     */
+    public void pass(LightQueue queue, long from, long to, long position) {
+        Range range = ranges.isEmpty() ? null : ranges.remove(End.at(queue, from));
+        if (range != null) {
+            range.firstOffset = to;
+            range.firstPosition = position;
+            range.trim(MOST_MESSAGES / 2); // a full range would not be extended back
+            ranges.put(End.at(queue, to), range);
+        }
     }
 
     /** Extends a range back to a log position, but not below an offset. In a quiet queue, one entry is enough. */
@@ -185,8 +200,8 @@ public final class LateCopies {
             keys = before.keys;
         }
 
-        void trim() {
-            for (Iterator<String> oldest = keys.keySet().iterator(); keys.size() > MOST_MESSAGES; oldest.remove()) {
+        void trim(int most) {
+            for (Iterator<String> oldest = keys.keySet().iterator(); keys.size() > most; oldest.remove()) {
                 oldest.next();
             }
         }

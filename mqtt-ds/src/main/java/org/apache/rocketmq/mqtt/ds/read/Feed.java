@@ -41,8 +41,8 @@ final class Feed {
     private static final int MOST_PER_PULL = 256;
     /** Otherwise the round trip to the broker would limit all messages of the gateway. */
     private static final int MOST_PULLS = 8;
-    /** A default broker returns 32 entries for a pull, so a longer pause saves little at 1,000 messages a second. */
-    private static final long PAUSE_MILLIS = 25;
+    /** A default broker returns 32 entries for a pull, so a longer pause saves little at 500 messages a second. */
+    private static final long PAUSE_MILLIS = 50;
     /** A broker can forget a held pull, or miss the message that it indexes while it begins to hold one. */
     private static final long OVERDUE_MILLIS = 100;
     /** Readers pull for themselves if the feed shows nothing for so long. */
@@ -276,12 +276,12 @@ final class Feed {
             step(true);
         } else if (!entries.isEmpty()) {
             onEntries(response);
-            if (offset < response.max()) {
+            if (response.max() - offset >= entries.size()) {
                 pass(lastEntry);
                 pullAhead(response.max(), entries.size());
                 step(false);
             } else {
-                onEnd(indexed);
+                onEnd(offset < response.max() ? -1 : indexed); // the rest would not fill a pull, so it waits for more
             }
         } else if (response.outcome() == PullResponse.Outcome.NOTHING_NEW) {
             onEnd(indexed);

@@ -15,6 +15,9 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.apache.rocketmq.mqtt.ds.bucket.BucketUse;
+import org.apache.rocketmq.mqtt.ds.bucket.FedBuckets;
+import org.apache.rocketmq.mqtt.ds.bucket.FedBuckets.Sighting;
 import org.apache.rocketmq.mqtt.ds.fetch.OffsetFillers;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
@@ -30,11 +33,14 @@ final class Feeds implements Feed.Listener {
     private final Cluster cluster;
     private final QueueName name;
     private final Readers readers;
+    private final BucketUse buckets;
     private final OffsetFillers fillers;
     private final QueueReaderContext context;
     private final Map<Broker, Feed> feeds = new ConcurrentHashMap<>();
     /** The end of each log when this process first saw it. Earlier entries were for a former one. */
     private final Map<Broker, Long> starts = new ConcurrentHashMap<>();
+
+    private final Map<Broker, FedBuckets> fedBuckets = new ConcurrentHashMap<>();
 
     private volatile Consumer<Payload> onNotices = notices -> {};
     private volatile Runnable onGap = () -> {};
@@ -49,10 +55,17 @@ final class Feeds implements Feed.Listener {
         void check(QueueName queue, Broker broker);
     }
 
-    Feeds(Cluster cluster, QueueName name, Readers readers, OffsetFillers fillers, QueueReaderContext context) {
+    Feeds(
+            Cluster cluster,
+            QueueName name,
+            Readers readers,
+            BucketUse buckets,
+            OffsetFillers fillers,
+            QueueReaderContext context) {
         this.cluster = cluster;
         this.name = name;
         this.readers = readers;
+        this.buckets = buckets;
         this.fillers = fillers;
         this.context = context;
     }
@@ -103,6 +116,7 @@ final class Feeds implements Feed.Listener {
     public void onEntries(QueueAddress feed, long first, PullResponse entries, long logGeneration) {
         fillers.onPulled(feed, first, entries);
         Map<SharedQueueReader, List<FeedEntry>> byReader = new LinkedHashMap<>();
+        FedBuckets shown = buckets.hasBegun() ? bucketsAt(feed.broker(), logGeneration) : null;
         for (MessageExt stored : entries.messages()) {
             if (MessageCodec.isCopy(
                     stored)) { // its offsets are those of the original, and a broker may have dropped it
@@ -113,19 +127,32 @@ final class Feeds implements Feed.Listener {
                     onNotices.accept(notices.payload());
                 }
             } else {
-                announce(stored, feed.broker(), byReader);
+                announce(stored, feed.broker(), shown, byReader);
             }
         }
         byReader.forEach((reader, own) -> reader.onFed(own, logGeneration));
     }
 
-    private void announce(MessageExt stored, Broker broker, Map<SharedQueueReader, List<FeedEntry>> byReader) {
+    private FedBuckets bucketsAt(Broker broker, long logGeneration) {
+        return fedBuckets.compute(
+                broker,
+                (same, known) -> known != null && known.logGeneration() == logGeneration
+                        ? known
+                        : new FedBuckets(logGeneration));
+    }
+
+    private void announce(
+            MessageExt stored,
+            Broker broker,
+            @Nullable FedBuckets shown,
+            Map<SharedQueueReader, List<FeedEntry>> byReader) {
         long start = broker.positionOf(stored.getCommitLogOffset());
         long position = broker.positionOf(Reference.lastOffsetOf(stored));
         Reference reference = Reference.decode(stored);
         MessageCodec.queueOffsets(stored).forEach((queue, offset) -> {
             long lastOwn = reference == null ? position : start + reference.lastNumberIn(queue.value());
-            FeedEntry entry = new FeedEntry(stored, offset, position, lastOwn);
+            Sighting sighting = shown == null ? null : shown.add(stored, start, queue.value(), offset);
+            FeedEntry entry = new FeedEntry(stored, offset, position, lastOwn, sighting);
             SharedQueueReader reader = readers.expect(queue, broker, entry);
             if (reader != null) {
                 byReader.computeIfAbsent(reader, none -> new ArrayList<>(2)).add(entry);

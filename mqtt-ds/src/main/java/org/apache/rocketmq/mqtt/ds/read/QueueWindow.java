@@ -2,6 +2,8 @@
 package org.apache.rocketmq.mqtt.ds.read;
 
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -14,6 +16,7 @@ import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
+import org.apache.rocketmq.mqtt.common.port.SharedQueue.Passed;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +54,14 @@ final class QueueWindow {
     private volatile long unreadFrom;
 
     private volatile long latestAtMostOnce = -1;
+    /** The feed has shown the early messages up to this log position, and the reader confirms them later. */
+    private volatile long unconfirmedTo = -1;
+    /** The log positions of their entries, in ascending order. */
+    private long[] unconfirmed = {};
+    /** {@link #unconfirmedTo} at the last tick. The next one releases their contents. */
+    private long agedTo = -1;
+
+    private volatile @Nullable Passed passed;
 
     /** Where reading started, in this log generation. Messages from the log position on are at or after the offset. */
     record Start(long offset, long position, long logGeneration) {}
@@ -165,6 +176,7 @@ final class QueueWindow {
 
     /** Forgets the announced messages: they do not appear in the queue. */
     synchronized void forgetAnnounced() {
+        unconfirmedTo = -1;
         unread.clear();
         replace(messages);
     }
@@ -218,6 +230,48 @@ final class QueueWindow {
         replace(MessageWindow.emptyAt(offset, messages.generation()));
     }
 
+    long unconfirmedTo() {
+        return unconfirmedTo;
+    }
+
+    /** The early messages up to a log position stay early for long, so they lose their contents after a tick. */
+    synchronized void leaveUnconfirmed(long position) {
+        unconfirmed = unconfirmedTo < readTo ? new long[1] : Arrays.copyOf(unconfirmed, unconfirmed.length + 1);
+        unconfirmed[unconfirmed.length - 1] = position;
+        unconfirmedTo = position;
+    }
+
+    /** Whether the feed has shown the entry at a log position, so that subscribers know of its messages. */
+    synchronized boolean isUnconfirmed(long position) {
+        return position <= unconfirmedTo && Arrays.binarySearch(unconfirmed, position) >= 0;
+    }
+
+    @Nullable
+    Passed passed() {
+        return passed;
+    }
+
+    /**
+     * Continues at a later offset, and returns how many messages are left out. Subscribers could get all of them early.
+     *
+     * @param position log position between the entries that are left out and the next one
+     */
+    synchronized int passTo(long offset, long position) {
+        List<Long> positions = new ArrayList<>();
+        MessageWindow early = unread.early();
+        for (long number = early.first(); number < early.end(); number++) {
+            if (early.get(number).commitLogOffset() <= position) {
+                positions.add(early.get(number).commitLogOffset());
+            }
+        }
+        passed = new Passed(messages.generation(), end(), offset, positions, position); // before the window changes
+        readTo = position + 1;
+        completeFrom = readTo;
+        unread.readTo(position);
+        replace(MessageWindow.emptyAt(offset, messages.generation()));
+        return positions.size();
+    }
+
     /** Continues at a later entry. Subscribers have to fetch those before it, which may have any QoS. */
     synchronized void leaveOutBefore(StoredMessage entry) {
         completeFrom = entry.commitLogOffset();
@@ -238,7 +292,13 @@ final class QueueWindow {
 
     /** Counts a tick of the {@link QuietWindows}. */
     synchronized boolean clearIfDue() {
+        if (agedTo >= readTo) {
+            unread.release(agedTo);
+            replace(messages);
+        }
+        agedTo = unconfirmedTo > agedTo ? unconfirmedTo : -1;
         if (--ticksLeft == 0) {
+            passed = null;
             clear();
         }
         return ticksLeft == 0;

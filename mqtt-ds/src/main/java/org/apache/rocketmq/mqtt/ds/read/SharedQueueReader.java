@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.ds.read;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -11,6 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.model.MessageWindow;
@@ -27,8 +29,11 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch.Found;
+import org.apache.rocketmq.mqtt.ds.bucket.FedBuckets.Sighting;
+import org.apache.rocketmq.mqtt.ds.bucket.UnconfirmedEntries;
 import org.apache.rocketmq.mqtt.ds.fetch.QueueReader;
 import org.apache.rocketmq.mqtt.ds.fetch.QueueReader.ReadResult;
+import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
 import org.apache.rocketmq.mqtt.ds.read.QueueWindow.Start;
 import org.jspecify.annotations.Nullable;
@@ -37,8 +42,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the latest messages of one light queue at one broker for all its subscribers on this node. It takes them from the
- * gateway's {@link Feed} as long as their offsets follow each other, and pulls the others. One thread at a time owns the
- * state: see {@link ReadDemand}.
+ * gateway's {@link Feed} as long as their offsets follow each other, and pulls the others. With buckets, the entries also
+ * have to be {@linkplain UnconfirmedEntries confirmed}. One thread at a time owns the state: see {@link ReadDemand}.
  */
 final class SharedQueueReader implements SharedQueue {
 
@@ -48,6 +53,11 @@ final class SharedQueueReader implements SharedQueue {
     private static final int MAX_SHARED_MESSAGES = 1_024;
     /** Before a pull, while subscribers get the messages from memory. */
     private static final long MEMORY_PAUSE_MILLIS = 250;
+
+    /** Messages from memory that share a confirmation. A session stores their positions with each commit. */
+    static final int MOST_UNCONFIRMED = 32;
+    /** Fewer are confirmed after so long without a further one. */
+    static final long QUIET_MILLIS = 30_000;
 
     /** Between pulls for a message that the broker has not indexed yet. */
     private static final Backoff INDEX_PAUSES = new Backoff(1, 2_000);
@@ -87,6 +97,8 @@ final class SharedQueueReader implements SharedQueue {
     private long backlogEnd = -1;
     /** About how many messages before that end are not read yet. */
     private long backlog;
+    /** What the feed has shown behind the window; null without buckets, and after a pull. */
+    private @Nullable UnconfirmedEntries unconfirmed;
 
     /** @param earliest log position; no subscriber needs earlier messages */
     SharedQueueReader(SubscribedQueue queue, QueueReader reader, long earliest, QueueReaderContext context) {
@@ -128,6 +140,11 @@ final class SharedQueueReader implements SharedQueue {
         return reader.queue().mayHaveEntriesOfOthers();
     }
 
+    @Override
+    public @Nullable Passed passed() {
+        return window.passed();
+    }
+
     /** Whether the queue has or may have messages from a log position on. */
     boolean mayHaveMessagesFrom(long position) {
         return window.unreadFrom() != Long.MAX_VALUE || !window.hasNothingFrom(position);
@@ -135,6 +152,13 @@ final class SharedQueueReader implements SharedQueue {
 
     /** The queue has a message at a log position, which may not be announced yet. */
     void expect(long position) {
+        if (!window.isUnconfirmed(position)) {
+            read(position);
+        }
+    }
+
+    @Override
+    public void read(long position) {
         if (position >= earliest && demand.arrived(position, context.host().nanos())) {
             window.announce(position, null);
             want(position);
@@ -193,10 +217,10 @@ final class SharedQueueReader implements SharedQueue {
 
     private void await(Feed feed, long position) {
         feed.await(position, passed -> {
-            if (!isLost(passed) && passed <= demand.latest()) {
+            long next = demand.endWaitForFeed(passed); // first, so that no announcement falls in between
+            if (!isLost(passed) && passed <= demand.latest() && (passed > window.unconfirmedTo() || isAwaited())) {
                 want(passed);
             }
-            long next = demand.endWaitForFeed(passed);
             if (next >= 0 && !closed) {
                 await(feed, next);
             }
@@ -220,7 +244,7 @@ final class SharedQueueReader implements SharedQueue {
         long last = entries.get(entries.size() - 1).position();
         if (last < earliest) {
             check();
-        } else if (last > demand.readTo() && demand.want(last, true)) {
+        } else if (last > demand.readTo() && (demand.begin() || demand.want(last, true))) {
             onStepDone(() -> take(entries, logGeneration), null);
         }
     }
@@ -228,40 +252,187 @@ final class SharedQueueReader implements SharedQueue {
     /** Appends the entries that follow the window without a gap. */
     private void take(List<FeedEntry> entries, long logGeneration) {
         if (mayHaveEntriesOfOthers()) {
-            endTurn(false); // the offset in a bucket does not tell that the own queue has no earlier message
+            takeWithBucket(entries, logGeneration);
             return;
         }
+        boolean unused = demand.want(entries.get(entries.size() - 1).position(), true);
         Start known = window.start() == null ? knownStart(entries.get(0), logGeneration) : null;
         if (known != null) {
             begin(known);
             caughtUp();
         }
-        long first = window.end();
+        // A broker that cannot open the file of a new queue drops its entry, but not that of the feed.
+        if (window.end() == 0 && reader.queue().broker().opensFilesForLightQueues()) {
+            step();
+        } else {
+            appendFed(entries, logGeneration, false);
+        }
+    }
+
+    /** @param isConfirmed whether the offsets in between are those of other queues */
+    private void appendFed(List<FeedEntry> entries, long logGeneration, boolean isConfirmed) {
         List<MessageExt> next = new ArrayList<>(entries.size());
         for (FeedEntry each : entries) {
-            if (each.offset() == first + next.size()) {
+            if (isConfirmed && next.isEmpty() && each.offset() > window.end()) {
+                passOthersBefore(each);
+            }
+            if (each.offset() == window.end() + next.size()) {
                 next.add(each.stored());
             }
         }
-        // A broker that cannot open the file of a new queue drops its entry, but not that of the feed.
-        if (next.isEmpty()
-                || (first == 0 && reader.queue().broker().opensFilesForLightQueues())
-                || logGeneration != reader.logGeneration()
-                || !isStartValid()) {
+        if (next.isEmpty() || logGeneration != reader.logGeneration() || !isStartValid()) {
             step();
             return;
         }
+        long first = window.end();
         long end = first + next.size();
         PullResponse response = new PullResponse(PullResponse.Outcome.FOUND, next, end, 0, end);
         decode(CompletableFuture.completedStage(response), first, Integer.MAX_VALUE, result -> {
             context.meters().confirmed.add(result.messages().size());
             append(result.messages(), false, keptMillis(result));
-            if (window.end() < end) {
-                take(entries, logGeneration);
+            if (window.end() < (isConfirmed ? entries.get(entries.size() - 1).offset() + 1 : end)) {
+                appendFed(entries, logGeneration, isConfirmed);
             } else {
                 endTurn(false);
             }
         });
+    }
+
+    /** Confirms the entries at once only if subscribers wait for them. */
+    private void takeWithBucket(List<FeedEntry> entries, long logGeneration) {
+        long last = entries.get(entries.size() - 1).position();
+        Start start = window.start() == null ? presumedStart(entries.get(0), logGeneration) : window.start();
+        if (start == null || start.logGeneration() != logGeneration) {
+            pullTo(last);
+            return;
+        }
+        boolean isFirst = unconfirmed == null;
+        UnconfirmedEntries shown = unconfirmed != null
+                ? unconfirmed
+                : reader.queue().unconfirmedFrom(window.start() == null ? start.offset() : window.end());
+        List<FeedEntry> unread = new ArrayList<>(entries.size());
+        for (FeedEntry each : entries) {
+            if (each.sighting() == null || each.position() < earliest) {
+                pullTo(last);
+                return;
+            } else if (each.position() > demand.readTo()) {
+                unread.add(each.at(shown.add(each.sighting())));
+            }
+        }
+        if (unread.isEmpty()) {
+            endTurn(false);
+        } else if (shown.lacksMessage() || !mayStayEarly(unread)) {
+            boolean unused = demand.want(last, true);
+            confirm(shown, start, unread);
+        } else {
+            unconfirmed = shown;
+            unread.forEach(each -> window.leaveUnconfirmed(each.position()));
+            context.quietWindows().keep(window, QuietWindows.TICK_MILLIS);
+            if (isFirst) {
+                confirmWhenQuiet(last);
+            }
+            endTurn(false);
+        }
+    }
+
+    /** Where a new reader starts if the entry is confirmed; null if it has to search. */
+    private @Nullable Start presumedStart(FeedEntry first, long logGeneration) {
+        Start rest = queue.restAt(reader.queue().broker());
+        Sighting sighting = first.sighting();
+        return rest != null || sighting == null || sighting.clearSince() > earliest || queue.hasResumedSubscriber()
+                ? rest
+                : new Start(sighting.offsetIfFirst(), sighting.clearSince(), logGeneration);
+    }
+
+    /** Whether subscribers can get all messages of the entries from memory, and probably take them at once. */
+    private boolean mayStayEarly(List<FeedEntry> entries) {
+        return !isAwaited()
+                && window.messages().early().size() < MOST_UNCONFIRMED
+                && hasFastSubscriber()
+                && entries.stream().allMatch(this::isEarly);
+    }
+
+    private boolean isEarly(FeedEntry entry) {
+        Reference reference = Reference.decode(entry.stored(), name().value());
+        return reference == null
+                ? window.hasEarly(entry.position())
+                : reference.numbersIn(name().value()).stream()
+                        .allMatch(number -> window.hasEarly(startOf(entry) + number));
+    }
+
+    private long startOf(FeedEntry entry) {
+        return reader.queue().broker().positionOf(entry.stored().getCommitLogOffset());
+    }
+
+    /** @param last log position of the latest unconfirmed entry */
+    private void confirmWhenQuiet(long last) {
+        after(QUIET_MILLIS, () -> {
+            if (closed || last <= demand.readTo() || last > window.unconfirmedTo()) {
+                return; // later entries have a timer of their own
+            }
+            if (last < window.unconfirmedTo() || !demand.begin()) {
+                confirmWhenQuiet(window.unconfirmedTo());
+            } else if (unconfirmed == null) {
+                endTurn(false);
+            } else {
+                confirm(unconfirmed, Objects.requireNonNull(window.start()), List.of());
+            }
+        });
+    }
+
+    /** @param unread the last of the entries, which go into the window. Subscribers have got the others early */
+    private void confirm(UnconfirmedEntries entries, Start start, List<FeedEntry> unread) {
+        boolean hasEarly = unconfirmed != null;
+        Runnable ifConfirmed = () -> {
+            unconfirmed = null;
+            if (window.start() == null) {
+                begin(start);
+                caughtUp();
+            }
+            if (unread.isEmpty()) {
+                passTo(entries.end(), window.unconfirmedTo());
+                endTurn(false);
+                return;
+            }
+            if (hasEarly) {
+                passTo(unread.get(0).offset(), startOf(unread.get(0)) - 1);
+            }
+            appendFed(unread, start.logGeneration(), true);
+        };
+        reader.queue().broker().queuePulls().run(entries::confirm).whenComplete((isConfirmed, fault) -> {
+            boolean isValid =
+                    fault == null && isConfirmed && !closed && start.logGeneration() == reader.logGeneration();
+            onStepDone(isValid ? ifConfirmed : this::step, null);
+        });
+    }
+
+    /** Keeps the messages in the window, for subscribers that have yet to take them. */
+    private void passOthersBefore(FeedEntry entry) {
+        long position = startOf(entry) - 1;
+        if (window.messages().size() == 0 || entry.offset() - window.end() > MAX_MESSAGES_PER_PULL) {
+            passTo(entry.offset(), position);
+            return;
+        }
+        reader.copies().pass(reader.queue(), window.end(), entry.offset(), position + 1);
+        window.append(LongStream.range(window.end(), entry.offset())
+                .mapToObj(offset -> StoredMessage.undeliverable(
+                        offset, position, entry.stored().getStoreTimestamp()))
+                .toList());
+    }
+
+    private void passTo(long offset, long position) {
+        reader.copies().pass(reader.queue(), window.end(), offset, position + 1);
+        int messages = window.passTo(offset, position);
+        context.meters().messages.add(messages);
+        context.meters().confirmed.add(messages);
+        long unused = demand.readTo(position, context.host().nanos());
+        context.quietWindows().keep(window, QuietWindows.TICK_MILLIS);
+        queue.signal(this);
+    }
+
+    private void pullTo(long position) {
+        boolean unused = demand.want(position, true);
+        step();
     }
 
     /** The start of the reader, if it is at this entry and all later messages are announced; otherwise null. */
@@ -339,6 +510,10 @@ final class SharedQueueReader implements SharedQueue {
     private void step() {
         if (closed) {
             return;
+        }
+        if (unconfirmed != null) {
+            unconfirmed = null;
+            boolean unused = !isLost(window.unconfirmedTo()) && demand.want(window.unconfirmedTo(), true);
         }
         if (isStartValid()) {
             pull();
@@ -531,9 +706,12 @@ final class SharedQueueReader implements SharedQueue {
     private long keptMillis(ReadResult result) {
         boolean isTakenAtOnce = result.messages().size() == 1
                 && result.messages().get(0).parts().size() <= 1
-                && queue.hasOneSubscriber()
-                && longestBacklog.get() == Long.MAX_VALUE;
+                && hasFastSubscriber();
         return isTakenAtOnce ? QuietWindows.TICK_MILLIS : context.holdMillis();
+    }
+
+    private boolean hasFastSubscriber() {
+        return queue.hasOneSubscriber() && longestBacklog.get() == Long.MAX_VALUE;
     }
 
     /** @param keptMillis subscribers that have not taken the messages by then fetch them on their own */
@@ -551,11 +729,14 @@ final class SharedQueueReader implements SharedQueue {
         long waited = demand.readTo(
                 messages.get(messages.size() - 1).commitLogOffset(),
                 context.host().nanos());
-        if (waited >= 0) {
+        boolean wasUnconfirmed = messages.get(0).commitLogOffset() <= window.unconfirmedTo();
+        if (waited >= 0 && !wasUnconfirmed) {
             context.meters().arrivalToRead.recordNanos(waited);
         }
         queue.signal(this);
-        if (messages.stream().anyMatch(each -> each.firstMessage().isDeliverable())) {
+        if (messages.stream()
+                .anyMatch(each -> each.commitLogOffset() > window.unconfirmedTo()
+                        && each.firstMessage().isDeliverable())) {
             readsWithMessages.incrementAndGet();
         }
         context.quietWindows().keep(window, keptMillis);

@@ -118,7 +118,7 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
                 this::expect,
                 new SharedEntries(cluster.calls(), this::expect),
                 cluster.host());
-        this.feeds = new Feeds(cluster, LmqNames.ofNodeQueue(node), new FedQueues(), fillers, context);
+        this.feeds = new Feeds(cluster, LmqNames.ofNodeQueue(node), new FedQueues(), buckets, fillers, context);
         for (Source source : Source.values()) {
             arrivals.put(
                     source,

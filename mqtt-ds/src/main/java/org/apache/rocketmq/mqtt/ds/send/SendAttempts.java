@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
@@ -304,7 +305,8 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
                     ? context.recipients().apply(each.queues(), home.broker())
                     : Recipients.UNKNOWN;
             sent.add(new Sent(accepted, recipients));
-            contents.add(new Content(DispatchLists.withFeeds(accepted, recipients.feeds()), Payload.of(each.body)));
+            Set<String> feeds = context.placement().feedsOf(home.broker(), accepted, recipients.feeds());
+            contents.add(new Content(DispatchLists.withFeeds(accepted, feeds), Payload.of(each.body)));
         }
         boolean asBatch = messages.get(0).canBeInBatch() && takesBatches(home);
         CompletionStage<List<SendResponse>> batch = asBatch ? sendBatch(messages, contents, home) : null;

@@ -34,6 +34,12 @@ public final class Buckets {
                 new CountingMeters());
     }
 
+    public static LightQueue withBucket(BrokerCalls calls, Broker broker, QueueName name) {
+        BucketUse use = unused();
+        use.begin();
+        return new LightQueue(calls, use, broker, name, (queue, offset, response) -> {});
+    }
+
     public static LightQueue ownQueue(BrokerCalls calls, Broker broker, QueueName name) {
         return new LightQueue(calls, unused(), broker, name, (queue, offset, response) -> {});
     }

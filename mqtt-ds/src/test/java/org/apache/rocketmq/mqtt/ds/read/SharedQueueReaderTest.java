@@ -230,7 +230,7 @@ final class SharedQueueReaderTest {
             stored.setBody(new byte[] {1});
             stored.setCommitLogOffset(position);
             stored.putUserProperty("INNER_MULTI_DISPATCH", QUEUE.value());
-            entries.add(new FeedEntry(stored, firstOffset + entries.size(), position, position));
+            entries.add(new FeedEntry(stored, firstOffset + entries.size(), position, position, null));
         }
         entries.forEach(reader::expect);
         reader.onFed(entries, calls.logGeneration());
