@@ -343,7 +343,7 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
             } else if (broker.isOfLaterGeneration(notice.position())) {
                 futureGenerations.add(notice, broker);
             } else {
-                announce(notice, broker, decoded.stream());
+                announce(futureGenerations.behindWaiting(notice), broker, decoded.stream());
             }
         }
     }
@@ -386,9 +386,14 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
             }
             waiting.incrementAndGet();
             adopt.apply(broker).whenComplete((adopted, fault) -> {
-                waiting.decrementAndGet();
                 receiver.accept(notice, broker);
+                waiting.decrementAndGet();
             });
+        }
+
+        /** The generation can become known before the notices that wait. No later message may pass them [MQTT-4.6.0-5]. */
+        ArrivalNotice behindWaiting(ArrivalNotice notice) {
+            return waiting.get() == 0 ? notice : notice.withoutMessage();
         }
     }
 }

@@ -6,7 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Brokers;
 import org.junit.jupiter.api.Test;
@@ -48,6 +52,17 @@ final class FutureGenerationNoticesTest {
         loads.get(0).complete(null);
         notices.add(later("below"), broker);
         assertThat(received).containsExactly(later("above"), later("q0"));
+    }
+
+    @Test
+    void letsNoMessageFromMemoryPassTheNoticesThatWait_MQTT_4_6_0_5() {
+        Message message = new Message(new TopicName("a"), Payload.EMPTY, Qos.AT_LEAST_ONCE, false, null);
+        ArrivalNotice next = new ArrivalNotice(new QueueName("%LMQ%a"), "broker-a", 1, message);
+        notices.add(later("a"), broker);
+
+        assertThat(notices.behindWaiting(next).message()).isNull();
+        loads.get(0).complete(null);
+        assertThat(notices.behindWaiting(next)).isEqualTo(next);
     }
 
     private static ArrivalNotice later(String queue) {
