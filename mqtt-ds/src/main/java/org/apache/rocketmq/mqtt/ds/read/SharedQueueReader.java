@@ -302,7 +302,7 @@ final class SharedQueueReader implements SharedQueue {
     private void takeWithBucket(List<FeedEntry> entries, long logGeneration) {
         long last = entries.get(entries.size() - 1).position();
         Start start = window.start() == null ? presumedStart(entries.get(0), logGeneration) : window.start();
-        if (start == null || start.logGeneration() != logGeneration) {
+        if (start == null || start.logGeneration() != logGeneration || !queue.isReadBySessionsOnly()) {
             pullTo(last);
             return;
         }
@@ -400,8 +400,11 @@ final class SharedQueueReader implements SharedQueue {
             appendFed(unread, start.logGeneration(), true);
         };
         reader.queue().broker().queuePulls().run(entries::confirm).whenComplete((isConfirmed, fault) -> {
-            boolean isValid =
-                    fault == null && isConfirmed && !closed && start.logGeneration() == reader.logGeneration();
+            boolean isValid = fault == null
+                    && isConfirmed
+                    && !closed
+                    && queue.isReadBySessionsOnly()
+                    && start.logGeneration() == reader.logGeneration();
             onStepDone(isValid ? ifConfirmed : this::step, null);
         });
     }

@@ -252,8 +252,17 @@ final class SubscribedQueue {
             SharedQueueReader shared = readers.get(broker);
             return end == 0 || (shared != null && shared.hasReadTo(end))
                     ? CompletableFuture.completedStage(null)
-                    : reader.positionAt(end - 1).thenAccept(last -> last.ifPresent(at -> expect(broker, at)));
+                    : reader.positionAt(end - 1).thenAccept(last -> last.ifPresent(at -> readTo(broker, at)));
         });
+    }
+
+    /** Also if the last message is unconfirmed: an unannounced one may be before it. */
+    private void readTo(Broker broker, long position) {
+        SharedQueueReader reader = readers.get(broker);
+        if (reader != null) {
+            reader.read(position);
+        }
+        expect(broker, position);
     }
 
     /** Reads messages that were not announced. Does nothing before the end of the broker's commit log is known. */
@@ -345,6 +354,11 @@ final class SubscribedQueue {
 
     boolean hasOneSubscriber() {
         return subscribers.size() == 1;
+    }
+
+    /** Other listeners, such as those of the API, take no early messages, and need all entries in the window. */
+    boolean isReadBySessionsOnly() {
+        return subscribers.stream().allMatch(subscriber -> subscriber.listener instanceof Offer.Taker);
     }
 
     boolean hasResumedSubscriber() {

@@ -68,6 +68,8 @@ final class SweepPlan {
             checkAllAt(brokers);
         } else {
             checkSince(linkedAtNanos);
+            // Its last message may have been the first without a feed.
+            checkAllAt(brokers.stream().filter(Broker::hasReachedQuota).toList());
         }
     }
 

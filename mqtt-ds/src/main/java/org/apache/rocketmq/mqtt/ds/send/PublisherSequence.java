@@ -120,7 +120,8 @@ final class PublisherSequence extends Owners.Owner<Publication> {
                 == Awaited.BY_NOBODY;
     }
 
-    private void hurry() {
+    /** A message that no subscriber has waited for goes on like any other. */
+    void hurry() {
         if (isPatient && !waiting.isEmpty()) {
             shared.runAfterInput(this);
         }

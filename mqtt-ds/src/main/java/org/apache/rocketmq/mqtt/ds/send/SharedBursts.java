@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
@@ -56,13 +57,15 @@ final class SharedBursts {
             loop.post(sequence::run);
             return;
         }
-        ready.computeIfAbsent(loop, first -> new Ready(first, WAIT_MILLIS, FEWEST_MESSAGES))
+        ready.computeIfAbsent(loop, first -> new Ready(first, WAIT_MILLIS, FEWEST_MESSAGES, PublisherSequence::run))
                 .add(sequence);
     }
 
     /** Like {@link #runAfterInput}, with a longer wait for a full burst. That method can end the wait. */
     void runWithOthers(PublisherSequence sequence) {
-        patient.computeIfAbsent(sequence.loop, first -> new Ready(first, PATIENT_WAIT_MILLIS, Reference.MOST))
+        patient.computeIfAbsent(
+                        sequence.loop,
+                        first -> new Ready(first, PATIENT_WAIT_MILLIS, Reference.MOST, PublisherSequence::hurry))
                 .add(sequence);
     }
 
@@ -73,13 +76,16 @@ final class SharedBursts {
         /** Messages that end a wait. */
         private final int enough;
 
+        private final Consumer<PublisherSequence> withoutBurst;
+
         private Set<PublisherSequence> sequences = new LinkedHashSet<>();
         private boolean isTurnEnding;
         private boolean isWaiting;
         /** Makes the timer of an earlier wait void. */
         private long starts;
 
-        Ready(SendLoop loop, long longestWaitMillis, int enough) {
+        Ready(SendLoop loop, long longestWaitMillis, int enough, Consumer<PublisherSequence> withoutBurst) {
+            this.withoutBurst = withoutBurst;
             this.loop = loop;
             this.gathering =
                     new Gathering(longestWaitMillis, senders.cluster().host().nanos());
@@ -119,7 +125,7 @@ final class SharedBursts {
             if (!share(all, hasWaited ? FEWEST_AFTER_WAIT : FEWEST_MESSAGES) && hasWaited) {
                 gathering.waitedInVain();
             }
-            all.forEach(PublisherSequence::run);
+            all.forEach(withoutBurst);
         }
     }
 

@@ -18,6 +18,7 @@ import java.util.stream.LongStream;
 import org.apache.rocketmq.common.message.MessageAccessor;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
+import org.apache.rocketmq.mqtt.common.internal.Offer;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.MessageWindow;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -30,6 +31,7 @@ import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
+import org.apache.rocketmq.mqtt.common.port.LightQueues.QueueListener;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.ds.DelayedTasks;
@@ -88,6 +90,8 @@ final class ReaderWithBucketTest {
     private long position;
 
     private Feed feed;
+    private QueueReader calls;
+    private SubscribedQueue subscribed;
     private SharedQueueReader reader;
 
     @BeforeEach
@@ -95,19 +99,20 @@ final class ReaderWithBucketTest {
         server.lists(Map.of("broker-a", server.address()))
                 .endsAt(100_000)
                 .answers(RequestCode.GET_MAX_OFFSET, this::end)
+                .answers(RequestCode.QUERY_CONSUME_QUEUE, this::positions)
                 .answers(RequestCode.PULL_MESSAGE, this::pulled);
         cluster.start(60_000).toCompletableFuture().get(20, SECONDS);
         Broker broker = Objects.requireNonNull(cluster.broker("broker-a"));
         LmqMeters lmqMeters = new LmqMeters(meters);
         QueueReaderContext context = Contexts.of(cluster.calls(), timers, lmqMeters, cluster.commitLogs()::refresh);
-        QueueReader calls = new QueueReader(
+        calls = new QueueReader(
                 cluster.calls(),
                 Buckets.withBucket(cluster.calls(), broker, QUEUE),
                 lmqMeters,
                 new RecentBursts(),
                 new LateCopies());
-        SubscribedQueue subscribed = new SubscribedQueue(QUEUE, (queue, at, start) -> reader);
-        subscribed.add(new SubscribedQueue.Subscriber(StartPoint.EARLIEST, false, queue -> {}, Runnable::run));
+        subscribed = new SubscribedQueue(QUEUE, (queue, at, start) -> reader);
+        subscribed.add(new SubscribedQueue.Subscriber(StartPoint.EARLIEST, false, new Session(), Runnable::run));
         reader = new SharedQueueReader(subscribed, calls, 0, context);
         feed = new Feed(
                 cluster.calls(), QueueAddress.ofLightQueue(broker, "%LMQ%feed"), () -> 0, new Unread(), context);
@@ -172,6 +177,31 @@ final class ReaderWithBucketTest {
         }
 
         assertThat(pulls).hasValue(0);
+    }
+
+    @Test
+    void aListenerThatTakesNoEarlyMessagesFindsAllInTheWindow() {
+        subscribed.add(new SubscribedQueue.Subscriber(StartPoint.EARLIEST, false, queue -> {}, Runnable::run));
+
+        show(OTHER, storeInBucket(OTHER));
+        publish(false);
+
+        awaitEnd(3);
+        assertThat(reader.window().first()).isLessThanOrEqualTo(1);
+        assertThat(messagesInWindow()).endsWith(300L);
+    }
+
+    @Test
+    void aSearchForUnannouncedMessagesFindsOneBeforeAnUnconfirmedEntry_MQTT_4_6_0_5() throws Exception {
+        Broker broker = Objects.requireNonNull(cluster.broker("broker-a"));
+        subscribed.expect(broker, position);
+        storeInBucket(QUEUE.value());
+        publish(false);
+
+        subscribed.findUnannounced(broker, calls).toCompletableFuture().get(20, SECONDS);
+
+        awaitEnd(3);
+        assertThat(messagesInWindow()).endsWith(200L, 300L);
     }
 
     @Test
@@ -278,9 +308,31 @@ final class ReaderWithBucketTest {
         return answer;
     }
 
+    private RemotingCommand positions(RemotingCommand request) {
+        ScriptedQueue queue = askedBy(request);
+        return queue.positions(queue.entries().stream()
+                .skip(Long.parseLong(request.getExtFields().get("index")))
+                .limit(Long.parseLong(request.getExtFields().get("count")))
+                .toList());
+    }
+
     private RemotingCommand pulled(RemotingCommand request) {
         pulls.incrementAndGet();
         return askedBy(request).pulled(ScriptedQueue.askedBy(request));
+    }
+
+    private static final class Session implements QueueListener, Offer.Taker {
+
+        @Override
+        public void onNews(SharedQueue queue) {}
+
+        @Override
+        public boolean takesOffers() {
+            return false;
+        }
+
+        @Override
+        public void onOffer(Offer offer) {}
     }
 
     /** The feed is not started: the test hands its entries over. */

@@ -100,6 +100,16 @@ final class SweepPlanTest {
     }
 
     @Test
+    void checksAllQueuesAtTheEndOfAGatewayWhereABrokerHasReachedItsQuota() {
+        SubscribedQueue old = subscribeToClient("old");
+        Brokers.reachQuota(broker);
+
+        plan.onGatewayEnd(now + MINUTE, brokers);
+
+        assertThat(plan.takeUrgent(brokers)).extracting(Check::queue).containsExactly(old);
+    }
+
+    @Test
     void checksTheQueuesOfFiltersBeforeThoseOfClients() {
         SubscribedQueue direct = subscribeToClient("a");
         SubscribedQueue ofFilter = subscribe(new QueueName("%LMQ%a"));
