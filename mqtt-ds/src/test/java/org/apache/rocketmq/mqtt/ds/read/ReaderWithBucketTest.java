@@ -194,7 +194,7 @@ final class ReaderWithBucketTest {
     @Test
     void aSearchForUnannouncedMessagesFindsOneBeforeAnUnconfirmedEntry_MQTT_4_6_0_5() throws Exception {
         Broker broker = Objects.requireNonNull(cluster.broker("broker-a"));
-        subscribed.expect(broker, position);
+        subscribed.onArrival(broker, position, null, null); // the queue gets to know its reader
         storeInBucket(QUEUE.value());
         publish(false);
 
