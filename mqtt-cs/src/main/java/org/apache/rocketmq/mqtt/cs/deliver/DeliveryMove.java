@@ -51,7 +51,7 @@ public record DeliveryMove(SessionDelivery delivery) {
     /** Starts no further message. Those that wait for the session store are still sent. */
     public void pause() {
         delivery.sources.pause();
-        delivery.merges.offered.hurry();
+        delivery.offered.hurry();
         if (delivery.window.hasRecordedAhead()) {
             delivery.window.ahead().sendAtMostOnce();
         }

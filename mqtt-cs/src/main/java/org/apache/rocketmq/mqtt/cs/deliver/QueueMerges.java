@@ -3,7 +3,9 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.Offer;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -19,7 +21,7 @@ final class QueueMerges {
     private final InflightWindow window;
     private final SourceScheduler sources;
     private final Runnable onNothingNew;
-    final OfferedMessages offered;
+    final BiConsumer<QueueSubscription, Offer> onOffer;
 
     /** All subscriptions except that to the retry queue, whose messages have delays and no order. */
     private final Collection<QueueSubscription> subscriptions = new CompactSet<>();
@@ -30,12 +32,17 @@ final class QueueMerges {
     private List<QueueMerge> merges = List.of();
 
     /** @param onNothingNew called when a queue turns out to have no messages, which no delivery would show */
-    QueueMerges(DeliveryContext context, InflightWindow window, SourceScheduler sources, Runnable onNothingNew) {
+    QueueMerges(
+            DeliveryContext context,
+            InflightWindow window,
+            SourceScheduler sources,
+            Runnable onNothingNew,
+            BiConsumer<QueueSubscription, Offer> onOffer) {
         this.context = context;
         this.window = window;
         this.sources = sources;
         this.onNothingNew = onNothingNew;
-        this.offered = new OfferedMessages(context, window, sources, this);
+        this.onOffer = onOffer;
     }
 
     void add(QueueSubscription subscription) {

@@ -313,7 +313,7 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
 
     @Override
     void offered(Offer offer) {
-        PortCall.run(() -> merges.offered.offer(this, offer), context.owner);
+        PortCall.run(() -> merges.onOffer.accept(this, offer), context.owner);
     }
 
     /** Whether a message of QoS 1 would be sent now, with that QoS, and for this subscription alone. */

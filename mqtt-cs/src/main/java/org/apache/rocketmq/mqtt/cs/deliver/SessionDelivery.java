@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.Offer;
 import org.apache.rocketmq.mqtt.common.internal.Receipts;
 import org.apache.rocketmq.mqtt.common.internal.ReplayPosition;
 import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
@@ -44,6 +45,7 @@ public final class SessionDelivery {
     final InflightWindow window;
     final SourceScheduler sources;
     final QueueMerges merges;
+    final OfferedMessages offered;
     final Collection<QueueSubscription> subscriptions = new CompactSet<>();
     final SharedSubscriptions shared = new SharedSubscriptions();
     private @Nullable RetainedSender retained;
@@ -57,17 +59,22 @@ public final class SessionDelivery {
         this.context = new DeliveryContext(loop, owner, outlet, receiver, writer);
         this.window = new InflightWindow(context, shared, this::windowMoved, this::subscribeToRetries);
         this.sources = new SourceScheduler(context, window, this::endWaits);
-        this.merges = new QueueMerges(context, window, sources, this::endWaitsSoon);
+        this.merges = new QueueMerges(context, window, sources, this::endWaitsSoon, this::onOffer);
+        this.offered = new OfferedMessages(context, window, sources, merges);
+    }
+
+    private void onOffer(QueueSubscription subscription, Offer offer) {
+        offered.offer(subscription, offer);
     }
 
     /** Whether messages were sent whose places in their queues are not known yet. */
     public boolean awaitsPlaces() {
-        return merges.offered.awaitsPlaces();
+        return offered.awaitsPlaces();
     }
 
     /** See {@link OfferedMessages#afterPlaces}. */
     public void afterPlaces(Consumer<List<SessionChange>> task) {
-        merges.offered.afterPlaces(task);
+        offered.afterPlaces(task);
     }
 
     /** The start of a new subscription. Since its start point, others may have sent its messages, or later ones. */
@@ -290,7 +297,7 @@ public final class SessionDelivery {
         Delivery refused = window.get(packetId);
         context.receipts.answered(packetId, refused, Receipts.Outcome.refused(reasonCode));
         if (InflightWindow.isUnplaced(refused)) {
-            merges.offered.acknowledged(packetId, reasonCode);
+            offered.acknowledged(packetId, reasonCode);
         } else if (refused != null && !refused.released() && refused.source() instanceof Delivery.Queued message) {
             context.omissions.report(OmittedMessages.refused(message, reasonCode));
             shared.reportRefusal(packetId, reasonCode);
@@ -300,7 +307,7 @@ public final class SessionDelivery {
     /** The caller has checked that an acknowledgement matches {@link #inFlight}. */
     public void pubAck(int packetId) {
         context.receipts.answered(packetId, window.get(packetId), Receipts.Outcome.ACKNOWLEDGED);
-        merges.offered.acknowledged(packetId, 0);
+        offered.acknowledged(packetId, 0);
         window.pubAck(packetId);
     }
 

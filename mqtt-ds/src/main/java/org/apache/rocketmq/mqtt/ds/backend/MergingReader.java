@@ -336,7 +336,7 @@ final class MergingReader {
 
     /** Skips and counts a message that can never be handled, so that it does not block the others. */
     private CompletionStage<Void> skipIfPermanent(QueueAddress queue, MessageExt message, Throwable fault) {
-        if (context.assignment().isOver() || !isPermanent(fault)) {
+        if (!context.assignment().givesUpAfter(fault)) {
             return CompletableFuture.failedStage(fault);
         }
         context.pullTerms().skipped().increment();
@@ -347,14 +347,6 @@ final class MergingReader {
                 message.getMsgId(),
                 fault);
         return CompletableFuture.completedStage(null);
-    }
-
-    /** Errors of the JVM are not: another node may handle the message. */
-    static boolean isPermanent(Throwable fault) {
-        Throwable cause = Stages.causeOf(fault);
-        return cause instanceof GatewayException known
-                ? known.category() != Category.RETRY && known.category() != Category.UNWANTED
-                : cause instanceof Exception;
     }
 
     private void forgetFailures() {

@@ -275,7 +275,7 @@ final class QueueDispatcher implements QueueHandler {
 
     /** Later messages must not overtake one that is read again. */
     private CompletionStage<Void> unlessSkipped(Throwable fault) {
-        return MergingReader.isPermanent(fault) && !assignment.isOver()
+        return assignment.givesUpAfter(fault)
                 ? CompletableFuture.completedStage(null)
                 : CompletableFuture.failedStage(fault);
     }
