@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.launcher.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -114,6 +116,29 @@ final class EveryWayTest extends AccessFixture {
         PacketClient device = subscribed(connect(USER), secret, open);
         counted(denied("resume"), this::denySecret);
         service.publish(secret, PAYLOAD);
+        assertGetsNothing(device);
+    }
+
+    @Test
+    @Way("OfferedMessages.send")
+    void messageBeforeItsEntry() throws Exception {
+        rules("allow partial user=" + USER, "deny both user=" + USER + " topic=" + secret);
+        PacketClient device = subscribed(connect(USER), all);
+        PacketClient teller = connect(SERVICE);
+        String offered = "mqtt_deliver_before_entry_total";
+        double before = gateway.metric(offered);
+
+        // Only messages of QoS 1 from quiet publishers are offered.
+        await().atMost(FrontUnderTest.PATIENCE)
+                .pollInterval(Duration.ofMillis(300))
+                .until(() -> {
+                    service.send(Bytes.publish(open, "end", 1, 1));
+                    assertThat(device.receiveUntil(text -> text.endsWith(" end")))
+                            .hasSize(1);
+                    teller.send(Bytes.publish(secret, PAYLOAD, 1, 1));
+                    teller.receiveUntil(text -> text.startsWith("PUBACK"));
+                    return gateway.metric(offered) >= before + 2;
+                });
         assertGetsNothing(device);
     }
 
