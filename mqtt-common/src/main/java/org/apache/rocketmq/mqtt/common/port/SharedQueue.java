@@ -73,8 +73,8 @@ public interface SharedQueue {
     default void expectSkips() {}
 
     /**
-     * Entries whose messages were all {@linkplain MessageWindow#early early} ones. A subscriber that has taken these
-     * continues behind them; any other has to {@link #fetch}.
+     * Entries that the window skips, because their messages were delivered {@linkplain MessageWindow#early from memory}.
+     * A subscriber that lacks one of these messages has to {@link #fetch} it.
      *
      * @param positions commit log offsets of the messages
      * @param lastPosition no later message is before {@code to}, and no earlier one behind it

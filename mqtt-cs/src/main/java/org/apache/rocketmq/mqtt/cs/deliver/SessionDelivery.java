@@ -67,7 +67,7 @@ public final class SessionDelivery {
         offered.offer(subscription, offer);
     }
 
-    /** Whether messages were sent whose places in their queues are not known yet. */
+    /** Whether the session waits for the log position of a message that it has sent. */
     public boolean awaitsPlaces() {
         return offered.awaitsPlaces();
     }

@@ -22,7 +22,7 @@ final class OpenBatch {
     final CompletableFuture<Void> done = new CompletableFuture<>();
 
     private final long sinceNanos;
-    /** Null if that was done when this one began. */
+    /** The batch before this one; null for the first batch, and after {@link #end}. */
     private @Nullable OpenBatch earlier;
 
     private boolean isAwaitedHere;

@@ -98,7 +98,7 @@ final class PublisherSequence extends Owners.Owner<Publication> {
         }
     }
 
-    /** Offers the message of a quiet publisher to the subscribers. Returns whether nobody waits for its entry now. */
+    /** Offers the message of a quiet publisher to the subscribers. True if its entry may be stored later. */
     private boolean offer(Publication publication) {
         PublishHistory history = publication.history();
         if (history == null) {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Subscribers whose filters share buckets, three in each. Times are in milliseconds. */
+/** Each bucket holds the filters of three subscribers. Times are in milliseconds. */
 final class SharedBucketsTest {
     private static final Profile WRITER = Profile.of("writer", Profile.Protocol.MQTT5, 2, Profile.LASTING);
     private static final List<String> TOPICS = IntStream.range(0, 2_000)

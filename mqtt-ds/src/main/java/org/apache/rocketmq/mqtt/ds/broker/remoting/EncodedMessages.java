@@ -103,7 +103,7 @@ public final class EncodedMessages extends AbstractList<MessageExt> {
         return messages;
     }
 
-    /** One character for each byte. Empty for a batch, whose messages have their own, and for a damaged message. */
+    /** The properties of a message as ISO-8859-1 text; empty for a batch or a damaged message. */
     private static String propertiesOf(ByteBuffer one) {
         try {
             int flags = one.getInt(FLAGS_AT);
