@@ -12,7 +12,7 @@ import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
  * Merges consume queues of one topic and broker in the order of the commit log. A message waits until no other queue can
  * have an earlier one. A later message in that queue proves it. So does the queue's end, if it is requested after the
  * message was seen, because a broker fills its queues in the order of its log. One request tells the ends of all queues,
- * for all messages seen so far.
+ * for all messages seen so far. A message that directly follows the last one in the log needs no such proof.
  *
  * <p>Owned by a {@link MergingReader}, which drops it after a failure.
  */
@@ -21,6 +21,7 @@ final class MergedQueues {
     private final List<PulledQueue> queues;
     private final ShardContext context;
     private boolean isAskingForEnds;
+    private long behindLast = -1; // commit-log offset at which the last message that was taken ends
 
     /** @param queue index of its queue */
     record Pulled(MessageExt message, int queue) {}
@@ -34,7 +35,9 @@ final class MergedQueues {
     List<Pulled> take() {
         List<Pulled> taken = new ArrayList<>(0);
         for (int queue = earliest(); isDue(queues.get(queue).first()); queue = earliest()) {
-            taken.add(new Pulled(queues.get(queue).remove(), queue));
+            MessageExt message = queues.get(queue).remove();
+            behindLast = message.getCommitLogOffset() + message.getStoreSize();
+            taken.add(new Pulled(message, queue));
         }
         return taken;
     }
@@ -48,7 +51,8 @@ final class MergedQueues {
     }
 
     private boolean isDue(long logOffset) {
-        return logOffset != Long.MAX_VALUE && queues.stream().noneMatch(queue -> queue.holdsBack(logOffset));
+        return logOffset == behindLast
+                || (logOffset != Long.MAX_VALUE && queues.stream().noneMatch(queue -> queue.holdsBack(logOffset)));
     }
 
     /** For each queue, the offset behind the messages that were taken. */

@@ -75,6 +75,7 @@ final class FakeConsumeQueue implements ConsumeQueue {
     void add(MessageExt message) {
         message.setQueueOffset(messages.size());
         message.setCommitLogOffset(commitLogEnd.getAndAdd(MESSAGE_BYTES));
+        message.setStoreSize((int) MESSAGE_BYTES);
         message.setQueueId(id);
         messages.add(message);
     }

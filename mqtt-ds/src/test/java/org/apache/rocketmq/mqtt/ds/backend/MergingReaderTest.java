@@ -279,6 +279,24 @@ final class MergingReaderTest {
     }
 
     @Test
+    void asksForNoEndsWhileNothingIsBetweenTheMessagesInTheLog() {
+        startThree();
+        queue.store("a");
+        askedEnds.get(0).complete(FakeConsumeQueue.endsOf(three));
+        three.get(1).store("b");
+        three.get(2).store("c");
+        assertThat(handled).containsExactly("a", "b", "c");
+        assertThat(askedEnds).hasSize(1);
+
+        addUnnoticed(1, "d");
+        queue.store("e");
+        assertThat(handled).endsWith("c");
+        askedEnds.get(1).complete(FakeConsumeQueue.endsOf(three));
+
+        assertThat(handled).containsExactly("a", "b", "c", "d", "e");
+    }
+
+    @Test
     void pullsEachQueueIfTheBrokerDoesNotTellTheEnds() {
         startThree();
         addUnnoticed(2, "a");
