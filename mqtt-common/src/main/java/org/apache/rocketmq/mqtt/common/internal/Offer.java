@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.common.internal;
 
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -13,8 +14,15 @@ import org.apache.rocketmq.mqtt.common.model.QueueName;
  * @param sinceNanos when the sender of the entry got the oldest of its messages that it has not announced yet
  * @param hurry tells that sender that a session waits for the entry; any thread
  * @param place completes before the entry is announced; never fails
+ * @param isOnItsWay false while a failure holds the entry up, so that its place may never come; any thread
  */
-public record Offer(Message message, String broker, long sinceNanos, Runnable hurry, CompletionStage<Place> place) {
+public record Offer(
+        Message message,
+        String broker,
+        long sinceNanos,
+        Runnable hurry,
+        CompletionStage<Place> place,
+        BooleanSupplier isOnItsWay) {
 
     /**
      * Where the entry is.

@@ -43,7 +43,7 @@ final class OfferedMessages {
         final List<SessionChange> lastChanges = new ArrayList<>(0);
         /** Null until something waits for the end. */
         @Nullable
-        Future<?> timeout;
+        Future<?> check;
     }
 
     private static final class Sent {
@@ -87,7 +87,7 @@ final class OfferedMessages {
      * need an earlier one that it was not offered.
      */
     private boolean isFreeFor(Offer offer) {
-        return (hold == null || (hold.timeout == null && hold.sent.size() < MOST))
+        return (hold == null || (hold.check == null && hold.sent.size() < MOST))
                 && (!context.writer.isStored() || context.loop.sessions.storesSentAhead())
                 && !context.loop.scheduler.awaitsLease()
                 && window.resender() == null
@@ -199,22 +199,33 @@ final class OfferedMessages {
         }
     }
 
-    /** Something waits for the places. If a broker stalls, it goes on without them, and a message may be sent again. */
+    /** Something waits for the places. */
     void hurry() {
         Hold held = hold;
-        if (held != null && held.timeout == null) {
-            held.timeout = context.schedule(context.loop.settings.takeoverTimeout(), () -> {
-                held.sent.forEach(each -> record(held, each));
-                end(held);
-            });
+        if (held != null && held.check == null) {
+            checkLater(held);
             List.copyOf(held.sent).forEach(each -> each.offer.hurry().run());
         }
     }
 
+    /** A slow broker is awaited. After a failure, the session goes on without the places, and a message may come again. */
+    private void checkLater(Hold held) {
+        held.check = context.schedule(context.loop.settings.takeoverTimeout(), () -> {
+            if (held.sent.stream()
+                    .anyMatch(each ->
+                            each.place == null && each.offer.isOnItsWay().getAsBoolean())) {
+                checkLater(held);
+            } else {
+                held.sent.forEach(each -> record(held, each));
+                end(held);
+            }
+        });
+    }
+
     private void end(Hold held) {
         hold = null;
-        if (held.timeout != null) {
-            held.timeout.cancel(false);
+        if (held.check != null) {
+            held.check.cancel(false);
         }
         sources.release();
         held.atEnd.forEach(Runnable::run);

@@ -6,11 +6,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.internal.Offer;
 import org.apache.rocketmq.mqtt.common.internal.Offer.Place;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Awaited;
@@ -23,6 +25,7 @@ final class Offers {
 
     private final SendSettings settings;
     private final ArrivalListener arrivals;
+    private final Nodes nodes;
     private final Map<Instance, CompletableFuture<Place>> places = new ConcurrentHashMap<>();
 
     /** A client may publish equal messages. */
@@ -40,7 +43,8 @@ final class Offers {
         }
     }
 
-    Offers(SendSettings settings, ArrivalListener arrivals) {
+    Offers(SendSettings settings, ArrivalListener arrivals, Nodes nodes) {
+        this.nodes = nodes;
         this.settings = settings;
         this.arrivals = arrivals;
     }
@@ -53,9 +57,12 @@ final class Offers {
                 && message.weight() <= BurstSize.MOST_BYTES_OF_SMALL_MESSAGE
                 && settings.deliverFromMemory()
                 && !settings.awaitSlave()
-                && broker.takesMessages()
-                && !broker.hasReachedQuota()
+                && addsEntries(broker)
                 && !broker.capabilities().sends().showsLate();
+    }
+
+    private static boolean addsEntries(Broker broker) {
+        return broker.takesMessages() && !broker.hasReachedQuota();
     }
 
     /**
@@ -73,7 +80,9 @@ final class Offers {
         CompletableFuture<Place> place = new CompletableFuture<>();
         places.put(new Instance(message), place);
         CompletionStage<?> unused = done.whenComplete((result, fault) -> complete(message, Place.NOWHERE));
-        return arrivals.offer(queues, new Offer(message, broker.name(), sinceNanos, hurry, place));
+        // Without its lease, a gateway adds no entries for services.
+        BooleanSupplier isOnItsWay = () -> addsEntries(broker) && nodes.isLeaseSure();
+        return arrivals.offer(queues, new Offer(message, broker.name(), sinceNanos, hurry, place, isOnItsWay));
     }
 
     /** To be called before an entry is announced; see {@link Place}. */

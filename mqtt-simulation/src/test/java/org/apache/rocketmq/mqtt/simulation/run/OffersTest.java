@@ -94,6 +94,16 @@ final class OffersTest {
         assertOfferedOnce(run());
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void theNextConnectionWaitsForABrokerThatIsSlow(int move) {
+        publishTwice();
+        slowDown(NetworkFault.How.LATE_REQUESTS, 2_500);
+        at(9_100, new Action.Leave(READER, Connection.End.CLOSED, 0, move));
+
+        assertOfferedOnce(run());
+    }
+
     @Test
     void aMessageThatWasNotAcknowledgedComesAgain_MQTT_4_4_0_1() {
         at(8_900, new Action.Stall(READER, Action.Stall.Way.DOES_NOT_READ, 2_000));
@@ -126,7 +136,7 @@ final class OffersTest {
     @Test
     void theEntryMayComeBeforeTheAnswerOfTheBroker() {
         publishTwice();
-        slowDown(NetworkFault.How.LATE_ANSWERS);
+        slowDown(NetworkFault.How.LATE_ANSWERS, 800);
         at(9_010, new Action.Publish(client("other", 1), Content.of("a/x", 1)));
 
         assertOfferedOnce(run());
@@ -134,7 +144,7 @@ final class OffersTest {
 
     private void publishWithALateEntry() {
         publishTwice();
-        slowDown(NetworkFault.How.LATE_REQUESTS);
+        slowDown(NetworkFault.How.LATE_REQUESTS, 800);
     }
 
     private void publishTwice() {
@@ -143,9 +153,13 @@ final class OffersTest {
         at(9_000, new Action.Publish(WRITER, Content.of("a/x", 1)));
     }
 
-    private void slowDown(NetworkFault.How how) {
+    private void slowDown(NetworkFault.How how, long millis) {
         steps.add(new NetworkFault(
-                Duration.ofMillis(8_990), Target.gateway(0), List.of(Target.master(0)), how, Duration.ofMillis(800)));
+                Duration.ofMillis(8_990),
+                Target.gateway(0),
+                List.of(Target.master(0)),
+                how,
+                Duration.ofMillis(millis)));
     }
 
     private static void assertOfferedOnce(Map<String, Long> counts) {
