@@ -120,6 +120,9 @@ final class MergedQueue implements OffsetQueue {
     public CompletionStage<Found> locate(long position) {
         return own.queue.locate(position).thenCombine(bucket.queue.locate(position), (inOwn, inBucket) -> {
             splits.reached(inOwn.end(), inBucket.end());
+            if (inOwn.end() == 0) { // the first pull would ask for both ends again
+                remember(new Split(0, inBucket.offset()));
+            }
             return new Found(
                     inOwn.offset() + inBucket.offset(),
                     inOwn.end() + inBucket.end(),
