@@ -69,7 +69,7 @@ final class Balancer {
             if (link.availability().isDraining()) {
                 boolean isPaced = link.availability() != Availability.STOPPING_NOW
                         && targets().findAny().isPresent();
-                link.requestMoves(isPaced ? pace.moves() - waiting - moving() : maxMoves - link.leaving());
+                link.requestMoves(isPaced ? link.dueMoves(pace, waiting + moving()) : maxMoves - link.leaving());
             }
         }
     }

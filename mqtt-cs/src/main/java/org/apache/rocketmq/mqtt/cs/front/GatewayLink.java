@@ -47,6 +47,8 @@ final class GatewayLink extends LinkHandler {
 
     private Availability availability = Availability.NOT_READY;
     private long avoidedUntil;
+    private long stopsSince;
+    private int streamsAtStop;
     private int lastStream;
     private boolean frontStops;
 
@@ -109,6 +111,10 @@ final class GatewayLink extends LinkHandler {
             chooseCandidates();
             router.drainBegins();
         }
+        if (next.isStopping() && !availability.isStopping()) {
+            stopsSince = router.loop.now();
+            streamsAtStop = candidates.size();
+        }
         availability = next;
         status.set(next);
         proceed();
@@ -160,6 +166,13 @@ final class GatewayLink extends LinkHandler {
         Collections.shuffle(all, new Random(router.loop.host().random().nextLong()));
         candidates.clear();
         candidates.addAll(all);
+    }
+
+    /** How many further sessions of this draining gateway may move, while so many move or wait. */
+    int dueMoves(MovePace pace, int moving) {
+        return availability.isStopping()
+                ? pace.duringStop(streamsAtStop, router.loop.now() - stopsSince, candidates.size(), moving)
+                : pace.moves() - moving;
     }
 
     /** Asks sessions to move. Each is asked once before any is asked again, and only once in a drain. */

@@ -18,6 +18,9 @@ final class MovePace {
 
     private static final double DECREASE = 0.5;
 
+    /** Ends before a stopping gateway loses its patience, and hands all remaining clients over at once. */
+    private static final long STOP_NANOS = Duration.ofSeconds(25).toNanos();
+
     private final int most;
     private double moves = FEWEST;
 
@@ -27,6 +30,17 @@ final class MovePace {
 
     int moves() {
         return (int) moves;
+    }
+
+    /**
+     * How many further clients of a stopping gateway to ask. If moves are slow, they are spread evenly over the stop.
+     *
+     * @param all clients when the stop began, so many nanoseconds ago
+     * @param moving clients that move or wait for a gateway
+     */
+    int duringStop(int all, long nanos, int unasked, int moving) {
+        long overdue = unasked - all * Math.max(0, STOP_NANOS - nanos) / STOP_NANOS;
+        return (int) Math.max(moves() - moving, Math.min(overdue, most - moving));
     }
 
     /** A session has needed this time to leave, arrive and catch up. */

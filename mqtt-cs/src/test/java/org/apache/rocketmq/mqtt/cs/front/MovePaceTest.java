@@ -19,4 +19,23 @@ final class MovePaceTest {
 
         assertThat(pace.moves()).isBetween(fewest, most);
     }
+
+    /** Each move takes a second. */
+    @ParameterizedTest
+    @CsvSource({"80, 10, 8", "2500, 26, 100", "12800, 101, 128"})
+    void spreadsSlowMovesOverTheStop(int all, int expectedSeconds, int expectedAtATime) {
+        MovePace pace = new MovePace(128);
+        int seconds = 0;
+        int mostAtATime = 0;
+
+        for (int unasked = all; unasked > 0; seconds++) {
+            int asked = Math.min(unasked, pace.duringStop(all, TimeUnit.SECONDS.toNanos(seconds), unasked, 0));
+            unasked -= asked;
+            mostAtATime = Math.max(mostAtATime, asked);
+            pace.moved(TimeUnit.SECONDS.toNanos(1));
+        }
+
+        assertThat(seconds).isEqualTo(expectedSeconds);
+        assertThat(mostAtATime).isEqualTo(expectedAtATime);
+    }
 }
