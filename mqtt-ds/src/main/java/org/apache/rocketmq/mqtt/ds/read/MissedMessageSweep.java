@@ -6,7 +6,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
-import org.apache.rocketmq.mqtt.common.internal.WillBacklog;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.Nodes.Node;
@@ -20,8 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Looks for messages in the subscribed queues that are in no feed, and that no gateway has announced: see ADR 012. It
- * follows a {@link SweepPlan}, one round at a time and with a limited number of requests. After its first checks, a round
- * respects the {@link WillPriority}. Owned by the scheduler's thread.
+ * follows a {@link SweepPlan}, one round at a time and with a limited number of requests. Owned by the scheduler's thread.
  */
 public final class MissedMessageSweep implements AutoCloseable {
 
@@ -32,7 +30,6 @@ public final class MissedMessageSweep implements AutoCloseable {
 
     private static final int MIN_REQUESTS = 4;
     private static final long PAUSE_MILLIS = 20;
-    private static final long PAUSE_FOR_WILLS_MILLIS = 1_000;
     private static final long LEASE_MILLIS = 500;
 
     /** An arrival may be announced this long after the message was stored. */
@@ -45,7 +42,6 @@ public final class MissedMessageSweep implements AutoCloseable {
     private final Meters.Counter found;
     private final SweepPlan plan;
     private volatile List<RepeatingTask> tasks = List.of();
-    private volatile WillPriority wills = new WillPriority(() -> false);
     private boolean running;
     private int requestsPerStep;
     private boolean isUrgentDue; // after the running round
@@ -67,9 +63,6 @@ public final class MissedMessageSweep implements AutoCloseable {
     public void start(Nodes nodes, Peers peers, long everyMillis) {
         plan.startWith(cluster.brokers());
         allLinkedAtNanos = cluster.host().nanos();
-        if (nodes instanceof WillBacklog backlog) {
-            wills = new WillPriority(backlog::hasDueWills);
-        }
         tasks = List.of(
                 scheduler.every(everyMillis, this::startRegularRound),
                 scheduler.every(LEASE_MILLIS, () -> observe(nodes, peers)));
@@ -98,7 +91,6 @@ public final class MissedMessageSweep implements AutoCloseable {
         boolean hasEnded = !living.containsAll(knownNodes);
         knownNodes = List.copyOf(living);
         if (hasEnded) {
-            wills.onGatewayDeath(cluster.host().nanos(), running);
             plan.onGatewayEnd(allLinkedAtNanos, cluster.brokers());
             startUrgentRound();
         }
@@ -145,17 +137,9 @@ public final class MissedMessageSweep implements AutoCloseable {
             while (requests.size() < requestsPerStep && round.hasNext()) {
                 requests.add(check(round.next()));
             }
-            Stages.all(requests).whenComplete((done, fault) -> scheduler.after(PAUSE_MILLIS, () -> resume(round)));
+            Stages.all(requests).whenComplete((done, fault) -> scheduler.after(PAUSE_MILLIS, () -> run(round)));
         } else if (isUrgentDue) {
             startUrgentRound();
-        }
-    }
-
-    private void resume(Iterator<Check> round) {
-        if (round.hasNext() && wills.mustChecksWait(cluster.host().nanos())) {
-            scheduler.after(PAUSE_FOR_WILLS_MILLIS, () -> resume(round));
-        } else {
-            run(round);
         }
     }
 

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.LeaseRenewals;
 import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
-import org.apache.rocketmq.mqtt.common.internal.WillBacklog;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.meta.command.ClusterState;
@@ -14,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The live nodes, as the {@link RoutePoller} last received them. Its thread calls the listeners. Reads never wait. */
-final class MetaNodes implements Nodes, WillBacklog, LeaseRenewals {
+final class MetaNodes implements Nodes, LeaseRenewals {
 
     private static final Logger LOG = LoggerFactory.getLogger(MetaNodes.class);
 
@@ -22,7 +21,6 @@ final class MetaNodes implements Nodes, WillBacklog, LeaseRenewals {
     private final NodeLease lease;
     private final MetaDuties duties;
     private volatile ClusterState clusterState = ClusterState.UNKNOWN;
-    private volatile boolean hasDueWills;
 
     // guarded by this
     private final List<Runnable> listeners = new ArrayList<>();
@@ -66,15 +64,6 @@ final class MetaNodes implements Nodes, WillBacklog, LeaseRenewals {
     @Override
     public void onRenewal(Runnable listener) {
         lease.onRenewal(() -> call(listener));
-    }
-
-    @Override
-    public boolean hasDueWills() {
-        return hasDueWills;
-    }
-
-    void setHasDueWills(boolean hasAny) {
-        hasDueWills = hasAny;
     }
 
     @Override

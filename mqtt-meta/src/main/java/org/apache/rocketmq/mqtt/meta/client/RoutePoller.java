@@ -240,7 +240,6 @@ final class RoutePoller implements AutoCloseable {
     }
 
     private void follow(Query.RouteChanges query, RouteDelta delta) {
-        nodes.setHasDueWills(delta.hasWills());
         ClusterState clusterState = delta.clusterState();
         if (clusterState != null) { // before the routes, which contain the names of nodes
             nodes.changed(clusterState);

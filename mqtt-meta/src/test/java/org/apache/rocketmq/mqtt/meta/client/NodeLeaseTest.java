@@ -18,7 +18,6 @@ import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.internal.UntriedWills;
-import org.apache.rocketmq.mqtt.common.internal.WillBacklog;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -93,8 +92,6 @@ final class NodeLeaseTest {
         expireAll();
 
         Awaitility.await().untilAsserted(() -> assertThat(told).hasSize(1));
-        WillBacklog backlog = (WillBacklog) node.nodes();
-        Awaitility.await().until(backlog::hasDueWills);
         Awaitility.await().untilAsserted(() -> assertThat(matches("t/x")).containsExactly(new TopicFilter("t/+")));
         Throwable fault = catchThrowable(() -> done(node.sessions().write(claim, List.of())));
         assertThat(GatewayException.of(fault).category()).isEqualTo(Category.REFUSED);
