@@ -56,7 +56,7 @@ public final class BrokerCalls {
         this.sends = new SendCalls(connections);
         this.capabilities = new CapabilityPoller(new BrokerFactsCalls(connections.pulls));
         this.markers = new Markers(connections);
-        this.rebuilds = new QueueRebuildCheck(connections, markers);
+        this.rebuilds = new QueueRebuildCheck(markers);
     }
 
     public Markers markers() {

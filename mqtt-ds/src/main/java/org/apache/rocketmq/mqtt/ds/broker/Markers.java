@@ -85,16 +85,17 @@ public final class Markers {
         });
     }
 
+    CompletionStage<RemotingCommand> pull(String master, long queueOffset, int most, long holdMillis) {
+        return connections.pulls.call(
+                master,
+                RequestCode.PULL_MESSAGE,
+                RequestHeaders.pull(QUEUE, 0, queueOffset, most, holdMillis),
+                null,
+                holdMillis == 0 ? AsyncRemotingClient.TIMEOUT_MILLIS : holdMillis + BrokerCalls.HELD_PULL_GRACE_MILLIS);
+    }
+
     private CompletionStage<Long> read(String master, long queueOffset, long commitLogOffset) {
-        return connections
-                .pulls
-                .call(
-                        master,
-                        RequestCode.PULL_MESSAGE,
-                        RequestHeaders.pull(QUEUE, 0, queueOffset, 1, 0),
-                        null,
-                        AsyncRemotingClient.TIMEOUT_MILLIS)
-                .thenApply(response -> {
+        return pull(master, queueOffset, 1, 0).thenApply(response -> {
                     if (!AsyncRemotingClient.isSuccess(response)
                             || EncodedMessages.in(response.getBody()).stream()
                                     .noneMatch(marker -> marker.getCommitLogOffset() == commitLogOffset)) {

@@ -11,9 +11,7 @@ import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.EncodedMessages;
-import org.apache.rocketmq.mqtt.ds.broker.remoting.RequestHeaders;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
-import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,7 +32,6 @@ final class QueueRebuildCheck {
     /** A broker that refuses markers for so long, for example a read-only one, must still deliver what it has. */
     private static final int MOST_REFUSALS = 16;
 
-    private final BrokerConnections connections;
     private final Markers markers;
     private final Map<Broker, Run> runs = new ConcurrentHashMap<>();
 
@@ -51,8 +48,7 @@ final class QueueRebuildCheck {
         }
     }
 
-    QueueRebuildCheck(BrokerConnections connections, Markers markers) {
-        this.connections = connections;
+    QueueRebuildCheck(Markers markers) {
         this.markers = markers;
     }
 
@@ -94,14 +90,7 @@ final class QueueRebuildCheck {
     }
 
     private CompletionStage<Boolean> readMarkers(Broker broker, Run run, long latestOffset) {
-        return connections
-                .pulls
-                .call(
-                        broker.address(),
-                        RequestCode.PULL_MESSAGE,
-                        RequestHeaders.pull(Markers.QUEUE, 0, run.readFrom, MOST_READ, HOLD_MILLIS),
-                        null,
-                        HOLD_MILLIS + BrokerCalls.HELD_PULL_GRACE_MILLIS)
+        return markers.pull(broker.address(), run.readFrom, MOST_READ, HOLD_MILLIS)
                 .thenApply(response -> switch (response.getCode()) {
                     case ResponseCode.SUCCESS -> {
                         List<MessageExt> read = EncodedMessages.in(response.getBody());

@@ -166,18 +166,11 @@ public final class SendCalls {
         return connections.sends.resolved(broker.address()) != null;
     }
 
-    /** Opens the connection for sends to a queue. Fails with RETRY, and then counts like a failed send. */
+    /** Opens the connection for sends to a queue. Fails with RETRY. */
     public CompletionStage<Void> connect(QueueAddress queue) {
-        Broker broker = queue.broker();
-        String master = broker.address();
+        CommandCustomHeader header = RequestHeaders.maxOffset(queue.topic(), queue.queueId());
         return connections
-                .sends
-                .call(master, RequestCode.GET_MAX_OFFSET, RequestHeaders.maxOffset(queue.topic(), queue.queueId()))
-                .whenComplete((anyAnswer, fault) -> {
-                    if (fault != null && master.equals(broker.address())) {
-                        connections.unavailable.failed(broker, fault);
-                    }
-                })
+                .callMaster(connections.sends, queue.broker(), RequestCode.GET_MAX_OFFSET, header)
                 .thenAccept(anyAnswer -> {});
     }
 
