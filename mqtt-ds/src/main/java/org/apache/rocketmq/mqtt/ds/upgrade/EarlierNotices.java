@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.upgrade;
 
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -9,6 +8,10 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import org.apache.rocketmq.mqtt.common.internal.ByteReader;
+import org.apache.rocketmq.mqtt.common.internal.ByteWriter;
+import org.apache.rocketmq.mqtt.common.internal.Codec;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.ds.peer.ArrivalNotice;
@@ -22,64 +25,38 @@ final class EarlierNotices {
 
     static final byte VERSION = 1;
 
+    private static final Codec<String> NAME = Codec.block(Codec.U16)
+            .as(bytes -> new String(bytes, StandardCharsets.UTF_8), name -> name.getBytes(StandardCharsets.UTF_8));
+
     private EarlierNotices() {}
 
     static Payload encode(Collection<ArrivalNotice> notices) {
-        Map<String, List<ArrivalNotice>> byBroker = new LinkedHashMap<>(4);
-        int length = 3;
-        for (ArrivalNotice notice : notices) {
-            byBroker.computeIfAbsent(notice.broker(), name -> new ArrayList<>()).add(notice);
-            length += 2 + notice.queue().value().length() + Long.BYTES; // queue names are ASCII
-        }
-        for (String broker : byBroker.keySet()) {
-            length += 2 + bytes(broker).length + Integer.BYTES;
-        }
-        ByteBuffer buffer = ByteBuffer.allocate(length);
-        buffer.put(VERSION).putShort((short) byBroker.size());
+        Map<String, List<ArrivalNotice>> byBroker = notices.stream()
+                .collect(Collectors.groupingBy(ArrivalNotice::broker, LinkedHashMap::new, Collectors.toList()));
+        ByteWriter out = new ByteWriter().u8(VERSION);
+        Codec.U16.write(out, byBroker.size());
         byBroker.forEach((broker, ofBroker) -> {
-            putName(buffer, broker);
-            buffer.putInt(ofBroker.size());
-            ofBroker.forEach(notice -> {
-                putName(buffer, notice.queue().value());
-                buffer.putLong(notice.position());
-            });
+            NAME.write(out, broker);
+            out.i32(ofBroker.size());
+            for (ArrivalNotice notice : ofBroker) {
+                NAME.write(out, notice.queue().value());
+                out.i64(notice.position());
+            }
         });
-        return Payload.of(buffer.array());
+        return Payload.of(out.toBytes());
     }
 
     /** @throws IllegalArgumentException if the format is not that of {@link #encode} */
     static List<ArrivalNotice> decode(Payload payload) {
-        ByteBuffer buffer = ByteBuffer.wrap(payload.bytes());
-        try {
-            byte version = buffer.get();
-            if (version != VERSION) {
-                throw new IllegalArgumentException("version: " + version + " (expected: 1)");
+        ByteReader in = new ByteReader(ByteBuffer.wrap(payload.bytes()));
+        in.version("notices", VERSION);
+        List<ArrivalNotice> notices = new ArrayList<>();
+        for (int brokers = Codec.U16.read(in); brokers > 0; brokers--) {
+            String broker = NAME.read(in);
+            for (int count = in.i32(); count > 0; count--) {
+                notices.add(new ArrivalNotice(new QueueName(NAME.read(in)), broker, in.i64()));
             }
-            List<ArrivalNotice> notices = new ArrayList<>();
-            for (int brokers = Short.toUnsignedInt(buffer.getShort()); brokers > 0; brokers--) {
-                String broker = name(buffer);
-                for (int count = buffer.getInt(); count > 0; count--) {
-                    notices.add(new ArrivalNotice(new QueueName(name(buffer)), broker, buffer.getLong()));
-                }
-            }
-            return notices;
-        } catch (BufferUnderflowException e) {
-            throw new IllegalArgumentException("notices: cut off after " + buffer.limit() + " bytes", e);
         }
-    }
-
-    private static void putName(ByteBuffer buffer, String name) {
-        byte[] bytes = bytes(name);
-        buffer.putShort((short) bytes.length).put(bytes);
-    }
-
-    private static String name(ByteBuffer buffer) {
-        byte[] bytes = new byte[Math.min(Short.toUnsignedInt(buffer.getShort()), buffer.remaining() + 1)];
-        buffer.get(bytes);
-        return new String(bytes, StandardCharsets.UTF_8);
-    }
-
-    private static byte[] bytes(String name) {
-        return name.getBytes(StandardCharsets.UTF_8);
+        return notices;
     }
 }

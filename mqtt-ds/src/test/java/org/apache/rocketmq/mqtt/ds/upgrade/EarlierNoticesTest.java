@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -25,6 +26,14 @@ final class EarlierNoticesTest {
                 new ArrivalNotice(new QueueName("%LMQ%" + "x".repeat(250)), "brökér-b", Long.MAX_VALUE));
         assertThat(EarlierNotices.decode(EarlierNotices.encode(notices))).containsExactlyElementsOf(notices);
         assertThat(EarlierNotices.decode(EarlierNotices.encode(List.of()))).isEmpty();
+    }
+
+    @Test
+    void writesTheBytesOfEarlierReleases() {
+        Payload encoded = EarlierNotices.encode(List.of(new ArrivalNotice(new QueueName("%LMQ%a"), "é", 7)));
+        assertThat(encoded.bytes())
+                .isEqualTo(HexFormat.ofDelimiter(" ")
+                        .parseHex("01 00 01 00 02 c3 a9 00 00 00 01 00 06 25 4c 4d 51 25 61 00 00 00 00 00 00 00 07"));
     }
 
     @Test
