@@ -4,7 +4,6 @@ package org.apache.rocketmq.mqtt.ds.peer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +31,6 @@ import org.apache.rocketmq.mqtt.common.port.Nodes.Node;
 import org.apache.rocketmq.mqtt.common.port.Peers;
 import org.apache.rocketmq.mqtt.common.port.Peers.Service;
 import org.apache.rocketmq.mqtt.common.port.RouteTable.RouteListener;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
@@ -121,9 +119,7 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
     public void start() {
         own.onStoredNotices(notices -> receive("feed", () -> protocol.fromStored(notices)));
         peers.serve(Service.MESSAGES, (node, request) -> {
-            if (!request.isEmpty()) { // otherwise the node asks whether the service is known
-                receive(node, () -> MessageNotices.decode(request));
-            }
+            receive(node, () -> protocol.fromLink(request));
             return CompletableFuture.completedStage(Payload.EMPTY);
         });
         peers.onLink(node -> {
@@ -158,11 +154,7 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
     @Override
     public Awaited offer(Collection<QueueName> queues, @Nullable Offer offer) {
         Awaited here = own.offer(queues, offer);
-        return here == Awaited.BY_NOBODY
-                        && !livingPeers.isEmpty()
-                        && queues.stream().anyMatch(this::isReadByPeer)
-                ? Awaited.AT_PEERS
-                : here;
+        return here == Awaited.BY_NOBODY && queues.stream().anyMatch(this::isReadByPeer) ? Awaited.AT_PEERS : here;
     }
 
     private static String feedOf(String node) {
@@ -214,12 +206,6 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
         return readers;
     }
 
-    private Set<String> readersOf(Collection<QueueName> queues) {
-        Set<String> readers = new HashSet<>();
-        queues.forEach(queue -> interested.of(queue, readers::add));
-        return readers;
-    }
-
     @Override
     public void onArrival(QueueName queue, Broker broker, long position, @Nullable Content content, Source source) {
         own.onArrival(queue, broker, position, content, source);
@@ -250,16 +236,13 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
 
     @Override
     public @Nullable CompletionStage<Void> whenKnownToPeers(Collection<QueueName> queues) {
-        Set<String> readers = null;
         CompletionStage<Void> all = null;
         for (Map.Entry<String, PeerOutbox> peer : outboxes.entrySet()) {
-            if (peer.getValue().mayHaveOpenNotices()) {
-                readers = readers == null ? readersOf(queues) : readers;
-                CompletionStage<Void> answered =
-                        readers.contains(peer.getKey()) ? peer.getValue().whenKnown() : null;
-                if (answered != null) {
-                    all = all == null ? answered : all.thenCombine(answered, (one, other) -> null);
-                }
+            boolean mayWait = peer.getValue().mayHaveOpenNotices()
+                    && queues.stream().anyMatch(queue -> readersOf(queue, livingPeers).contains(peer.getKey()));
+            CompletionStage<Void> answered = mayWait ? peer.getValue().whenKnown() : null;
+            if (answered != null) {
+                all = all == null ? answered : all.thenCombine(answered, (one, other) -> null);
             }
         }
         return all;
@@ -268,11 +251,6 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
     @Override
     public boolean isReadByPeer(QueueName queue) {
         return !readersOf(queue, livingPeers).isEmpty();
-    }
-
-    @Override
-    public boolean allReadReferences() {
-        return nodes.allSupport(Feature.REFERENCES);
     }
 
     private void send(String node, ArrivalNotice notice) {

@@ -26,8 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record MessageNotices(long stream, List<ArrivalNotice> notices) {
 
-    /** Earlier releases send the same format as version 1, which means another one in a feed. */
-    private static final byte VERSION = 2;
+    public static final byte VERSION = 2;
 
     // What follows the position of a notice:
     private static final byte NOTHING = 0;
@@ -99,8 +98,8 @@ public record MessageNotices(long stream, List<ArrivalNotice> notices) {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(payload.bytes()));
         try {
             byte version = in.readByte();
-            if (version < 1 || version > VERSION) {
-                throw new IllegalArgumentException("version: " + version + " (expected: 1.." + VERSION + ")");
+            if (version != VERSION) {
+                throw new IllegalArgumentException("version: " + version + " (expected: " + VERSION + ")");
             }
             long stream = in.readLong();
             List<ArrivalNotice> notices = new ArrayList<>();

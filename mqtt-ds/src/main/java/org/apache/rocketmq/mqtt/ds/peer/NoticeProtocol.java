@@ -17,6 +17,11 @@ public interface NoticeProtocol {
     /** Completes when the gateway has taken the notices. */
     CompletionStage<Payload> send(String node, MessageNotices notices);
 
+    /** @throws IllegalArgumentException if the format is not that of {@link #send} */
+    default MessageNotices fromLink(Payload request) {
+        return MessageNotices.decode(request);
+    }
+
     /** The body of a message that stores notices in a feed. */
     default Payload toStored(MessageNotices notices) {
         return notices.encode();

@@ -64,11 +64,6 @@ public interface ArrivalListener {
         return false;
     }
 
-    /** Whether all gateways can read a reference in a light queue. */
-    default boolean allReadReferences() {
-        return false;
-    }
-
     /** Who gets a message only when its entry is stored. Absent clients do not count. */
     enum Awaited {
         BY_NOBODY,

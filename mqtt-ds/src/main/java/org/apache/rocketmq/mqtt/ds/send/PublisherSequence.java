@@ -230,7 +230,7 @@ final class PublisherSequence extends Owners.Owner<Publication> {
 
     /** The first messages, if they are many enough and would need several round trips; otherwise none. */
     private List<Publication> burst() {
-        if (waiting.size() < SMALLEST_BURST || !senders.arrivals().allReadReferences()) {
+        if (waiting.size() < SMALLEST_BURST || !senders.allReadReferences()) {
             return List.of();
         }
         List<Publication> burst = new ArrayList<>();

@@ -94,7 +94,7 @@ final class ReferenceWriter implements ReferenceStore {
         TopicQueues queues = senders.context().topics().known(topic());
         int hash = senders.context().brokerChoice().hashOf(message.topic(), message.publisher());
         QueueAddress home = queues == null ? null : queues.home(hash);
-        return home != null && senders.arrivals().allReadReferences() ? home.broker() : null;
+        return home != null && senders.allReadReferences() ? home.broker() : null;
     }
 
     @Override
@@ -131,7 +131,11 @@ final class ReferenceWriter implements ReferenceStore {
     }
 
     private static long hashOf(long run, Broker broker, QueueName queue) {
-        String name = run + " " + broker.name() + queue.value();
+        long ofSender = (run * 31 + hashOf(broker.name())) * 0x9E3779B97F4A7C15L;
+        return ofSender + hashOf(queue.value());
+    }
+
+    private static long hashOf(String name) {
         return DistinctNames.hash(name, 0, name.length());
     }
 

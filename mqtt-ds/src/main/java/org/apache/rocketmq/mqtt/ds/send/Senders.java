@@ -130,7 +130,12 @@ record Senders(
     /** Whether the broker takes only one such message at a time, but many in a burst. */
     boolean prefersBurst(Send send) {
         return new SendAttempts(send.sender(), context).needsBatchForOrder(send.outgoing())
-                && arrivals.allReadReferences();
+                && allReadReferences();
+    }
+
+    /** Whether all gateways can read a reference in a light queue. */
+    boolean allReadReferences() {
+        return nodes.allSupport(Feature.REFERENCES);
     }
 
     CompletionStage<Stored> submit(Reference reference, Outgoing outgoing) {

@@ -133,7 +133,7 @@ final class SharedBursts {
     private boolean share(Set<PublisherSequence> sequences, int fewest) {
         if (sequences.size() < 2
                 || count(sequences) < fewest
-                || !senders.arrivals().allReadReferences()) {
+                || !senders.allReadReferences()) {
             return false;
         }
         Map<Destination, List<Share>> offered = new HashMap<>();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.upgrade;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -68,6 +69,20 @@ public final class EarlierGateways implements NoticeProtocol, AutoCloseable {
         return hasFeeds()
                 ? present.send(node, notices)
                 : peers.ask(node, Service.ARRIVALS, EarlierNotices.encode(notices.notices()));
+    }
+
+    /** Earlier releases ask with an empty request whether the service is known, and call its format version 1. */
+    @Override
+    public MessageNotices fromLink(Payload request) {
+        if (request.isEmpty()) {
+            return new MessageNotices(0, List.of());
+        }
+        if (request.bytes()[0] != EarlierNotices.VERSION) {
+            return present.fromLink(request);
+        }
+        byte[] renumbered = request.bytes().clone();
+        renumbered[0] = MessageNotices.VERSION;
+        return present.fromLink(Payload.of(renumbered));
     }
 
     @Override

@@ -52,10 +52,6 @@ final class MessageNoticesTest {
             Payload cut = Payload.of(Arrays.copyOf(whole, length));
             assertThatThrownBy(() -> MessageNotices.decode(cut)).isInstanceOf(IllegalArgumentException.class);
         }
-        whole[0] = 1;
-        assertThat(MessageNotices.decode(Payload.of(whole)).notices())
-                .as("of earlier releases")
-                .hasSize(1);
         whole[0] = 3;
         assertThatThrownBy(() -> MessageNotices.decode(Payload.of(whole))).hasMessageContaining("version");
     }

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -84,7 +85,7 @@ final class DroppedEntriesTest {
                     new QueueDirectory(routes),
                     Buckets.inOwnQueues(),
                     new RecentBursts(),
-                    gateways.join("here")),
+                    gateways.join("here", EnumSet.complementOf(EnumSet.of(Feature.REFERENCES)))),
             scheduler,
             new PauseDetector(),
             (queue, at, position, content, source) -> {},

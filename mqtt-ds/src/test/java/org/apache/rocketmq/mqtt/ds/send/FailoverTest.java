@@ -50,7 +50,6 @@ import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
 import org.apache.rocketmq.mqtt.ds.fetch.RecentBursts;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
-import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
@@ -310,7 +309,7 @@ final class FailoverTest {
                         new RecentBursts()),
                 scheduler,
                 new PauseDetector(),
-                new ReadersOfReferences(),
+                (queue, at, position, content, source) -> {},
                 Tracer.NONE,
                 meters);
     }
@@ -325,16 +324,6 @@ final class FailoverTest {
 
     private static <T> T done(CompletionStage<T> stage) throws Exception {
         return stage.toCompletableFuture().get(20, SECONDS);
-    }
-
-    private static final class ReadersOfReferences implements ArrivalListener {
-        @Override
-        public void onArrival(QueueName queue, Broker at, long position, @Nullable Content content, Source source) {}
-
-        @Override
-        public boolean allReadReferences() {
-            return true;
-        }
     }
 
     private static final class Master {

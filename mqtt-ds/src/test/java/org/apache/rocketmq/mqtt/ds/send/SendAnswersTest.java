@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import java.util.ArrayDeque;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -26,9 +27,11 @@ import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
+import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
@@ -291,7 +294,8 @@ final class SendAnswersTest {
                         new TopicDirectory(cluster, false, 1, "default", Set.of(), meters),
                         new QueueDirectory(routes),
                         Buckets.inOwnQueues(),
-                        new RecentBursts()),
+                        new RecentBursts(),
+ new InMemoryCluster().join("here", EnumSet.complementOf(EnumSet.of(Feature.REFERENCES)))),
                 scheduler,
                 new PauseDetector(),
                 (queue, at, position, content, source) -> withContent.add(content != null),

@@ -53,6 +53,19 @@ final class EarlierGatewaysTest {
         assertThat(List.of(during, after)).map(protocol::fromStored).containsExactly(notices, notices);
     }
 
+    @Test
+    void understandsTheRequestsOfEarlierReleasesForTheServiceWithMessages() {
+        MessageNotices notices =
+                new MessageNotices(5, List.of(new ArrivalNotice(new QueueName("%LMQ%a"), "broker-a", 7)));
+        byte[] request = NoticeProtocol.over(own).toStored(notices).bytes();
+        assertThat(protocol.fromLink(Payload.of(request))).isEqualTo(notices);
+
+        request[0] = 1;
+
+        assertThat(protocol.fromLink(Payload.of(request))).isEqualTo(notices);
+        assertThat(protocol.fromLink(Payload.EMPTY).notices()).isEmpty();
+    }
+
     private CompletionStage<String> serviceOfANotice() {
         return protocol.send("other", new MessageNotices(0, List.of())).thenApply(Payload::utf8);
     }
