@@ -34,8 +34,24 @@ uses_archives() {
 
 # ---- the trial run --------------------------------------------------------------------------------------------------
 
-OWNER='' # the process after whose end the trial run takes no further step
-is_wanted() { [ -z "$OWNER" ] || kill -0 "$OWNER" 2>/dev/null; }
+OWNER='' # the process with which the trial run ends. After a crash, the trial of the next start uses the same folder and pid files
+
+is_wanted() {
+    [ -z "$OWNER" ] || { read -r present <"$(pid_file "$MAIN")" && [ "$present" = "$OWNER" ] && kill -0 "$OWNER"; } 2>/dev/null
+}
+
+# goes_on PID: whether a process of the trial runs. Kills it if the owner has ended
+goes_on() {
+    kill -0 "$1" 2>/dev/null || return
+    is_wanted || kill -9 "$1" 2>/dev/null
+    return 0
+}
+
+# await_trial PID: returns its exit code
+await_trial() {
+    while [ -n "$OWNER" ] && goes_on "$1"; do sleep 1; done
+    wait "$1"
+}
 
 # begin_trial ROLE ARGUMENT...: starts Java in the background, with the lowest priority and the jars of a role
 begin_trial() {
@@ -57,7 +73,7 @@ begin_trial() {
     printf '%s\n' $! >"$(pid_file "$trial-trial")"
 }
 
-run_trial() { begin_trial "$@" && wait $!; }
+run_trial() { begin_trial "$@" && await_trial $!; }
 
 # is_usable ROLE FILE: whether Java accepts an archive. It does not if the file is damaged, or if the jars were moved or copied.
 is_usable() {
@@ -78,7 +94,7 @@ begin_recording() {
 
 # record_gateway [NAME-SERVER]
 record_gateway() {
-    begin_recording "$MAIN" org.apache.rocketmq.mqtt.launcher.TrialMain "$TRIAL/data" "$@" && wait $!
+    begin_recording "$MAIN" org.apache.rocketmq.mqtt.launcher.TrialMain "$TRIAL/data" "$@" && await_trial $!
 }
 
 # The gateway sends its messages to an embedded RocketMQ of the trial, so that both record their real work.
@@ -86,11 +102,11 @@ record_with_embedded() {
     begin_recording embedded org.apache.rocketmq.mqtt.embedded.TrialMain "$TRIAL/rocketmq" "$TRIAL/address" || return
     broker=$!
     while [ ! -s "$TRIAL/address" ]; do
-        kill -0 "$broker" 2>/dev/null || return
+        goes_on "$broker" || return
         pause
     done
     record_gateway "$(cat "$TRIAL/address")" && kill "$broker" || return
-    wait "$broker"
+    await_trial "$broker"
     [ $? -eq 143 ] # SIGTERM
 }
 
