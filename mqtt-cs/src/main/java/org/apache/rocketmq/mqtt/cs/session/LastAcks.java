@@ -71,13 +71,19 @@ final class LastAcks {
 
     /**
      * Whether the session handles an input. Other packets than acknowledgements count as unread from the first for which
-     * the gateway has no room, or which needs deliveries that end with a stop.
+     * the gateway has no room, or which needs deliveries that end with a stop. A stop can take long, so it answers pings.
      */
     boolean admits(Object input, boolean hasRoom) {
         ignoresOthers |= !hasRoom || (reason == DisconnectReason.SHUTDOWN && needsDeliveries(input));
         return !ignoresOthers
+                || (input instanceof Packet.PingReq && hasRoom && reason == DisconnectReason.SHUTDOWN)
                 || (input instanceof Packet.Disconnect && reason == DisconnectReason.TAKEN_OVER)
                 || (input instanceof Packet.Ack ack && ack.type() != PacketType.PUBREL);
+    }
+
+    /** From now on, the session handles no further requests. */
+    void ignoreOthers() {
+        ignoresOthers = true;
     }
 
     /** Whether a packet takes effect only after the client's earlier messages were delivered to it. */

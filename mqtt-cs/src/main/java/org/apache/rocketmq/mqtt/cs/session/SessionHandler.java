@@ -526,11 +526,16 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
                 .schedule(() -> PortCall.run(task, ownership.owner()), delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /** Reads no further packets, and closes when all requests are answered: the client may not send them again. */
+    /** Takes no further requests, and closes when all requests are answered: the client may not send them again. */
     private void closeWhenIdle(DisconnectReason reason) {
         if (closing == null && !ended) {
             closing = reason;
-            stopReading();
+            if (lastAcks != null && hasRoom()) {
+                lastAcks.ignoreOthers();
+                stopRequests(); // the client may ping until it has its answers
+            } else {
+                stopReading();
+            }
             stopDeliveries();
         }
         closeIfIdle();
@@ -574,8 +579,12 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
     }
 
     private void stopReading() {
-        inputEnded = true;
+        stopRequests();
         inbound.hold(HoldReason.CLOSING);
+    }
+
+    private void stopRequests() {
+        inputEnded = true;
         if (keepAlive != null) {
             keepAlive.stop();
         }

@@ -113,6 +113,35 @@ final class PacketOrderTest {
     }
 
     @Test
+    void aStopAnswersPingsWhileASubscribeIsOpen() {
+        fakes.routeAdds.shut();
+        client.send(subscribe(1, "a", 0));
+        client.fire(EndRequest.STOP);
+        gateway.pass(Duration.ofSeconds(1));
+
+        client.send(publish("a", "too late"), pingReq());
+        gateway.pass(Duration.ofSeconds(1));
+
+        assertThat(client.received()).containsExactly("PINGRESP");
+        open(fakes.routeAdds);
+        assertThat(client.received()).containsExactly("SUBACK 1 [0]");
+        assertThat(client.isOpen()).isFalse();
+        assertThat(stored()).isEmpty();
+    }
+
+    @Test
+    void aStopAnswersAPingBehindASubscribeThatItDoesNotRead() {
+        fakes.appends.shut();
+        client.send(publish("a", "own"), subscribe(1, "a", 0));
+        client.fire(EndRequest.STOP);
+
+        client.send(subscribe(2, "b", 0), pingReq());
+        gateway.pass(Duration.ofSeconds(1));
+
+        assertThat(client.received()).containsExactly("PINGRESP");
+    }
+
+    @Test
     void aPublishBehindASubscribeReachesTheSubscription() {
         fakes.routeAdds.shut();
         client.send(subscribe(1, "a", 0), publish("a", "own"));

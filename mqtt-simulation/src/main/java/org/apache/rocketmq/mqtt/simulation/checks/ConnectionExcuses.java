@@ -28,19 +28,8 @@ record ConnectionExcuses(History history, Limits limits, Disturbances faults, Ca
     Optional<Excuse> noAnswer(Request request, long to) {
         Connection connection = request.connection;
         return request.isPing()
-                ? causes.unreachable(connection, request.sent, to)
-                        .or(() -> notRead(connection, request.sent, to))
-                        .or(() -> isBeingDrained(connection, request.sent, to))
+                ? causes.unreachable(connection, request.sent, to).or(() -> notRead(connection, request.sent, to))
                 : heldBack(connection, request.sent, to);
-    }
-
-    /** A drain waits for a SUBSCRIBE or UNSUBSCRIBE that is held up, and reads no further one. */
-    private Optional<Excuse> isBeingDrained(Connection connection, long sent, long to) {
-        return Excuse.PLANNED_STOP.when(connection.requests.stream()
-                .filter(each -> each.packet.endsWith("SUBSCRIBE") && each.answered > sent)
-                .anyMatch(open -> faults.during(connection.gateway, open.sent, sent, GATEWAY_STOPPED)
-                                .anyMatch(drain -> drain.from() >= open.sent)
-                        && heldBack(connection, open.sent, to).isPresent()));
     }
 
     /** A gateway that cannot finish packets reads their clients more slowly (docs/limits.md). */
