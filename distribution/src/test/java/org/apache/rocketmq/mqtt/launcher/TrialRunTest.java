@@ -36,7 +36,7 @@ final class TrialRunTest {
     void endsWithItsGateway(String embedded, @TempDir Path home) throws Exception {
         Files.setPosixFilePermissions(
                 Files.writeString(home.resolve("java"), JAVA), PosixFilePermissions.fromString("rwx------"));
-        String install = Path.of("").toAbsolutePath().toString();
+        String install = Path.of("../distribution").toAbsolutePath().toString();
 
         Process writer = new ProcessBuilder("sh", "-c", WRITER, "sh", install, embedded)
                 .directory(home.toFile())
