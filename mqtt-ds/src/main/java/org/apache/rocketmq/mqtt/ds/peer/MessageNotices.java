@@ -1,17 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.peer;
 
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.rocketmq.common.message.MessageAccessor;
 import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.internal.ByteReader;
+import org.apache.rocketmq.mqtt.common.internal.ByteWriter;
+import org.apache.rocketmq.mqtt.common.internal.Codec;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -27,6 +25,12 @@ import org.jspecify.annotations.Nullable;
 public record MessageNotices(long stream, List<ArrivalNotice> notices) {
 
     public static final byte VERSION = 2;
+
+    /** Of a queue or a broker. */
+    public static final Codec<String> NAME = text(Codec.U16);
+
+    private static final Codec<String> PROPERTIES = text(Codec.I32);
+    private static final Codec<byte[]> BODY = Codec.block(Codec.I32);
 
     // What follows the position of a notice:
     private static final byte NOTHING = 0;
@@ -45,99 +49,68 @@ public record MessageNotices(long stream, List<ArrivalNotice> notices) {
      */
     @SuppressWarnings("ReferenceEquality") // a message in several queues is one object
     Payload encode() {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(1_024);
-        DataOutputStream out = new DataOutputStream(bytes);
-        try {
-            out.writeByte(VERSION);
-            out.writeLong(stream);
-            out.writeInt(notices.size());
-            Message last = null;
-            for (ArrivalNotice notice : notices) {
-                out.writeUTF(notice.queue().value());
-                out.writeUTF(notice.broker());
-                out.writeLong(notice.position());
-                Message message = notice.message();
-                if (notice.isInFeed()) {
-                    out.writeByte(IN_FEED);
-                }
-                if (!notice.part().isWhole()) {
-                    out.writeByte(PART);
-                    out.writeByte(notice.part().number());
-                    out.writeByte(notice.part().inQueue());
-                    out.writeByte(notice.part().inAll());
-                }
-                if (message == null) {
-                    out.writeByte(NOTHING);
-                } else if (message == last) {
-                    out.writeByte(SAME_MESSAGE);
-                } else {
-                    out.writeByte(MESSAGE);
-                    write(out, message);
-                    last = message;
-                }
+        ByteWriter out = new ByteWriter().u8(VERSION).i64(stream).i32(notices.size());
+        Message last = null;
+        for (ArrivalNotice notice : notices) {
+            NAME.write(out, notice.queue().value());
+            NAME.write(out, notice.broker());
+            out.i64(notice.position());
+            if (notice.isInFeed()) {
+                out.u8(IN_FEED);
             }
-        } catch (IOException e) {
-            throw new UncheckedIOException("writing to memory", e);
+            Part part = notice.part();
+            if (!part.isWhole()) {
+                out.u8(PART).u8(part.number()).u8(part.inQueue()).u8(part.inAll());
+            }
+            Message message = notice.message();
+            if (message == null || message == last) {
+                out.u8(message == null ? NOTHING : SAME_MESSAGE);
+            } else {
+                MessageCodec.Encoded encoded = MessageCodec.encode(message, MessageCodec.NOT_STORED);
+                PROPERTIES.write(out.u8(MESSAGE), MessageDecoder.messageProperties2String(encoded.properties()));
+                BODY.write(out, encoded.body().bytes());
+                last = message;
+            }
         }
-        return Payload.of(bytes.toByteArray());
-    }
-
-    private static void write(DataOutputStream out, Message message) throws IOException {
-        MessageCodec.Encoded encoded = MessageCodec.encode(message, MessageCodec.NOT_STORED);
-        block(out, Payload.ofUtf8(MessageDecoder.messageProperties2String(encoded.properties())));
-        block(out, encoded.body());
-    }
-
-    private static void block(DataOutputStream out, Payload bytes) throws IOException {
-        out.writeInt(bytes.size());
-        out.write(bytes.bytes());
+        return Payload.of(out.toBytes());
     }
 
     /** @throws IllegalArgumentException if the format is not that of {@link #encode} */
     static MessageNotices decode(Payload payload) {
-        DataInputStream in = new DataInputStream(new ByteArrayInputStream(payload.bytes()));
-        try {
-            byte version = in.readByte();
-            if (version != VERSION) {
-                throw new IllegalArgumentException("version: " + version + " (expected: " + VERSION + ")");
-            }
-            long stream = in.readLong();
-            List<ArrivalNotice> notices = new ArrayList<>();
-            Message last = null;
-            for (int count = in.readInt(); count > 0; count--) {
-                QueueName queue = new QueueName(in.readUTF());
-                String broker = in.readUTF();
-                long position = in.readLong();
-                int kind = in.readByte();
-                boolean isInFeed = kind == IN_FEED;
-                kind = isInFeed ? in.readByte() : kind;
-                Part part = kind == PART
-                        ? new Part(in.readUnsignedByte(), in.readUnsignedByte(), in.readUnsignedByte())
-                        : Part.WHOLE;
-                kind = kind == PART ? in.readByte() : kind;
-                last = kind == MESSAGE ? message(in) : last;
-                notices.add(new ArrivalNotice(queue, broker, position, kind == NOTHING ? null : last, part, isInFeed));
-            }
-            return new MessageNotices(stream, notices);
-        } catch (IOException e) {
-            throw new IllegalArgumentException("notices: cut off after " + payload.size() + " bytes", e);
+        ByteReader in = new ByteReader(ByteBuffer.wrap(payload.bytes()));
+        int version = in.u8();
+        if (version != VERSION) {
+            throw new IllegalArgumentException("version: " + version + " (expected: " + VERSION + ")");
         }
+        long stream = in.i64();
+        List<ArrivalNotice> notices = new ArrayList<>();
+        Message last = null;
+        for (int count = in.i32(); count > 0; count--) {
+            QueueName queue = new QueueName(NAME.read(in));
+            String broker = NAME.read(in);
+            long position = in.i64();
+            int kind = in.u8();
+            boolean isInFeed = kind == IN_FEED;
+            kind = isInFeed ? in.u8() : kind;
+            Part part = kind == PART ? new Part(in.u8(), in.u8(), in.u8()) : Part.WHOLE;
+            kind = kind == PART ? in.u8() : kind;
+            last = kind == MESSAGE ? message(in) : last;
+            notices.add(new ArrivalNotice(queue, broker, position, kind == NOTHING ? null : last, part, isInFeed));
+        }
+        return new MessageNotices(stream, notices);
     }
 
-    private static @Nullable Message message(DataInputStream in) throws IOException {
+    private static @Nullable Message message(ByteReader in) {
         MessageExt stored = new MessageExt();
-        MessageAccessor.setProperties(
-                stored, MessageDecoder.string2messageProperties(block(in).utf8()));
-        stored.setBody(block(in).bytes());
+        MessageAccessor.setProperties(stored, MessageDecoder.string2messageProperties(PROPERTIES.read(in)));
+        stored.setBody(BODY.read(in));
         return MessageCodec.decode(stored);
     }
 
-    private static Payload block(DataInputStream in) throws IOException {
-        int length = in.readInt();
-        if (length < 0 || length > in.available()) {
-            throw new IllegalArgumentException(
-                    "field of " + length + " bytes (expected: 0.." + in.available() + ", the bytes that remain)");
-        }
-        return Payload.of(in.readNBytes(length));
+    private static Codec<String> text(Codec<Integer> length) {
+        return Codec.block(length)
+                .as(
+                        bytes -> Payload.of(bytes).utf8(),
+                        text -> Payload.ofUtf8(text).bytes());
     }
 }

@@ -2,7 +2,6 @@
 package org.apache.rocketmq.mqtt.ds.upgrade;
 
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -15,6 +14,7 @@ import org.apache.rocketmq.mqtt.common.internal.Codec;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.ds.peer.ArrivalNotice;
+import org.apache.rocketmq.mqtt.ds.peer.MessageNotices;
 
 /**
  * The format of notices that all releases know. It has no messages and no feeds: version (1 byte), number of brokers (2);
@@ -25,9 +25,6 @@ final class EarlierNotices {
 
     static final byte VERSION = 1;
 
-    private static final Codec<String> NAME = Codec.block(Codec.U16)
-            .as(bytes -> new String(bytes, StandardCharsets.UTF_8), name -> name.getBytes(StandardCharsets.UTF_8));
-
     private EarlierNotices() {}
 
     static Payload encode(Collection<ArrivalNotice> notices) {
@@ -36,10 +33,10 @@ final class EarlierNotices {
         ByteWriter out = new ByteWriter().u8(VERSION);
         Codec.U16.write(out, byBroker.size());
         byBroker.forEach((broker, ofBroker) -> {
-            NAME.write(out, broker);
+            MessageNotices.NAME.write(out, broker);
             out.i32(ofBroker.size());
             for (ArrivalNotice notice : ofBroker) {
-                NAME.write(out, notice.queue().value());
+                MessageNotices.NAME.write(out, notice.queue().value());
                 out.i64(notice.position());
             }
         });
@@ -52,9 +49,9 @@ final class EarlierNotices {
         in.version("notices", VERSION);
         List<ArrivalNotice> notices = new ArrayList<>();
         for (int brokers = Codec.U16.read(in); brokers > 0; brokers--) {
-            String broker = NAME.read(in);
+            String broker = MessageNotices.NAME.read(in);
             for (int count = in.i32(); count > 0; count--) {
-                notices.add(new ArrivalNotice(new QueueName(NAME.read(in)), broker, in.i64()));
+                notices.add(new ArrivalNotice(new QueueName(MessageNotices.NAME.read(in)), broker, in.i64()));
             }
         }
         return notices;

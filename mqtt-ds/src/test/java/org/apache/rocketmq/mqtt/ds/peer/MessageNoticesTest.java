@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -41,6 +42,16 @@ final class MessageNoticesTest {
         assertThat(decoded.notices().get(2).message())
                 .as("sent once")
                 .isSameAs(decoded.notices().get(0).message());
+    }
+
+    @Test
+    void keepsTheBytesOfItsFields() {
+        ArrivalNotice notice = new ArrivalNotice(new QueueName("%LMQ%a"), "é", 7, null, new Part(1, 2, 3), true);
+        assertThat(HexFormat.of()
+                        .formatHex(
+                                new MessageNotices(5, List.of(notice)).encode().bytes()))
+                .isEqualTo("02" + "0000000000000005" + "00000001" + "0006254c4d512561" + "0002c3a9" + "0000000000000007"
+                        + "04" + "03010203" + "00");
     }
 
     @Test
