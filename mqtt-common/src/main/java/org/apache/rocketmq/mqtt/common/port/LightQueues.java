@@ -7,6 +7,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.MessageWindow;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
@@ -104,6 +105,14 @@ public interface LightQueues {
          * that made the change, before the publisher's next message can appear in another queue. It does not block.
          */
         default void onChange() {}
+
+        /**
+         * Whether the listener takes the {@linkplain MessageWindow#early early} messages of a window, so that the store may
+         * {@linkplain SharedQueue#passed leave them out} later. Any thread.
+         */
+        default boolean takesEarlyMessages() {
+            return false;
+        }
 
         /**
          * The queue has had no message for minutes, and the store would like to free its memory.

@@ -136,6 +136,11 @@ final class QueueWatch implements QueueListener, Offer.Taker {
     }
 
     @Override
+    public boolean takesEarlyMessages() {
+        return true;
+    }
+
+    @Override
     public boolean takesOffers() {
         return takesOffers;
     }

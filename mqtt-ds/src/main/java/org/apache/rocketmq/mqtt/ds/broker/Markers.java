@@ -96,13 +96,13 @@ public final class Markers {
 
     private CompletionStage<Long> read(String master, long queueOffset, long commitLogOffset) {
         return pull(master, queueOffset, 1, 0).thenApply(response -> {
-                    if (!AsyncRemotingClient.isSuccess(response)
-                            || EncodedMessages.in(response.getBody()).stream()
-                                    .noneMatch(marker -> marker.getCommitLogOffset() == commitLogOffset)) {
-                        throw new GatewayException(Category.RETRY, master + " has not indexed a marker");
-                    }
-                    return commitLogOffset;
-                });
+            if (!AsyncRemotingClient.isSuccess(response)
+                    || EncodedMessages.in(response.getBody()).stream()
+                            .noneMatch(marker -> marker.getCommitLogOffset() == commitLogOffset)) {
+                throw new GatewayException(Category.RETRY, master + " has not indexed a marker");
+            }
+            return commitLogOffset;
+        });
     }
 
     private final class OfBroker {

@@ -7,11 +7,7 @@ import io.netty.channel.EventLoopGroup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,15 +48,5 @@ public final class EventLoops {
     /** A socket for one of the loops. */
     public Channel newSocket() {
         return Objects.requireNonNull(sockets).get();
-    }
-
-    /** Runs a task later on a loop from {@link #current}, or on the scheduler if there is none. */
-    public static void after(long delayMillis, Runnable task, @Nullable Executor on, Scheduler otherwise) {
-        if (on instanceof EventLoop loop && !loop.isShuttingDown()) {
-            // Netty logs the exception of an executed task, but not that of a scheduled one.
-            Future<?> unused = loop.schedule(() -> loop.execute(task), delayMillis, TimeUnit.MILLISECONDS);
-        } else {
-            otherwise.after(delayMillis, task);
-        }
     }
 }

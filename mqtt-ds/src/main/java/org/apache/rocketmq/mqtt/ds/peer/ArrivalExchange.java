@@ -208,7 +208,7 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
 
     @Override
     public void onArrival(QueueName queue, Broker broker, long position, @Nullable Content content, Source source) {
-        own.onArrival(queue, broker, position, content, source);
+        own.onArrival(queue, broker, position, content, source, false);
         tellPeers(queue, broker, position, content, Recipients.UNKNOWN);
     }
 
@@ -239,7 +239,8 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
         CompletionStage<Void> all = null;
         for (Map.Entry<String, PeerOutbox> peer : outboxes.entrySet()) {
             boolean mayWait = peer.getValue().mayHaveOpenNotices()
-                    && queues.stream().anyMatch(queue -> readersOf(queue, livingPeers).contains(peer.getKey()));
+                    && queues.stream()
+                            .anyMatch(queue -> readersOf(queue, livingPeers).contains(peer.getKey()));
             CompletionStage<Void> answered = mayWait ? peer.getValue().whenKnown() : null;
             if (answered != null) {
                 all = all == null ? answered : all.thenCombine(answered, (one, other) -> null);

@@ -100,16 +100,12 @@ public final class MissedMessageSweep implements AutoCloseable {
         if (knownNodes.stream().map(Node::name).allMatch(name -> name.equals(nodes.self()) || peers.isLinked(name))) {
             allLinkedAtNanos = cluster.host().nanos();
         }
-        onLease(nodes.isLeaseSure());
-    }
-
-    /** While the lease was not sure, other nodes may have stopped announcing messages to this one. */
-    private void onLease(boolean isSure) {
-        boolean isBack = isSure && !leaseWasSure;
-        leaseWasSure = isSure;
-        if (isBack) {
+        // While the lease was not sure, other nodes may have stopped announcing messages to this one.
+        boolean isSure = nodes.isLeaseSure();
+        if (isSure && !leaseWasSure) {
             checkAll();
         }
+        leaseWasSure = isSure;
     }
 
     private void startUrgentRound() {
@@ -151,11 +147,11 @@ public final class MissedMessageSweep implements AutoCloseable {
                 .end()
                 .thenAccept(end -> {
                     SharedQueueReader reader = queue.readers().get(check.broker());
-                    if (end > 0 && (reader == null || reader.isBehind(end))) {
-                        int readsBefore = reader == null ? 0 : reader.readsWithMessages();
+                    if (end > 0 && (reader == null || (reader.window.start() != null && reader.window.end() < end))) {
+                        long before = reader == null ? -1 : reader.latestUnannounced();
                         queue.check(check.broker()); // all entries may be older than the subscribers, or for others
                         if (check.isSample()) {
-                            scheduler.after(GRACE_MILLIS, () -> countIfMissed(check, readsBefore));
+                            scheduler.after(GRACE_MILLIS, () -> countIfMissed(check, before));
                         }
                     }
                 })
@@ -167,9 +163,9 @@ public final class MissedMessageSweep implements AutoCloseable {
     }
 
     /** Counts a check if it made the reader find messages that are still not announced. */
-    private void countIfMissed(Check check, int readsBefore) {
+    private void countIfMissed(Check check, long before) {
         SharedQueueReader reader = check.queue().readers().get(check.broker());
-        if (reader != null && reader.readsWithMessages() != readsBefore && !reader.takeHadArrival()) {
+        if (reader != null && reader.latestUnannounced() > before) {
             found.increment();
             LOG.warn(
                     "queue={} broker={} had messages that were not announced",

@@ -10,7 +10,6 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.fetch.LmqMeters;
 import org.apache.rocketmq.mqtt.ds.fetch.OtherQueues;
 import org.apache.rocketmq.mqtt.ds.fetch.SharedEntries;
-import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
 
 /**
  * Shared by all queue readers of a node.
@@ -20,7 +19,6 @@ import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
  */
 record QueueReaderContext(
         Scheduler scheduler,
-        EventLoops loops,
         long holdMillis,
         QueueWindow.Memory memory,
         QuietWindows quietWindows,

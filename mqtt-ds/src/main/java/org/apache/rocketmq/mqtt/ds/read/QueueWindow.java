@@ -39,7 +39,7 @@ final class QueueWindow {
     private long weight;
     private long announcedWeight;
     private int ticksLeft;
-    private boolean closed;
+    private volatile boolean closed;
 
     /** The log position after the last message that is before the window. */
     private volatile long completeFrom;
@@ -302,6 +302,10 @@ final class QueueWindow {
             clear();
         }
         return ticksLeft == 0;
+    }
+
+    boolean isClosed() {
+        return closed;
     }
 
     synchronized void close() {

@@ -18,6 +18,8 @@ final class ReadDemand {
     private long readTo = NONE;
     /** The latest message that is known to be in the queue. */
     private long latest = NONE;
+    /** The same without those that only other readers have found. */
+    private long latestAnnounced = NONE;
     /** The latest message that the feed does not bring. */
     private long wanted = NONE;
     /** Whether the queue must be read to its end, by a pull that has not begun yet. */
@@ -47,6 +49,16 @@ final class ReadDemand {
         return true;
     }
 
+    /** Like {@link #arrived}, for a message in a notification or in the feed. */
+    synchronized boolean announced(long position, long nowNanos) {
+        latestAnnounced = Math.max(latestAnnounced, position);
+        return arrived(position, nowNanos);
+    }
+
+    synchronized long latestAnnounced() {
+        return latestAnnounced;
+    }
+
     /** Returns whether the caller has to tell the feed. The reader waits there for one message at a time. */
     synchronized boolean awaitFeed() {
         boolean isFirst = !awaitsFeed;
@@ -67,8 +79,13 @@ final class ReadDemand {
      */
     synchronized boolean want(long position, boolean isUrgent) {
         boolean isPaused = wanted > readTo;
-        wanted = Math.max(wanted, position);
+        add(position);
         return position > readTo && (isUrgent || !isPaused) && begin();
+    }
+
+    /** Like {@link #want}, for the owner. */
+    synchronized void add(long position) {
+        wanted = Math.max(wanted, position);
     }
 
     /** The queue may have messages that were not announced. */

@@ -77,7 +77,12 @@ final class SubscribedQueue {
         if (!closed) {
             subscriber.number = added++;
             subscribers.add(subscriber);
-            readers.values().forEach(reader -> reader.signalIfStarted(subscriber));
+            for (SharedQueueReader reader : readers.values()) {
+                QueueWindow window = reader.window;
+                if (window.start() != null && !window.hasNothingFrom(subscriber.from.at(reader.view.broker()))) {
+                    subscriber.signal(reader.view);
+                }
+            }
         }
         return !closed;
     }
@@ -113,7 +118,7 @@ final class SubscribedQueue {
 
     private void closeIdle(
             Subscriber only, Broker broker, SharedQueueReader reader, long position, RecentArrivals arrivals) {
-        if (reader.isClosed() || !only.listener.onIdle(reader, position)) {
+        if (reader.isClosed() || !only.listener.onIdle(reader.view, position)) {
             return;
         }
         boolean isIdle;
@@ -194,8 +199,9 @@ final class SubscribedQueue {
         Map<Broker, SharedQueueReader> now = readers;
         if (!now.isEmpty()) {
             for (SharedQueueReader reader : now.values()) {
-                if (reader.broker().equals(broker)) {
-                    return reader.mayHaveMessagesFrom(subscriber.from.at(broker));
+                if (reader.view.broker().equals(broker)) {
+                    return reader.window.unreadFrom() != Long.MAX_VALUE
+                            || !reader.window.hasNothingFrom(subscriber.from.at(broker));
                 }
             }
         }
@@ -237,7 +243,9 @@ final class SubscribedQueue {
     /** See {@link LightQueues.Interest#expiredFrom}. Needs no request of its own for most queues of a returning fleet. */
     CompletionStage<Long> expiredFrom(Broker broker, QueueReader reader, long offset) {
         SharedQueueReader shared = readers.get(broker);
-        if (shared != null && shared.hasReadMessages() && shared.window().first() <= offset) {
+        if (shared != null
+                && shared.window.hasReadMessages()
+                && shared.window.messages().first() <= offset) {
             return CompletableFuture.completedStage(0L); // the subscriber gets them from the window
         }
         CompletionStage<Long> searched = endOfSearchAt(broker.name());
@@ -250,7 +258,7 @@ final class SubscribedQueue {
     CompletionStage<Void> findUnannounced(Broker broker, QueueReader reader) {
         return reader.endOffset().thenCompose(end -> {
             SharedQueueReader shared = readers.get(broker);
-            return end == 0 || (shared != null && shared.hasReadTo(end))
+            return end == 0 || (shared != null && shared.view.isStartValid() && shared.window.end() >= end)
                     ? CompletableFuture.completedStage(null)
                     : reader.positionAt(end - 1).thenAccept(last -> last.ifPresent(at -> readTo(broker, at)));
         });
@@ -356,17 +364,16 @@ final class SubscribedQueue {
         return subscribers.size() == 1;
     }
 
-    /** Other listeners, such as those of the API, take no early messages, and need all entries in the window. */
-    boolean isReadBySessionsOnly() {
-        return subscribers.stream().allMatch(subscriber -> subscriber.listener instanceof Offer.Taker);
+    boolean allTakeEarlyMessages() {
+        return subscribers.stream().allMatch(subscriber -> subscriber.listener.takesEarlyMessages());
     }
 
     boolean hasResumedSubscriber() {
         return subscribers.stream().anyMatch(subscriber -> subscriber.isResumed);
     }
 
-    void signal(SharedQueueReader reader) {
-        subscribers.forEach(subscriber -> subscriber.signal(reader));
+    void signal(QueueView view) {
+        subscribers.forEach(subscriber -> subscriber.signal(view));
     }
 
     /** The queue expects a message that subscribers cannot get yet. */
@@ -380,10 +387,10 @@ final class SubscribedQueue {
     }
 
     /** Signals subscribers that need messages from before the reader's start: they came while it was looked up. */
-    void signalOlder(SharedQueueReader reader, long start) {
+    void signalOlder(QueueView view, long start) {
         for (Subscriber subscriber : subscribers) {
-            if (subscriber.from.at(reader.broker()) < start) {
-                subscriber.signal(reader);
+            if (subscriber.from.at(view.broker()) < start) {
+                subscriber.signal(view);
             }
         }
     }
@@ -435,12 +442,12 @@ final class SubscribedQueue {
             return arrival.position() >= Math.max(0, from.at(arrival.broker().name()));
         }
 
-        void signal(SharedQueueReader queue) {
+        void signal(QueueView queue) {
             listener.onChange();
             if (pending.add(queue)) {
                 executor.execute(() -> {
                     pending.remove(queue); // first, so that messages that arrive during the call are signalled again
-                    if (!queue.isClosed()) {
+                    if (!queue.window.isClosed()) {
                         listener.onNews(queue);
                     }
                 });

@@ -44,12 +44,13 @@ import org.apache.rocketmq.mqtt.ds.fetch.OffsetFillers;
 import org.apache.rocketmq.mqtt.ds.fetch.QueueReader;
 import org.apache.rocketmq.mqtt.ds.fetch.RecentBursts;
 import org.apache.rocketmq.mqtt.ds.fetch.SharedEntries;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Awaited;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Source;
 import org.apache.rocketmq.mqtt.ds.read.RecentArrivals.Arrival;
 import org.jspecify.annotations.Nullable;
 
 /** The light queues with subscribers on this node, read at a broker from the first message on. Thread-safe. */
-public final class SubscribedQueues implements LightQueues, ArrivalListener, BrokerListener, MemoryBudget.Owner {
+public final class SubscribedQueues implements LightQueues, BrokerListener, MemoryBudget.Owner {
 
     private static final int END_REQUESTS_PER_MINUTE = 600;
     private static final int EARLY_QUEUES = 1_024;
@@ -108,7 +109,6 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
                 new QueueWindow.Memory(MemoryBudget.ofGateway(settings.windowMemory(), meters), cluster.host());
         this.context = new QueueReaderContext(
                 scheduler,
-                cluster.eventLoops(),
                 settings.pullHold().toMillis(),
                 memory,
                 new QuietWindows(scheduler),
@@ -235,7 +235,7 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
     }
 
     private <T> CompletionStage<T> ask(String name, Function<Broker, CompletionStage<T>> request) {
-        return cluster.brokerAt(name, UNKNOWN).thenCompose(request);
+        return cluster.brokerAt(name, ArrivalListener.UNKNOWN).thenCompose(request);
     }
 
     private SubscribedQueue join(QueueName name, SubscribedQueue.Subscriber subscriber) {
@@ -336,7 +336,7 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
         }
     }
 
-    @Override
+    /** See {@link ArrivalListener#offer}. */
     public Awaited offer(Collection<QueueName> names, @Nullable Offer offer) {
         Awaited awaited = Awaited.BY_NOBODY;
         for (QueueName name : names) {
@@ -348,7 +348,7 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
         return awaited;
     }
 
-    @Override
+    /** See {@link ArrivalListener#onSend}. */
     public void onSend(Collection<QueueName> names, CompletionStage<?> done) {
         for (QueueName name : names) {
             SubscribedQueue queue = queues.get(name);
@@ -359,24 +359,19 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
         starting.onSend(names, done);
     }
 
-    @Override
-    public void onArrival(QueueName name, Broker broker, long position, @Nullable Content content, Source source) {
-        onArrival(name, broker, position, content, source, false);
-    }
-
     /** @param isInFeed whether the message names this gateway's feed */
     public void onArrival(
             QueueName name, Broker broker, long position, @Nullable Content content, Source source, boolean isInFeed) {
         Objects.requireNonNull(arrivals.get(source)).increment();
         if (source != Source.OWN) {
             fromOthers.increment();
-        } else if (position != UNKNOWN) {
+        } else if (position != ArrivalListener.UNKNOWN) {
             starting.onStored(name, broker.name(), position);
         }
         SubscribedQueue queue = queues.get(name);
         if (queue == null || !queue.onArrival(broker, position, content, isInFeed ? feeds.at(broker) : null)) {
             keepForNextSubscriber(name, broker, position);
-        } else if (source == Source.OWN && position != UNKNOWN) {
+        } else if (source == Source.OWN && position != ArrivalListener.UNKNOWN) {
             queue.announcedAt = broker.name();
         }
     }

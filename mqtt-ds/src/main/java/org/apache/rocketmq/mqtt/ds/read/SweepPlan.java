@@ -80,15 +80,10 @@ final class SweepPlan {
         }
     }
 
-    /**
-     * All queues at the suspect brokers and the new subscriptions at the others, the likeliest first: those that had
-     * messages there, then those of filters, then those of clients. Brokers that cannot be asked yet stay suspect.
-     */
+    /** All queues at the suspect brokers, and the new subscriptions at the others. A broker that cannot be asked stays suspect. */
     synchronized List<Check> takeUrgent(Collection<Broker> brokers) {
         suspect.retainAll(brokers);
         List<Check> checks = new ArrayList<>();
-        List<Check> ofFilters = new ArrayList<>();
-        List<Check> ofClients = new ArrayList<>();
         Long since = sinceNanos;
         List<SubscribedQueue> recent = since == null
                 ? List.of()
@@ -96,20 +91,14 @@ final class SweepPlan {
                         .filter(queue -> queue.checks.hasSubscriberSince(since))
                         .toList();
         for (Broker broker : brokers) {
-            if (!broker.isKnown()) {
-                if (since != null) {
-                    suspect.add(broker);
-                }
-                continue;
-            }
-            for (SubscribedQueue queue : suspect.remove(broker) ? queues : recent) {
-                List<Check> quiet = LmqNames.isOfClient(queue.name().value()) ? ofClients : ofFilters;
-                (queue.readers().containsKey(broker) ? checks : quiet).add(new Check(queue, broker, false));
+            if (broker.isKnown()) {
+                (suspect.remove(broker) ? queues : recent)
+                        .forEach(queue -> checks.add(new Check(queue, broker, false)));
+            } else if (since != null) {
+                suspect.add(broker);
             }
         }
         sinceNanos = null;
-        checks.addAll(ofFilters);
-        checks.addAll(ofClients);
         return checks;
     }
 
@@ -137,7 +126,7 @@ final class SweepPlan {
             SubscribedQueue queue = unsampled.next();
             for (Broker broker : sampledBrokers) {
                 SharedQueueReader reader = queue.readers().get(broker);
-                if (reader != null && reader.takeHadArrival()) {
+                if (reader != null && reader.isBusy()) {
                     sampledUpTo.remove(broker); // the next round checks the queue, also if nothing more is stored
                 } else if (reader != null || !LmqNames.isOfClient(queue.name().value())) {
                     // Most clients never get a direct message, and a broker with RocksDB remembers each question.

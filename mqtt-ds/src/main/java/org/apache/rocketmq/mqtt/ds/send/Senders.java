@@ -129,8 +129,7 @@ record Senders(
 
     /** Whether the broker takes only one such message at a time, but many in a burst. */
     boolean prefersBurst(Send send) {
-        return new SendAttempts(send.sender(), context).needsBatchForOrder(send.outgoing())
-                && allReadReferences();
+        return new SendAttempts(send.sender(), context).needsBatchForOrder(send.outgoing()) && allReadReferences();
     }
 
     /** Whether all gateways can read a reference in a light queue. */

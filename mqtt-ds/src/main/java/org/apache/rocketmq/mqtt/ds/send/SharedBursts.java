@@ -131,9 +131,7 @@ final class SharedBursts {
 
     /** Returns whether there is a burst. */
     private boolean share(Set<PublisherSequence> sequences, int fewest) {
-        if (sequences.size() < 2
-                || count(sequences) < fewest
-                || !senders.allReadReferences()) {
+        if (sequences.size() < 2 || count(sequences) < fewest || !senders.allReadReferences()) {
             return false;
         }
         Map<Destination, List<Share>> offered = new HashMap<>();

@@ -13,7 +13,6 @@ import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
 import org.apache.rocketmq.mqtt.ds.fetch.LmqMeters;
 import org.apache.rocketmq.mqtt.ds.fetch.OtherQueues;
 import org.apache.rocketmq.mqtt.ds.fetch.SharedEntries;
-import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
 
 /** The context of readers on a gateway without peers. */
 final class Contexts {
@@ -35,7 +34,6 @@ final class Contexts {
             OtherQueues others) {
         return new QueueReaderContext(
                 scheduler,
-                new EventLoops(),
                 HOLD_MILLIS,
                 new QueueWindow.Memory(MemoryBudget.ofGateway(0, new CountingMeters()), Host.system()),
                 new QuietWindows(scheduler),

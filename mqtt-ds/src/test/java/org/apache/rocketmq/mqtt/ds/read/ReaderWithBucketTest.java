@@ -18,7 +18,6 @@ import java.util.stream.LongStream;
 import org.apache.rocketmq.common.message.MessageAccessor;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
-import org.apache.rocketmq.mqtt.common.internal.Offer;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.MessageWindow;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -132,14 +131,14 @@ final class ReaderWithBucketTest {
 
     @Test
     void oneRequestConfirmsManyMessagesAndTheEntriesOfOthersBetweenThem() {
-        for (int i = 0; i < SharedQueueReader.MOST_UNCONFIRMED; i++) {
-            assertThat(reader.window().end()).isOne();
+        for (int i = 0; i < FedEntries.MOST_UNCONFIRMED; i++) {
+            assertThat(reader.view.window().end()).isOne();
             show(OTHER, storeInBucket(OTHER));
             publish(false);
         }
 
         awaitEnd(bucket.size());
-        assertThat(Objects.requireNonNull(reader.passed()).positions()).hasSize(SharedQueueReader.MOST_UNCONFIRMED - 1);
+        assertThat(Objects.requireNonNull(reader.view.passed()).positions()).hasSize(FedEntries.MOST_UNCONFIRMED - 1);
         assertThat(endRequests).hasValue(1);
         assertThat(pulls).hasValue(0);
     }
@@ -152,7 +151,7 @@ final class ReaderWithBucketTest {
         timers.run();
 
         awaitEnd(2);
-        assertThat(reader.passed()).isEqualTo(new SharedQueue.Passed(0, 1, 2, List.of(200L), 200));
+        assertThat(reader.view.passed()).isEqualTo(new SharedQueue.Passed(0, 1, 2, List.of(200L), 200));
         assertThat(pulls).hasValue(0);
     }
 
@@ -162,12 +161,12 @@ final class ReaderWithBucketTest {
 
         reader.expect(position);
 
-        assertThat(reader.unreadFrom()).isEqualTo(Long.MAX_VALUE);
+        assertThat(reader.view.unreadFrom()).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test
     void eachMessageOfASlowSubscriberIsConfirmedWithoutAPull() throws Exception {
-        reader.fetch(0, 32).toCompletableFuture().get(20, SECONDS);
+        reader.view.fetch(0, 32).toCompletableFuture().get(20, SECONDS);
         pulls.set(0);
 
         for (int i = 0; i < 3; i++) {
@@ -187,7 +186,7 @@ final class ReaderWithBucketTest {
         publish(false);
 
         awaitEnd(3);
-        assertThat(reader.window().first()).isLessThanOrEqualTo(1);
+        assertThat(reader.view.window().first()).isLessThanOrEqualTo(1);
         assertThat(messagesInWindow()).endsWith(300L);
     }
 
@@ -281,11 +280,11 @@ final class ReaderWithBucketTest {
     private void awaitEnd(long offset) {
         await().pollDelay(Duration.ZERO)
                 .atMost(20, SECONDS)
-                .until(() -> reader.window().end() == offset && reader.idlePosition(1) >= 0);
+                .until(() -> reader.view.window().end() == offset && reader.idlePosition(1) >= 0);
     }
 
     private List<Long> messagesInWindow() {
-        MessageWindow window = reader.window();
+        MessageWindow window = reader.view.window();
         return LongStream.range(window.first(), window.end())
                 .mapToObj(window::get)
                 .filter(StoredMessage::isDeliverable)
@@ -321,18 +320,15 @@ final class ReaderWithBucketTest {
         return askedBy(request).pulled(ScriptedQueue.askedBy(request));
     }
 
-    private static final class Session implements QueueListener, Offer.Taker {
+    private static final class Session implements QueueListener {
 
         @Override
         public void onNews(SharedQueue queue) {}
 
         @Override
-        public boolean takesOffers() {
-            return false;
+        public boolean takesEarlyMessages() {
+            return true;
         }
-
-        @Override
-        public void onOffer(Offer offer) {}
     }
 
     /** The feed is not started: the test hands its entries over. */

@@ -115,7 +115,7 @@ final class SharedQueueReaderTest {
         assertThat(meters.count("mqtt_pulls", "kind", "tail")).isZero();
 
         others.complete(null);
-        await().atMost(20, SECONDS).until(() -> reader.window().end() == 1);
+        await().atMost(20, SECONDS).until(() -> reader.view.window().end() == 1);
         assertThat(meters.count("mqtt_pulls", "kind", "tail")).isPositive();
     }
 
@@ -136,7 +136,7 @@ final class SharedQueueReaderTest {
 
         reader.onArrival(200, null, null);
 
-        await().atMost(20, SECONDS).until(() -> reader.window().end() == 2);
+        await().atMost(20, SECONDS).until(() -> reader.view.window().end() == 2);
         assertThat(told).containsExactly(100L);
     }
 
@@ -145,20 +145,20 @@ final class SharedQueueReaderTest {
         cluster.listen(restartingTheReader());
         readThreeMessages();
         replaceThemBySix();
-        await().atMost(20, SECONDS).until(() -> reader.window().generation() == 1);
-        await().atMost(20, SECONDS).until(() -> reader.window().end() == 6);
+        await().atMost(20, SECONDS).until(() -> reader.view.window().generation() == 1);
+        await().atMost(20, SECONDS).until(() -> reader.view.window().end() == 6);
     }
 
     @Test
     void rejectsAnOldOffsetOfASlowConsumerAfterADiskChange() throws Exception {
         readThreeMessages();
         replaceThemBySix();
-        assertThatThrownBy(() -> done(reader.fetch(1, 10))).hasMessageContaining("offsets have changed");
+        assertThatThrownBy(() -> done(reader.view.fetch(1, 10))).hasMessageContaining("offsets have changed");
         await("the rejected fetch restarts the reader")
                 .atMost(20, SECONDS)
-                .until(() -> reader.window().end() == 6);
-        assertThat(done(reader.fetch(0, 10)).messages()).hasSize(6);
-        assertThat(done(reader.locate(broker.positionOf(200)))).isEqualTo(2);
+                .until(() -> reader.view.window().end() == 6);
+        assertThat(done(reader.view.fetch(0, 10)).messages()).hasSize(6);
+        assertThat(done(reader.view.locate(broker.positionOf(200)))).isEqualTo(2);
     }
 
     @Test
@@ -168,8 +168,8 @@ final class SharedQueueReaderTest {
         queue = List.of(99_000L, 99_150L, 99_250L, 99_350L); // the log was cut at 99,100
         server.endsAt(99_100);
         done(cluster.commitLogs().refresh(broker));
-        await().atMost(20, SECONDS).until(() -> reader.window().end() == 4);
-        assertThat(reader.window().first()).isEqualTo(1);
+        await().atMost(20, SECONDS).until(() -> reader.view.window().end() == 4);
+        assertThat(reader.view.window().first()).isEqualTo(1);
     }
 
     @Test
@@ -179,8 +179,8 @@ final class SharedQueueReaderTest {
 
         feed(3, 99_300, 99_400);
 
-        await().atMost(20, SECONDS).until(() -> reader.window().end() == 5);
-        assertThat(reader.window().get(4).commitLogOffset()).isEqualTo(99_400);
+        await().atMost(20, SECONDS).until(() -> reader.view.window().end() == 5);
+        assertThat(reader.view.window().get(4).commitLogOffset()).isEqualTo(99_400);
         assertThat(pulls()).isEqualTo(pulls);
     }
 
@@ -191,8 +191,8 @@ final class SharedQueueReaderTest {
 
         feed(4, 99_300);
 
-        await().atMost(20, SECONDS).until(() -> reader.window().end() == 5);
-        assertThat(reader.window().get(3).commitLogOffset()).isEqualTo(99_250);
+        await().atMost(20, SECONDS).until(() -> reader.view.window().end() == 5);
+        assertThat(reader.view.window().get(3).commitLogOffset()).isEqualTo(99_250);
     }
 
     @Test
@@ -204,7 +204,7 @@ final class SharedQueueReaderTest {
 
         queue = List.of(99_000L, 99_100L, 99_200L, 99_300L);
 
-        await().atMost(20, SECONDS).until(() -> reader.window().end() == 4);
+        await().atMost(20, SECONDS).until(() -> reader.view.window().end() == 4);
     }
 
     @Test
@@ -217,7 +217,7 @@ final class SharedQueueReaderTest {
 
         feed(3, 99_300);
 
-        assertThat(reader.window().end()).isEqualTo(4);
+        assertThat(reader.view.window().end()).isEqualTo(4);
         assertThat(pulls()).isZero();
         assertThat(searches()).isEqualTo(searches);
     }
@@ -256,7 +256,7 @@ final class SharedQueueReaderTest {
             return answer;
         });
         reader.check();
-        await().atMost(20, SECONDS).until(() -> reader.window().end() == 1);
+        await().atMost(20, SECONDS).until(() -> reader.view.window().end() == 1);
     }
 
     @Test
@@ -264,8 +264,8 @@ final class SharedQueueReaderTest {
         queue = List.of(99_000L, 99_100L, 99_200L);
         subscribed.add(returning(99_100));
         subscribed.readMissed(broker, calls);
-        await().atMost(20, SECONDS).until(() -> reader.window().end() == 3);
-        assertThat(reader.window().first()).isEqualTo(1);
+        await().atMost(20, SECONDS).until(() -> reader.view.window().end() == 3);
+        assertThat(reader.view.window().first()).isEqualTo(1);
     }
 
     @Test
@@ -310,15 +310,15 @@ final class SharedQueueReaderTest {
         subscribed.add(returning(0));
         queue = List.of(99_000L, 99_100L);
         reader.check();
-        await().atMost(20, SECONDS).until(() -> reader.window().end() == 2);
+        await().atMost(20, SECONDS).until(() -> reader.view.window().end() == 2);
         readThreeMessages();
         await("the reader drops its messages")
                 .atMost(20, SECONDS)
-                .until(() -> reader.window().size() == 0);
+                .until(() -> reader.view.window().size() == 0);
         long searches = searches();
-        assertThat(done(reader.locate(broker.positionOf(99_201)))).isEqualTo(3);
+        assertThat(done(reader.view.locate(broker.positionOf(99_201)))).isEqualTo(3);
         assertThat(searches()).isEqualTo(searches);
-        assertThat(done(reader.locate(broker.positionOf(99_200)))).isEqualTo(2);
+        assertThat(done(reader.view.locate(broker.positionOf(99_200)))).isEqualTo(2);
         assertThat(searches()).isEqualTo(searches + 1);
     }
 
@@ -384,7 +384,7 @@ final class SharedQueueReaderTest {
     private void readThreeMessages() {
         queue = List.of(99_000L, 99_100L, 99_200L);
         reader.onArrival(ArrivalListener.UNKNOWN, null, null);
-        await().atMost(20, SECONDS).until(() -> reader.window().end() == 3);
+        await().atMost(20, SECONDS).until(() -> reader.view.window().end() == 3);
         await("the end of its turn").atMost(20, SECONDS).until(() -> reader.idlePosition(1) >= 0);
     }
 

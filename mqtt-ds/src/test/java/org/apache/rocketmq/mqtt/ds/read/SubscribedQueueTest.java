@@ -45,7 +45,7 @@ final class SubscribedQueueTest {
         queue.add(subscriber(StartPoint.EARLIEST, true));
         SharedQueueReader reader = readerAfterAnArrival();
         assertThat(start).isZero();
-        assertThat(reader.defaultStart()).isZero();
+        assertThat(reader.view.defaultStart()).isZero();
     }
 
     @Test
@@ -53,11 +53,11 @@ final class SubscribedQueueTest {
         queue.add(subscriber(StartPoint.EARLIEST, false));
         SharedQueueReader reader = readerAfterAnArrival();
         assertThat(start).isEqualTo(FIRST_MARK);
-        assertThat(reader.defaultStart()).isEqualTo(FIRST_MARK);
+        assertThat(reader.view.defaultStart()).isEqualTo(FIRST_MARK);
         queue.add(subscriber(new StartPoint(Map.of(broker.name(), 900L)), true));
-        assertThat(reader.defaultStart()).isEqualTo(FIRST_MARK);
+        assertThat(reader.view.defaultStart()).isEqualTo(FIRST_MARK);
         queue.add(subscriber(StartPoint.EARLIEST, true));
-        assertThat(reader.defaultStart()).isZero();
+        assertThat(reader.view.defaultStart()).isZero();
     }
 
     @Test
@@ -92,8 +92,8 @@ final class SubscribedQueueTest {
         List<SharedQueue> signalled = new ArrayList<>();
         StartPoint older = new StartPoint(Map.of(broker.name(), 800L));
         queue.add(new SubscribedQueue.Subscriber(older, false, signalled::add, Runnable::run));
-        queue.signalOlder(reader, start);
-        assertThat(signalled).isEqualTo(List.of(reader));
+        queue.signalOlder(reader.view, start);
+        assertThat(signalled).isEqualTo(List.of(reader.view));
     }
 
     @Test

@@ -110,14 +110,6 @@ final class SweepPlanTest {
     }
 
     @Test
-    void checksTheQueuesOfFiltersBeforeThoseOfClients() {
-        SubscribedQueue direct = subscribeToClient("a");
-        SubscribedQueue ofFilter = subscribe(new QueueName("%LMQ%a"));
-        plan.checkAllAt(brokers);
-        assertThat(plan.takeUrgent(brokers)).extracting(Check::queue).containsExactly(ofFilter, direct);
-    }
-
-    @Test
     void checksAllQueuesAtANewBrokerWhenItCanBeAsked() {
         SubscribedQueue direct = subscribeToClient("a");
         Broker added = Brokers.named("broker-b");

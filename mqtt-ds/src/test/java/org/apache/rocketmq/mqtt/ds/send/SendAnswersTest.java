@@ -295,7 +295,7 @@ final class SendAnswersTest {
                         new QueueDirectory(routes),
                         Buckets.inOwnQueues(),
                         new RecentBursts(),
- new InMemoryCluster().join("here", EnumSet.complementOf(EnumSet.of(Feature.REFERENCES)))),
+                        new InMemoryCluster().join("here", EnumSet.complementOf(EnumSet.of(Feature.REFERENCES)))),
                 scheduler,
                 new PauseDetector(),
                 (queue, at, position, content, source) -> withContent.add(content != null),

@@ -1,0 +1,266 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.read;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.model.StoredMessage;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
+import org.apache.rocketmq.mqtt.ds.bucket.FedBuckets.Sighting;
+import org.apache.rocketmq.mqtt.ds.bucket.UnconfirmedEntries;
+import org.apache.rocketmq.mqtt.ds.fetch.QueueReader;
+import org.apache.rocketmq.mqtt.ds.format.Reference;
+import org.apache.rocketmq.mqtt.ds.read.QueueWindow.Start;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes the entries of one light queue from the gateway's {@link Feed}, as long as their offsets follow each other. With
+ * buckets, they also have to be {@linkplain UnconfirmedEntries confirmed}. Owned by the thread that has the turn of the
+ * {@link ReadDemand}.
+ */
+final class FedEntries {
+
+    /** Messages from memory that share a confirmation. A session stores their positions with each commit. */
+    static final int MOST_UNCONFIRMED = 32;
+    /** Fewer are confirmed after so long without a further one. */
+    private static final long QUIET_MILLIS = 30_000;
+
+    private final QueueView view;
+    private final QueueReader reader;
+    private final Broker broker;
+    private final QueueWindow window;
+    private final ReadDemand demand;
+    private final QueuePuller puller;
+    private final QueueReaderContext context;
+
+    /** What the feed has shown behind the window. */
+    private @Nullable UnconfirmedEntries unconfirmed;
+
+    private long unconfirmedAtStep;
+
+    FedEntries(QueueView view, ReadDemand demand, QueuePuller puller, QueueReaderContext context) {
+        this.view = view;
+        this.reader = view.reader;
+        this.broker = reader.queue().broker();
+        this.window = view.window;
+        this.demand = demand;
+        this.puller = puller;
+        this.context = context;
+    }
+
+    /** Appends the entries that follow the window without a gap, pulls the others, and ends the turn. */
+    void take(List<FeedEntry> entries, long logGeneration) {
+        if (view.mayHaveEntriesOfOthers()) {
+            takeWithBucket(entries, logGeneration);
+            return;
+        }
+        demand.add(entries.get(entries.size() - 1).position());
+        Start known = window.start() == null ? knownStart(entries.get(0), logGeneration) : null;
+        if (known != null) {
+            puller.begin(known);
+            puller.caughtUp();
+        }
+        // A broker that cannot open the file of a new queue drops its entry, but not that of the feed.
+        if (window.end() == 0 && broker.opensFilesForLightQueues()) {
+            puller.step();
+        } else {
+            appendFed(entries, logGeneration, false);
+        }
+    }
+
+    /** @param isConfirmed whether the offsets in between are those of other queues */
+    private void appendFed(List<FeedEntry> entries, long logGeneration, boolean isConfirmed) {
+        List<MessageExt> next = new ArrayList<>(entries.size());
+        for (FeedEntry each : entries) {
+            if (isConfirmed && next.isEmpty() && each.offset() > window.end()) {
+                passOthersBefore(each);
+            }
+            if (each.offset() == window.end() + next.size()) {
+                next.add(each.stored());
+            }
+        }
+        if (next.isEmpty() || logGeneration != reader.logGeneration() || !view.isStartValid()) {
+            puller.step();
+            return;
+        }
+        long first = window.end();
+        long end = first + next.size();
+        PullResponse response = new PullResponse(PullResponse.Outcome.FOUND, next, end, 0, end);
+        puller.decode(CompletableFuture.completedStage(response), first, Integer.MAX_VALUE, result -> {
+            context.meters().confirmed.add(result.messages().size());
+            puller.append(result.messages(), false);
+            if (window.end() < (isConfirmed ? entries.get(entries.size() - 1).offset() + 1 : end)) {
+                appendFed(entries, logGeneration, isConfirmed);
+            } else {
+                puller.endTurn(false);
+            }
+        });
+    }
+
+    /** Confirms the entries at once only if subscribers wait for them. */
+    private void takeWithBucket(List<FeedEntry> entries, long logGeneration) {
+        long last = entries.get(entries.size() - 1).position();
+        Start start = window.start() == null ? presumedStart(entries.get(0), logGeneration) : window.start();
+        if (start == null || start.logGeneration() != logGeneration || !view.queue.allTakeEarlyMessages()) {
+            pullTo(last);
+            return;
+        }
+        UnconfirmedEntries earlier = unconfirmed();
+        UnconfirmedEntries shown = earlier != null
+                ? earlier
+                : reader.queue().unconfirmedFrom(window.start() == null ? start.offset() : window.end());
+        List<FeedEntry> unread = new ArrayList<>(entries.size());
+        for (FeedEntry each : entries) {
+            if (each.sighting() == null || each.position() < view.earliest) {
+                pullTo(last);
+                return;
+            } else if (each.position() > demand.readTo()) {
+                unread.add(each.at(shown.add(each.sighting())));
+            }
+        }
+        if (unread.isEmpty()) {
+            puller.endTurn(false);
+        } else if (shown.lacksMessage() || !mayStayEarly(unread)) {
+            demand.add(last);
+            confirm(shown, start, unread);
+        } else {
+            unconfirmed = shown;
+            unconfirmedAtStep = puller.steps();
+            unread.forEach(each -> window.leaveUnconfirmed(each.position()));
+            context.quietWindows().keep(window, QuietWindows.TICK_MILLIS);
+            if (earlier == null) {
+                confirmWhenQuiet(last);
+            }
+            puller.endTurn(false);
+        }
+    }
+
+    /** Null if there are none, or if a pull has taken their place. */
+    private @Nullable UnconfirmedEntries unconfirmed() {
+        return unconfirmedAtStep == puller.steps() ? unconfirmed : null;
+    }
+
+    /** Where a new reader starts if the entry is confirmed; null if it has to search. */
+    private @Nullable Start presumedStart(FeedEntry first, long logGeneration) {
+        Start rest = view.queue.restAt(broker);
+        Sighting sighting = first.sighting();
+        return rest != null
+                        || sighting == null
+                        || sighting.clearSince() > view.earliest
+                        || view.queue.hasResumedSubscriber()
+                ? rest
+                : new Start(sighting.offsetIfFirst(), sighting.clearSince(), logGeneration);
+    }
+
+    /** Whether subscribers can get all messages of the entries from memory, and probably take them at once. */
+    private boolean mayStayEarly(List<FeedEntry> entries) {
+        return !view.isAwaited()
+                && window.messages().early().size() < MOST_UNCONFIRMED
+                && view.hasFastSubscriber()
+                && entries.stream().allMatch(this::isEarly);
+    }
+
+    private boolean isEarly(FeedEntry entry) {
+        Reference reference = Reference.decode(entry.stored(), view.name().value());
+        return reference == null
+                ? window.hasEarly(entry.position())
+                : reference.numbersIn(view.name().value()).stream()
+                        .allMatch(number -> window.hasEarly(startOf(entry) + number));
+    }
+
+    private long startOf(FeedEntry entry) {
+        return broker.positionOf(entry.stored().getCommitLogOffset());
+    }
+
+    /** @param last log position of the latest unconfirmed entry */
+    private void confirmWhenQuiet(long last) {
+        context.scheduler().after(QUIET_MILLIS, () -> {
+            if (window.isClosed() || last <= demand.readTo() || last > window.unconfirmedTo()) {
+                return; // later entries have a timer of their own
+            }
+            if (last < window.unconfirmedTo() || !demand.begin()) {
+                confirmWhenQuiet(window.unconfirmedTo());
+                return;
+            }
+            UnconfirmedEntries shown = unconfirmed();
+            if (shown == null) {
+                puller.endTurn(false);
+            } else {
+                confirm(shown, Objects.requireNonNull(window.start()), List.of());
+            }
+        });
+    }
+
+    /** @param unread the last of the entries, which go into the window. Subscribers have got the others early */
+    private void confirm(UnconfirmedEntries entries, Start start, List<FeedEntry> unread) {
+        boolean hasEarly = unconfirmed() != null;
+        Runnable ifConfirmed = () -> {
+            unconfirmed = null;
+            if (window.start() == null) {
+                puller.begin(start);
+                puller.caughtUp();
+            }
+            if (unread.isEmpty()) {
+                passTo(entries.end(), window.unconfirmedTo());
+                puller.endTurn(false);
+                return;
+            }
+            if (hasEarly) {
+                passTo(unread.get(0).offset(), startOf(unread.get(0)) - 1);
+            }
+            appendFed(unread, start.logGeneration(), true);
+        };
+        broker.queuePulls().run(entries::confirm).whenComplete((isConfirmed, fault) -> {
+            boolean isValid = fault == null
+                    && isConfirmed
+                    && !window.isClosed()
+                    && view.queue.allTakeEarlyMessages()
+                    && start.logGeneration() == reader.logGeneration();
+            puller.onStepDone(isValid ? ifConfirmed : puller::step, null);
+        });
+    }
+
+    /** Keeps the messages in the window, for subscribers that have yet to take them. */
+    private void passOthersBefore(FeedEntry entry) {
+        long position = startOf(entry) - 1;
+        if (window.messages().size() == 0 || entry.offset() - window.end() > QueueView.MOST_PER_PULL) {
+            passTo(entry.offset(), position);
+            return;
+        }
+        reader.copies().pass(reader.queue(), window.end(), entry.offset(), position + 1);
+        window.append(LongStream.range(window.end(), entry.offset())
+                .mapToObj(offset -> StoredMessage.undeliverable(
+                        offset, position, entry.stored().getStoreTimestamp()))
+                .toList());
+    }
+
+    private void passTo(long offset, long position) {
+        reader.copies().pass(reader.queue(), window.end(), offset, position + 1);
+        int messages = window.passTo(offset, position);
+        context.meters().messages.add(messages);
+        context.meters().confirmed.add(messages);
+        long unused = demand.readTo(position, context.host().nanos());
+        context.quietWindows().keep(window, QuietWindows.TICK_MILLIS);
+        view.signal();
+    }
+
+    private void pullTo(long position) {
+        demand.add(position);
+        puller.step();
+    }
+
+    /** The start of the reader, if it is at this entry and all later messages are announced; otherwise null. */
+    private @Nullable Start knownStart(FeedEntry first, long logGeneration) {
+        Start rest = view.queue.restAt(broker);
+        if (rest != null) {
+            return rest.offset() == first.offset() && rest.logGeneration() == logGeneration ? rest : null;
+        }
+        return first.offset() == 0 && first.position() >= view.earliest && !view.queue.hasResumedSubscriber()
+                ? new Start(0, 0, logGeneration)
+                : null;
+    }
+}
