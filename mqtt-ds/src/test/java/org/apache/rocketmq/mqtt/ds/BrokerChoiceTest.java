@@ -3,11 +3,15 @@ package org.apache.rocketmq.mqtt.ds;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.ds.send.BrokerChoice;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class BrokerChoiceTest {
 
@@ -28,6 +32,36 @@ final class BrokerChoiceTest {
         assertThat(hash(BrokerChoice.PUBLISHER, "a/1", "one"))
                 .isEqualTo(hash(BrokerChoice.PUBLISHER, "b/2", "one"))
                 .isNotEqualTo(hash(BrokerChoice.PUBLISHER, "a/1", "other"));
+    }
+
+    private static BrokerChoice byDevice(String... levels) {
+        return BrokerChoice.byDevice(List.of(levels)).orElseThrow();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "up/car-7/speed, car-7",
+        "down/car-7, car-7",
+        "down/p2p/car-7, car-7",
+        "down/p2p/depot/car-7, depot/car-7",
+        "spBv1.0/plant/NDATA/car-7/door, car-7",
+        "spBv1.0/p2p/car-7, car-7",
+        "$aws/things/car-7/shadow, car-7",
+        "spBv1.0/STATE/host, spBv1.0",
+        "news/sport, news",
+        "alone, alone",
+        "$SYS/brokers/one, $SYS",
+        "up//speed, ''"
+    })
+    void findsTheDeviceOfATopic(String topic, String device) {
+        assertThat(hash(byDevice("2", "spBv1.0:4", "news:1", "$aws:3"), topic, "any"))
+                .isEqualTo(device.hashCode());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0", "100", "x", ":2", "a/b:2", "a:", "2,3", "a:2,a:3", "+:2"})
+    void refusesInvalidLevels(String levels) {
+        assertThat(BrokerChoice.byDevice(List.of(levels.split(",", -1)))).isEmpty();
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.apache.rocketmq.mqtt.launcher.config.ConfigFile.SERVICE;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import org.apache.rocketmq.mqtt.ds.send.BrokerChoice;
 
 /** How the gateway connects to RocketMQ, and how it stores messages there. */
 final class RocketMqKeys {
@@ -59,9 +60,12 @@ final class RocketMqKeys {
     static final Key<Boolean> DELIVER_FROM_MEMORY = STORAGE.key("deliverFromMemory", "true", Syntax.flag())
             .describe("Whether subscribers get new messages from memory, before they are read back from RocketMQ.");
     static final Key<String> BROKER_BY = STORAGE.key(
-                    "brokerBy", "firstLevel", Syntax.oneOf("firstLevel", "publisher", "topic"))
+                    "brokerBy", "firstLevel", Syntax.oneOf("firstLevel", "device", "publisher", "topic"))
             .describe(
-                    "With several brokers: which messages share a broker, and so keep their order. `publisher` and `topic` spread one first level over all brokers.");
+                    "With several brokers: which messages share a broker, and so keep their order. All values but `firstLevel` spread one first level over all brokers; `device` suits a fleet.");
+    static final Key<BrokerChoice> DEVICE_LEVEL = STORAGE.key("deviceLevel", "2", Syntax.deviceLevels())
+            .describe(
+                    "With `brokerBy=device`: the level of a topic that names its device. `2,spBv1.0:4` sets another one for the first level `spBv1.0`.");
     static final Key<Integer> MAX_FILE_LIGHT_QUEUES = STORAGE.key(
                     "maxFileLightQueues", "15000", Syntax.number(1, 10_000_000))
             .describe(

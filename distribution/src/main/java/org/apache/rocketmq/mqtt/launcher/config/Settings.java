@@ -319,6 +319,7 @@ public record Settings(
                 checked.get(RocketMqKeys.WAIT_FOR_SLAVE),
                 checked.get(RocketMqKeys.DELIVER_FROM_MEMORY),
                 switch (checked.get(RocketMqKeys.BROKER_BY)) {
+                    case "device" -> checked.get(RocketMqKeys.DEVICE_LEVEL);
                     case "publisher" -> BrokerChoice.PUBLISHER;
                     case "topic" -> BrokerChoice.TOPIC;
                     default -> BrokerChoice.FIRST_LEVEL;

@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.model.Network;
 import org.apache.rocketmq.mqtt.cs.TlsSettings;
+import org.apache.rocketmq.mqtt.ds.send.BrokerChoice;
 
 /**
  * The allowed values of a key.
@@ -178,6 +179,14 @@ record Syntax<T>(String expectation, Function<String, Optional<T>> parser) {
                 text -> Optional.of(split(text, ","))
                         .filter(list -> list.stream().allMatch(name -> isTopic(name.replaceFirst("\\*$", "_"))))
                         .map(Set::copyOf));
+    }
+
+    static Syntax<BrokerChoice> deviceLevels() {
+        return new Syntax<>(
+                "1..99, and first levels with their own number after a colon, separated by commas",
+                text -> Optional.of(split(text, ","))
+                        .filter(list -> !list.isEmpty())
+                        .flatMap(BrokerChoice::byDevice));
     }
 
     static Syntax<List<String>> ciphers() {

@@ -71,6 +71,10 @@ record OrderCheck(History history, Excuses excuses, Verdict verdict) {
         if (isOfService && message.isPrivate()) {
             return message.topic;
         }
-        return isOfService || limits.brokers() > 1 ? message.topic.substring(0, message.topic.indexOf('/')) : "";
+        String[] levels = message.topic.split("/", -1);
+        if (limits.brokers() > 1 && limits.isByDevice()) {
+            return (isOfService ? levels[0] : "") + "/" + levels[message.isPrivate() ? 2 : 1];
+        }
+        return isOfService || limits.brokers() > 1 ? levels[0] : "";
     }
 }

@@ -58,6 +58,11 @@ public final class BrokerGroup {
         return servers.stream().map(server -> server.machine).toList();
     }
 
+    /** All messages that a master has stored, also internal ones. */
+    public long countStored() {
+        return stored.size();
+    }
+
     /** Begins a fault, which ends by itself. Faults may overlap. */
     public void inject(BrokerFault fault, Duration time) {
         faultEnds.merge(fault, cluster.world.nanos() + time.toNanos(), Math::max);

@@ -79,6 +79,7 @@ public final class Run {
                 .filter(failure -> !reportsFault(failure))
                 .forEach(failure -> findings.add(findingOf(failure)));
         counts.putAll(cluster.counts().all());
+        cluster.rocketMq().brokers().forEach(broker -> counts.put("stored at " + broker.name(), broker.countStored()));
         counts.put("events", world.events());
         return new Outcome(findings, counts, Duration.ofNanos(world.nanos()), world.traceHash());
     }
@@ -141,6 +142,7 @@ public final class Run {
                 settings.connect().commitInterval(),
                 settings.connect().retryAfter(),
                 plan.variant().brokers().size(),
+                plan.variant().keys().containsKey("brokerBy"),
                 settings.connect().maxInflight(),
                 plan.variant().features(),
                 plan.variant().survivesFailover()

@@ -30,6 +30,7 @@ final class Story {
                     Duration.ofSeconds(1),
                     Duration.ofSeconds(30),
                     1,
+                    false,
                     32,
                     Feature.compatibleWith("none"),
                     false),
