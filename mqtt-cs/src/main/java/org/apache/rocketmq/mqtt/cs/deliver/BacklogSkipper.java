@@ -67,11 +67,11 @@ final class BacklogSkipper {
     /** Of two reports for a message, the later one counts. */
     private void report(Skipped skipped, Qos granted) {
         if (skipped.expired() > 0) {
-            context.meters.expired.add(skipped.expired());
+            context.omissions.count(Omission.EXPIRED, skipped.expired());
             reportRange(skipped, Omission.EXPIRED); // [MQTT5-3.3.2-5]
         }
         if (skipped.missed() > 0) {
-            context.meters.missedWhileAway.add(skipped.missed());
+            context.omissions.count(Omission.STORED_WHILE_AWAY, skipped.missed());
             reportRange(skipped, granted == Qos.AT_MOST_ONCE ? Omission.AWAY_AT_QOS_0 : Omission.STORED_WHILE_AWAY);
         }
     }

@@ -70,12 +70,11 @@ final class DeliveryContext {
         boolean isDirect = stored.attempts() == 0
                 && delivery.source() instanceof Delivery.Queued queued
                 && queued.queue().equals(loop.queues.peerQueueOf(receiver.id()));
-        Omission omission = isDirect
-                ? null
-                : omissions.checkRights(stored.message(), delivery.qos(), ReplayFilter.isSourceOf(delivery.source()));
-        if (omission != null) {
-            omissions.trace(stored.message(), omission);
+        if (isDirect || omissions.mayRepeat(stored.message(), delivery.qos(), ReplayFilter.isSourceOf(delivery.source()))) {
+            return false;
         }
-        return omission != null;
+        omissions.count(Omission.DENIED, 1);
+        omissions.trace(stored.message(), Omission.DENIED);
+        return true;
     }
 }

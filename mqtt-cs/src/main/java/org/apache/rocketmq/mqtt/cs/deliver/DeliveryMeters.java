@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import org.apache.rocketmq.mqtt.common.model.Omission;
 import java.util.Arrays;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.internal.Host;
@@ -20,10 +21,10 @@ public final class DeliveryMeters {
     final Counter replayWaits;
     final Counter expiredAtBroker;
     final Counter retainedReplaced;
-    final Counter missedWhileAway;
+    private final Counter missedWhileAway;
     public final Counter expired;
-    final Counter tooLarge;
-    final Counter denied;
+    private final Counter tooLarge;
+    private final Counter denied;
     final Counter withheld;
     final Counter redelivered;
     final Counter movedToRetryQueue;
@@ -82,6 +83,20 @@ public final class DeliveryMeters {
 
     public Counter delivered(Qos qos) {
         return delivered.get(qos.level());
+    }
+
+    /** Counts omitted messages, unless the receiver does not miss them, or they are counted elsewhere. */
+    void count(Omission why, long messages) {
+        Counter counter = switch (why) {
+            case EXPIRED -> expired;
+            case STORED_WHILE_AWAY, AWAY_AT_QOS_0 -> missedWhileAway;
+            case LARGER_THAN_ACCEPTED -> tooLarge;
+            case DENIED -> denied;
+            case NOT_REPEATED, RETAINED_INSTEAD, OWN, REFUSED -> null;
+        };
+        if (counter != null) {
+            counter.add(messages);
+        }
     }
 
     /** Counts a message that its store does not have any more. */

@@ -300,11 +300,11 @@ final class InflightResender {
         }
         Message message = options.shown(delivery, stored);
         List<SubscriptionOptions> sentFor = options.of(delivery, message);
-        Omission omission = context.omissions.checkSize(message, delivery.qos(), sentFor);
-        if (omission == null) {
+        if (context.omissions.accepts(message, delivery.qos(), sentFor)) {
             context.output.repeat(OutgoingMessage.repeated(message, stored.storedAtMillis(), delivery, sentFor));
         } else {
-            context.omissions.trace(message, omission);
+            context.omissions.count(Omission.LARGER_THAN_ACCEPTED, 1);
+            context.omissions.trace(message, Omission.LARGER_THAN_ACCEPTED);
             context.receipts.report(message, Receipts.Outcome.TOO_LARGE);
             onDropped.accept(delivery, Omission.NOT_REPEATED);
         }

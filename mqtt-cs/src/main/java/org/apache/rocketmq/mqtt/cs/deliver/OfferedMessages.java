@@ -74,7 +74,7 @@ final class OfferedMessages {
     }
 
     void offer(QueueSubscription subscription, Offer offer) {
-        if (isFreeFor(offer) && subscription.wouldSend(offer.message(), offer.broker())) {
+        if (isFreeFor(offer) && subscription.takes(offer)) {
             send(subscription, offer);
         } else {
             sources.noteChange(); // later offers must not overtake this one

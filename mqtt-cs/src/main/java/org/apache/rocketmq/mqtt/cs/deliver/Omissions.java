@@ -33,57 +33,44 @@ final class Omissions {
     }
 
     /**
-     * Why a message is not to be delivered, and counts as delivered; null if it is.
+     * Why a message is not to be delivered, and counts as delivered; null if it is. Counts nothing.
      *
      * @param expiresAtMillis for this receiver, see {@link Expiry}
      * @param options those of one subscription
      */
     @Nullable
-    Omission check(Message message, long expiresAtMillis, Qos qos, List<SubscriptionOptions> options) {
+    Omission find(Message message, long expiresAtMillis, Qos qos, List<SubscriptionOptions> options) {
         if (Expiry.hasPassed(expiresAtMillis, host)) { // [MQTT5-3.3.2-5]
-            meters.expired.increment();
             return Omission.EXPIRED;
         }
         if (isOwn(message, options.get(0))) {
             return Omission.OWN;
         }
-        return checkSize(message, qos, options);
+        return outlet.accepts(message, qos, options) ? null : Omission.LARGER_THAN_ACCEPTED; // [MQTT5-3.1.2-25]
     }
 
-    /** Like {@link #check}, but counts nothing. */
-    boolean wouldSend(Message message, List<SubscriptionOptions> options) {
-        return !Expiry.hasPassed(message.properties().expiresAtMillis(), host)
-                && !isOwn(message, options.get(0))
-                && outlet.accepts(message, message.qos(), options);
+    /** Like {@link #find}, and counts the omission. */
+    @Nullable
+    Omission check(Message message, long expiresAtMillis, Qos qos, List<SubscriptionOptions> options) {
+        Omission why = find(message, expiresAtMillis, qos, options);
+        if (why != null) {
+            count(why, 1);
+        }
+        return why;
     }
 
-    boolean mayRepeat(Message message, Qos qos) {
-        return outlet.mayRepeat(message.topic(), qos, false);
+    void count(Omission why, long messages) {
+        meters.count(why, messages);
     }
 
     /** For a message that was sent before, perhaps with other rights. */
-    @Nullable
-    Omission checkRights(Message message, Qos qos, boolean isReplayed) {
-        if (outlet.mayRepeat(message.topic(), qos, isReplayed)) {
-            return null;
-        }
-        meters.denied.increment();
-        return Omission.DENIED;
+    boolean mayRepeat(Message message, Qos qos, boolean isReplayed) {
+        return outlet.mayRepeat(message.topic(), qos, isReplayed);
     }
 
-    /** [MQTT5-3.1.2-25] */
-    @Nullable
-    Omission checkSize(Message message, Qos qos, List<SubscriptionOptions> options) {
-        if (outlet.accepts(message, qos, options)) {
-            return null;
-        }
-        meters.tooLarge.increment();
-        return Omission.LARGER_THAN_ACCEPTED;
-    }
-
-    /** Whether the receiver accepts the size of one copy for several subscriptions. */
-    boolean acceptsMerged(Message message, List<SubscriptionOptions> options) {
-        return outlet.accepts(message, message.qos(), options);
+    /** Whether the receiver accepts the size of a copy for subscriptions with these options [MQTT5-3.1.2-25]. */
+    boolean accepts(Message message, Qos qos, List<SubscriptionOptions> options) {
+        return outlet.accepts(message, qos, options);
     }
 
     /** Whether No Local excludes a message from a subscription [MQTT5-3.8.3-3]. */

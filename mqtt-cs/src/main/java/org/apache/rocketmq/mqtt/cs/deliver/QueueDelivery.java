@@ -380,6 +380,11 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     }
 
     private void omit(Cursor source, StoredMessage message, Omission why) {
+        if (why == Omission.DENIED && subscription.withholds(message.message())) {
+            context.meters.withheld.increment();
+        } else {
+            context.omissions.count(why, 1);
+        }
         if (why == Omission.LARGER_THAN_ACCEPTED) {
             context.receipts.report(message.message(), Receipts.Outcome.TOO_LARGE);
         }

@@ -128,7 +128,7 @@ final class QueueMerges {
                     || other.withholds(message)
                     || context.omissions.isOwn(message, other.options.get(0)));
         }
-        return others.isEmpty() || context.omissions.acceptsMerged(message, subscription.optionsWith(others))
+        return others.isEmpty() || context.omissions.accepts(message, message.qos(), subscription.optionsWith(others))
                 ? others
                 : List.of();
     }

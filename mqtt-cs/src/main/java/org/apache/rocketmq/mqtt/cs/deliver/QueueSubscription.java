@@ -126,29 +126,31 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
         return readable != null && !readable.test(message.topic());
     }
 
-    /** Why a message is not delivered, which is counted; null if it is delivered. */
+    /** Why a message is not delivered; null if it is delivered. Counts nothing. */
     @Nullable
     Omission omission(StoredMessage stored, Qos qos, String broker) {
-        if (withholds(stored.message())) {
-            context.meters.withheld.increment();
+        Message message = stored.message();
+        if (withholds(message)) {
             return Omission.DENIED;
         }
-        if (isPrefetched(stored.message())) {
+        if (isPrefetched(message)) {
             return Omission.RETAINED_INSTEAD;
         }
-        long expiresAt = stored.message().properties().expiresAtMillis();
+        long expiresAt = message.properties().expiresAtMillis();
         if (expiresAt != 0 && !mayBeOfAbsence(stored, broker)) {
             expiresAt = Expiry.whileConnected(stored);
         }
-        Omission omission = context.omissions.check(stored.message(), expiresAt, qos, options);
-        if (omission == null && stored.attempts() > 0) { // a retry or a dead letter outlasts its subscription
-            omission = context.omissions.checkRights(stored.message(), qos, false);
-        }
-        if (omission != null || qos != Qos.AT_MOST_ONCE || !mayBeOfAbsence(stored, broker)) {
+        Omission omission = context.omissions.find(message, expiresAt, qos, options);
+        if (omission != null) {
             return omission;
         }
-        context.meters.missedWhileAway.increment(); // may have been sent before: at most once
-        return granted == Qos.AT_MOST_ONCE ? Omission.AWAY_AT_QOS_0 : Omission.STORED_WHILE_AWAY;
+        if (stored.attempts() > 0 && !context.omissions.mayRepeat(message, qos, false)) {
+            return Omission.DENIED; // a retry or a dead letter outlasts its subscription
+        }
+        if (qos == Qos.AT_MOST_ONCE && mayBeOfAbsence(stored, broker)) { // may have been sent before: at most once
+            return granted == Qos.AT_MOST_ONCE ? Omission.AWAY_AT_QOS_0 : Omission.STORED_WHILE_AWAY;
+        }
+        return null;
     }
 
     /** Messages that certainly have an {@link #omission}, unless another subscription delivers them from its queue. */
@@ -316,15 +318,15 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
         PortCall.run(() -> merges.onOffer.accept(this, offer), context.owner);
     }
 
-    /** Whether a message of QoS 1 would be sent now, with that QoS, and for this subscription alone. */
-    boolean wouldSend(Message message, String broker) {
+    /** Whether an offered message can be sent now, with QoS 1, and for this subscription alone. */
+    boolean takes(Offer offer) {
+        StoredMessage unplaced = new StoredMessage(offer.message(), -1, Long.MAX_VALUE, context.loop.host.millis());
         return takesOffers()
                 && !isPaused()
                 && !isEnding
                 && retainedQueries.isEmpty()
-                && !withholds(message)
-                && context.omissions.wouldSend(message, options)
-                && overlapping(message, Long.MAX_VALUE, broker).isEmpty();
+                && omission(unplaced, Qos.AT_LEAST_ONCE, offer.broker()) == null
+                && overlapping(offer.message(), Long.MAX_VALUE, offer.broker()).isEmpty();
     }
 
     @Override

@@ -90,7 +90,7 @@ final class RetryQueue {
         read(
                 wait.delivery,
                 stored -> {
-                    if (context.omissions.mayRepeat(stored.message(), wait.delivery.qos())) {
+                    if (context.omissions.mayRepeat(stored.message(), wait.delivery.qos(), false)) {
                         store(wait, stored);
                     } else if (wait.isRepeatDue()) { // it was addressed to the client, which its copy would not show
                         sendAgain(wait, stored);
