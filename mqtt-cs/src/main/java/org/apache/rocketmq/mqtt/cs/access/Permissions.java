@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.DelayedTopic;
+import org.apache.rocketmq.mqtt.common.internal.FilterComparison;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.ReplyProofs;
 import org.apache.rocketmq.mqtt.common.internal.SpecialTopics;

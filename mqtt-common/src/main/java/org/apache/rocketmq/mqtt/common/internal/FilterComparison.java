@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.cs.access;
+package org.apache.rocketmq.mqtt.common.internal;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
  * Compares the sets of topics that two topic filters match (MQTT 3.1.1 sections 4.7.1 and 4.7.2): {@code #} also
  * matches the parent level, and a leading wildcard does not match topics that begin with {@code $}.
  */
-final class FilterComparison {
+public final class FilterComparison {
 
     private static final int MAX_SAMPLED_LEVELS = 16;
 
     private FilterComparison() {}
 
     /** Whether {@code wide} matches every topic that {@code narrow} matches. */
-    static boolean covers(TopicFilter wide, TopicFilter narrow) {
+    public static boolean covers(TopicFilter wide, TopicFilter narrow) {
         if (wide.startsWithWildcard() && isReserved(narrow)) {
             return false; // [MQTT-4.7.2-1]
         }
@@ -40,7 +40,7 @@ final class FilterComparison {
     }
 
     /** Whether any topic matches both filters. */
-    static boolean overlap(TopicFilter one, TopicFilter other) {
+    public static boolean overlap(TopicFilter one, TopicFilter other) {
         if ((one.startsWithWildcard() && isReserved(other)) || (other.startsWithWildcard() && isReserved(one))) {
             return false; // [MQTT-4.7.2-1]
         }
@@ -60,7 +60,7 @@ final class FilterComparison {
     }
 
     /** The filter for the topics that both match; null if there are none. */
-    static @Nullable TopicFilter intersection(TopicFilter one, TopicFilter other) {
+    public static @Nullable TopicFilter intersection(TopicFilter one, TopicFilter other) {
         if (!overlap(one, other)) {
             return null;
         }
@@ -79,7 +79,7 @@ final class FilterComparison {
     }
 
     /** A topic of the filter for each depth, with levels that no rule names for its wildcards. It may be too long. */
-    static Stream<String> samplesOf(TopicFilter filter) {
+    public static Stream<String> samplesOf(TopicFilter filter) {
         String text = String.join("/", levels(filter)).replace('+', '~');
         return text.endsWith("#")
                 ? IntStream.rangeClosed(0, MAX_SAMPLED_LEVELS).mapToObj(depth -> text.replace("/#", "/~".repeat(depth)))
