@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore;
+import org.apache.rocketmq.mqtt.common.internal.FilterLimits;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.Timetable;
@@ -26,15 +27,22 @@ import org.apache.rocketmq.mqtt.meta.MetaSettings;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Answer.ClusterView;
 import org.apache.rocketmq.mqtt.meta.command.Answer.StatusCounts;
+import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Query;
+import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.apache.rocketmq.mqtt.meta.member.MetaMember;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The metadata for one gateway node: sessions, wills, retained messages, routes and cluster membership. The Raft member
  * runs in this process or elsewhere. Owns an embedded member, the transport and its threads, but not the scheduler.
  */
 public final class Metadata implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Metadata.class);
+    private static final long RETRY_MILLIS = 1_000;
 
     private final @Nullable MetaMember member;
     private final Transport transport;
@@ -52,6 +60,7 @@ public final class Metadata implements AutoCloseable {
     private final MetaRouteTable routes;
     private final MetaDuties duties;
     private final MetaNodes nodes;
+    private final Scheduler scheduler;
     private volatile Consumer<Throwable> failure = fault -> {};
 
     /** @param member member that this object starts and closes; null if there is none */
@@ -70,6 +79,7 @@ public final class Metadata implements AutoCloseable {
         }
         this.member = member;
         this.transport = transport;
+        this.scheduler = scheduler;
         Consumer<Throwable> report = fault -> failure.accept(fault);
         String sender = node + "-" + host.newUuid();
         this.client = new MetaClient(transport, sender, MetaClient.PATIENCE, report, meters, scheduler, host);
@@ -254,6 +264,24 @@ public final class Metadata implements AutoCloseable {
 
     public RetainedStore retained() {
         return retained;
+    }
+
+    /** Sets the maximum ages of retained messages for the whole cluster, as soon as its members know the command. */
+    public void limitRetained(FilterLimits maxAge) {
+        if (!nodes.allSupport(Feature.FLEETS)) {
+            scheduler.after(RETRY_MILLIS, () -> limitRetained(maxAge));
+            return;
+        }
+        CompletionStage<?> unused = meta.done(new Command.LimitRetained(maxAge)).whenComplete((outcome, fault) -> {
+            if (fault != null) {
+                LOG.debug("retainedMaxAge is not stored yet: {}", fault.toString());
+                scheduler.after(RETRY_MILLIS, () -> limitRetained(maxAge));
+            } else if (outcome.result().equals(new Result.Compared(false))) {
+                LOG.info(
+                        "rules={} retainedMaxAge of this gateway now applies to the cluster",
+                        maxAge.rules().size());
+            }
+        });
     }
 
     public ClientDirectory clients() {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore;
+import org.apache.rocketmq.mqtt.common.internal.FilterLimits;
 import org.apache.rocketmq.mqtt.common.internal.OwnedSessions;
 import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.Timetable;
@@ -254,4 +255,10 @@ public sealed interface Command {
     record Reserve(QuotaKind kind, String thing, ClientId client, boolean isInUse) implements Command {}
 
     record EndReplay(String filter, ClientId client) implements Command {}
+
+    /** Sets the maximum ages of all retained messages. Returns {@link Result.Compared}: whether they are the same as before. */
+    record LimitRetained(FilterLimits maxAge) implements Command {}
+
+    /** Deletes some retained messages that are older than their maximum age. Returns {@link Result.Expired} with their number. */
+    record ExpireRetained() implements Command {}
 }

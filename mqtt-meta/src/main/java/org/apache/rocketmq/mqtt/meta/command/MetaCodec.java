@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.Codec;
+import org.apache.rocketmq.mqtt.common.internal.FilterLimits;
 import org.apache.rocketmq.mqtt.common.internal.OwnedSessions;
 import org.apache.rocketmq.mqtt.common.internal.PeerCodecs;
 import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
@@ -144,6 +145,9 @@ public final class MetaCodec {
     private static final Codec<Quotas.Use> QUOTA_USE =
             record(Quotas.Use.class, TEXT, QuotaKind.CODEC, NUMBER, I64, FLAG);
 
+    public static final Codec<FilterLimits> FILTER_LIMITS = record(
+            FilterLimits.class, record(FilterLimits.Rule.class, FILTER, NUMBER).list());
+
     public static final Codec<Command> COMMAND = new Union<Command>("command")
             .add(1, Command.ClaimSession.class, claimSession(WILL, absent(Map.of()), absent(null)))
             .add(1, Command.ClaimSession.class, claimSession(WILL, POSITIONS, absent(null)))
@@ -212,6 +216,8 @@ public final class MetaCodec {
                     Command.WriteProgress.class,
                     record(Command.WriteSession.class, CLAIM, PROGRESS).list())
             .add(40, Command.Restored.class, NUMBER)
+            .add(41, Command.LimitRetained.class, FILTER_LIMITS)
+            .add(42, Command.ExpireRetained.class)
             .versionedCodec();
 
     private static final Codec<Result> RESULT = result(DUE_WILL, absent(Claimed.UNKNOWN));

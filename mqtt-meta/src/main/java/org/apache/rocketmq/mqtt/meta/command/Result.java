@@ -28,7 +28,7 @@ public sealed interface Result {
         return parts == 0 ? new Claimed(outcome) : new ClaimedInParts(outcome, parts);
     }
 
-    /** @param sessions number of deleted sessions; if it is the requested maximum, there may be more */
+    /** @param sessions number of deleted sessions, or retained messages; if it is the requested maximum, there may be more */
     record Expired(int sessions) implements Result {}
 
     /** @param isAsExpected whether all values were as expected, and the change was made */

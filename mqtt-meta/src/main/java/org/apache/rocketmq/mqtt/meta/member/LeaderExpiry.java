@@ -6,8 +6,10 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
@@ -56,6 +58,7 @@ public final class LeaderExpiry {
     private long leasesRestartedAt;
 
     private volatile @Nullable Supplier<Command.RenewNode> ownLease;
+    private volatile LongConsumer tooOldRetained = messages -> {};
 
     /** @param log appends an entry */
     public LeaderExpiry(
@@ -81,6 +84,10 @@ public final class LeaderExpiry {
         ownLease = renewal;
     }
 
+    void measure(Meters meters) {
+        tooOldRetained = meters.discard("retained_max_age")::add;
+    }
+
     /** The pause between two rounds. */
     long pauseMillis() {
         return Math.max(20, Math.min(250, timing.nodeLease().toMillis() / 5));
@@ -98,8 +105,9 @@ public final class LeaderExpiry {
             return;
         }
         long now = replica.clockMillis();
-        boolean isAnythingDue =
-                replica.state().isAnythingDue(now) || replica.newClockLag().isPresent();
+        boolean isAnythingDue = replica.state().isAnythingDue(now)
+                || replica.state().hasTooOldRetained(now)
+                || replica.newClockLag().isPresent();
         List<Answer.Living> nodes = ((Answer.ClusterView) replica.state().query(new Query.Cluster())).nodes();
         // a regular entry also detects a log that stands still, which blocks all lease renewals
         boolean isRegular = !nodes.isEmpty() && millisSince(sentAt) >= lease / 4;
@@ -163,13 +171,16 @@ public final class LeaderExpiry {
         hasMoreSessions = false;
         sentAt = host.nanos();
         List<Command> all = new ArrayList<>(commands);
+        if (replica.state().hasTooOldRetained(replica.clockMillis())) {
+            all.add(0, new Command.ExpireRetained());
+        }
         Supplier<Command.RenewNode> own = ownLease;
         if (own != null) {
             all.add(0, own.get());
         }
         isSending = true;
         log.apply(MetaCodec.ENTRY.encode(new Entry(0, sender, ++sequence, all)))
-                .whenComplete((reply, fault) -> scheduler.after(0, () -> done(commands, reply, fault)));
+                .whenComplete((reply, fault) -> scheduler.after(0, () -> done(all, reply, fault)));
     }
 
     private void done(List<Command> commands, Reply reply, Throwable fault) {
@@ -180,6 +191,10 @@ public final class LeaderExpiry {
         if (fault != null) {
             LOG.debug("commands failed, will be repeated: {}", commands, fault);
             return;
+        }
+        int ofRetained = commands.indexOf(new Command.ExpireRetained());
+        if (ofRetained >= 0) {
+            tooOldRetained.accept(((Result.Expired) reply.results().get(ofRetained)).sessions());
         }
         if (reply.results().get(reply.results().size() - 1) instanceof Result.Expired expired
                 && expired.sessions() > 0) {

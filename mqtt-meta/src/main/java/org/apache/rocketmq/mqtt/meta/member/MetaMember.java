@@ -148,6 +148,7 @@ public final class MetaMember implements AutoCloseable {
                 "mqtt_meta_members_differing",
                 () -> audit.comparisons.differing().size());
         meters.gauge("mqtt_meta_damages", () -> audit.damages().size());
+        expiry.measure(meters);
     }
 
     /** Starts the member and waits for a leader. Without one in time, fails with RETRY and continues to run. */

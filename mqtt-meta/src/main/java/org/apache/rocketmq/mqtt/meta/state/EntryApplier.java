@@ -176,16 +176,20 @@ final class EntryApplier {
             transaction.restored(restored.backupTerm());
             return Result.DONE;
         }
-        return applyToQuotas(command);
+        return applyToLimits(command);
     }
 
-    private Result applyToQuotas(Command command) {
+    private Result applyToLimits(Command command) {
         if (command instanceof Command.Reserve reserve) {
             return counted.reserve(reserve);
         } else if (command instanceof Command.EndReplay end) {
             return counted.endReplay(end);
         } else if (command instanceof Command.SetQuota set) {
             return counted.set(set);
+        } else if (command instanceof Command.LimitRetained limit) {
+            return retained.limit(limit.maxAge());
+        } else if (command instanceof Command.ExpireRetained) {
+            return new Result.Expired(retained.deleteTooOld(REMOVALS));
         }
         throw new IllegalArgumentException("command without a meaning: " + command);
     }

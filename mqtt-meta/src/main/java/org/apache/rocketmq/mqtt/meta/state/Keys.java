@@ -23,10 +23,16 @@ final class Keys {
     /** The other keys of quotas, which begin with 48 to 53, are in {@link QuotaKeys}. */
     static final byte[] BY_RESERVATION = {7};
 
+    /** The {@link RetainedAges}, by the system clock. */
+    static final byte[] BY_MAX_AGE = {8};
+
     /** The lists of the {@link RetainedIndex} in {@link Table#REMOVED}, and the single key of its progress. */
     static final byte[] BY_LEVEL = {16};
 
     static final byte[] INDEX_PROGRESS = {17};
+
+    /** The single key of the next topic that lacks its key {@link #BY_MAX_AGE}. */
+    static final byte[] MAX_AGE_PROGRESS = {18};
 
     /** The {@link AccessRows} in {@link Table#REMOVED}, their log, and the single key of their revision. */
     static final byte[] OF_ACCESS = {32};

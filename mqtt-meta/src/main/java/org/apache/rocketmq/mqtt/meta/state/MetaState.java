@@ -173,6 +173,14 @@ public final class MetaState implements AutoCloseable {
                 || SessionPartRows.hasDiscarded(store));
     }
 
+    /** Whether a {@link Command.ExpireRetained} has work. */
+    public boolean hasTooOldRetained(long nowMillis) {
+        StateHeader now = head;
+        return now.retainedAges.sinceMillis() != 0
+                && whileOpen(() -> isDue(Keys.BY_MAX_AGE, nowMillis + now.clockLag)
+                        || store.get(Table.REMOVED, Keys.MAX_AGE_PROGRESS) != null);
+    }
+
     /** Whether dead nodes have rows left, or wills that were assigned to nodes are not published yet. */
     public boolean hasRemainsOfNodes() {
         StateHeader now = head;

@@ -74,7 +74,8 @@ record QueryHandler(
     private Answer.RetainedPage get(Query.FindRetained find) {
         byte[] topic = Keys.of(find.filter().value());
         RetainedRow row = find.after() == null ? store.get(Table.RETAINED, topic) : null;
-        return page(row == null ? List.of() : List.of(row.message(topic)), null, find, head);
+        return page(
+                row == null || head.isTooOld(topic, row) ? List.of() : List.of(row.message(topic)), null, find, head);
     }
 
     private Answer getAll(Query.FindRetainedTopics find) {

@@ -4,8 +4,11 @@ package org.apache.rocketmq.mqtt.meta.state;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Changes the index of retained topics in a transaction. The index has a sorted list of topics for each text at each
@@ -87,20 +90,26 @@ record RetainedIndex(StateTransaction transaction) {
         if (!isInUse() || Arrays.equals(progress, COMPLETE)) {
             return;
         }
-        List<byte[]> topics = new ArrayList<>();
+        byte[] next = step(transaction, progress == null ? Table.NONE : progress, (topic, row) -> add(topic));
+        transaction.put(Table.REMOVED, Keys.INDEX_PROGRESS, next == null ? COMPLETE : next);
+    }
+
+    /** Visits as many retained messages from a topic on as one entry may. Returns the next topic; null at the end. */
+    static byte @Nullable [] step(StateTransaction transaction, byte[] from, BiConsumer<byte[], RetainedRow> visitor) {
+        List<Map.Entry<byte[], RetainedRow>> read = new ArrayList<>();
         byte[] next;
         try (RangeScan rows = transaction.scan(Table.RETAINED)) {
-            rows.seek(progress == null ? Table.NONE : progress);
+            rows.seek(from);
             for (long bytes = 0;
-                    rows.isValid() && topics.size() < TOPICS_PER_STEP && bytes < BYTES_PER_STEP;
+                    rows.isValid() && read.size() < TOPICS_PER_STEP && bytes < BYTES_PER_STEP;
                     rows.next()) {
-                topics.add(rows.key());
-                // not the size of the row, which depends on the release that wrote it
-                bytes += Table.RETAINED.rows().decode(rows.value()).payload().size();
+                RetainedRow row = Table.RETAINED.rows().decode(rows.value());
+                read.add(Map.entry(rows.key(), row));
+                bytes += row.payload().size(); // not the size of the row, which depends on the release that wrote it
             }
-            next = rows.isValid() ? rows.key() : COMPLETE;
+            next = rows.isValid() ? rows.key() : null;
         }
-        topics.forEach(this::add);
-        transaction.put(Table.REMOVED, Keys.INDEX_PROGRESS, next);
+        read.forEach(each -> visitor.accept(each.getKey(), each.getValue()));
+        return next;
     }
 }

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.meta.state;
 
 import java.util.Arrays;
 import java.util.Objects;
+import org.apache.rocketmq.mqtt.common.internal.FilterLimits;
 import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
@@ -140,10 +141,58 @@ record RetainedRows(StateTransaction transaction, SessionRows sessions, DueWillR
             if (expired == null) {
                 throw new IllegalStateException("an expired retained message is not there: " + Keys.text(topic));
             }
-            remember(topic, expired.atMillis());
-            delete(topic, expired);
-            new QuotaRows(transaction).release(QuotaKind.RETAINED_BYTES, Keys.text(topic));
-            index.remove(topic);
+            expire(topic, expired);
+        }
+    }
+
+    private void expire(byte[] topic, RetainedRow row) {
+        remember(topic, row.atMillis());
+        delete(topic, row);
+        new QuotaRows(transaction).release(QuotaKind.RETAINED_BYTES, Keys.text(topic));
+        index.remove(topic);
+    }
+
+    /** The messages that exist get their keys in steps, by {@link #deleteTooOld}. */
+    Result limit(FilterLimits maxAge) {
+        boolean isSame = maxAge.equals(transaction.head.retainedAges.limits());
+        if (!isSame) {
+            transaction.setRetainedAges(new RetainedAges(maxAge, transaction.systemMillis()));
+            continueAt(maxAge.isEmpty() ? null : Table.NONE);
+        }
+        return new Result.Compared(isSame);
+    }
+
+    private void continueAt(byte @Nullable [] topic) {
+        if (topic == null) {
+            transaction.delete(Table.REMOVED, Keys.MAX_AGE_PROGRESS);
+        } else {
+            transaction.put(Table.REMOVED, Keys.MAX_AGE_PROGRESS, topic);
+        }
+    }
+
+    /** Deletes messages that have reached their maximum age, and returns their number. */
+    int deleteTooOld(int most) {
+        byte[] progress = transaction.get(Table.REMOVED, Keys.MAX_AGE_PROGRESS);
+        if (progress != null) {
+            continueAt(RetainedIndex.step(transaction, progress, this::addAgeKey));
+        }
+        int deleted = 0;
+        for (byte[] key : transaction.takeTimed(Keys.BY_MAX_AGE, transaction.systemMillis(), most)) {
+            transaction.delete(Table.REMOVED, key);
+            byte[] topic = Arrays.copyOfRange(key, Keys.BY_MAX_AGE.length + Long.BYTES, key.length);
+            RetainedRow row = transaction.get(Table.RETAINED, topic);
+            if (row != null && transaction.head.isTooOld(topic, row)) {
+                expire(topic, row);
+                deleted++;
+            }
+        }
+        return deleted;
+    }
+
+    private void addAgeKey(byte[] topic, RetainedRow row) {
+        byte[] key = transaction.head.retainedAges.keyOf(topic, row);
+        if (key != null) {
+            transaction.put(Table.REMOVED, key, Table.NONE);
         }
     }
 
@@ -171,6 +220,7 @@ record RetainedRows(StateTransaction transaction, SessionRows sessions, DueWillR
         if (!row.payload().isEmpty()) { // [MQTT-3.3.1-10]
             transaction.put(Table.RETAINED, topic, row);
             transaction.head.retained++;
+            addAgeKey(topic, row);
             if (row.deletedAt() != 0) {
                 transaction.put(Table.REMOVED, expiryKey(topic, row), Table.NONE);
             }
@@ -180,6 +230,10 @@ record RetainedRows(StateTransaction transaction, SessionRows sessions, DueWillR
     private void delete(byte[] topic, RetainedRow row) {
         transaction.delete(Table.RETAINED, topic);
         transaction.head.retained--;
+        byte[] ageKey = transaction.head.retainedAges.keyOf(topic, row);
+        if (ageKey != null) {
+            transaction.delete(Table.REMOVED, ageKey);
+        }
         if (row.deletedAt() != 0) {
             transaction.delete(Table.REMOVED, expiryKey(topic, row));
         }

@@ -30,6 +30,7 @@ final class StateHeader {
     long clockLag;
     long backupTerm;
     long backupEpoch;
+    RetainedAges retainedAges = RetainedAges.NONE;
 
     long term;
     long index = -1;
@@ -46,6 +47,11 @@ final class StateHeader {
 
     boolean uses(Feature feature) {
         return featuresInUse.contains(feature.name());
+    }
+
+    /** Whether a retained message waits only for its deletion. */
+    boolean isTooOld(byte[] topic, RetainedRow row) {
+        return retainedAges.isTooOld(topic, row, clock + clockLag);
     }
 
     byte[] bytes() {
@@ -98,6 +104,7 @@ final class StateHeader {
         copy.clockLag = clockLag;
         copy.backupTerm = backupTerm;
         copy.backupEpoch = backupEpoch;
+        copy.retainedAges = retainedAges;
         copy.term = term;
         copy.index = index;
         copy.epoch = epoch;

@@ -18,6 +18,7 @@ final class StateTransaction implements AutoCloseable {
     private static final byte[] LAG_KEY = {1};
     private static final byte[] BACKUP_TERM_KEY = {2};
     private static final byte[] BACKUP_EPOCH_KEY = {3};
+    private static final byte[] RETAINED_AGES_KEY = {4};
 
     /** Far more than a cluster uses. Epochs from the clock still fit into a number of JSON. */
     private static final long EPOCHS_PER_MILLISECOND = 1_000;
@@ -56,6 +57,8 @@ final class StateTransaction implements AutoCloseable {
         head.clockLag = number(store, LAG_KEY);
         head.backupTerm = number(store, BACKUP_TERM_KEY);
         head.backupEpoch = number(store, BACKUP_EPOCH_KEY);
+        byte[] ages = store.get(Table.HEAD, RETAINED_AGES_KEY);
+        head.retainedAges = ages == null ? RetainedAges.NONE : RetainedAges.CODEC.decode(ages);
         try (RangeScan scan = store.scan(Table.DUE_OF, null)) {
             for (scan.seek(Table.NONE); scan.isValid(); scan.next()) {
                 String node = Keys.nodeToTell(scan.key());
@@ -75,6 +78,11 @@ final class StateTransaction implements AutoCloseable {
     void setClockLag(long millis) {
         head.clockLag = millis;
         put(Table.HEAD, LAG_KEY, Codec.I64.encode(millis));
+    }
+
+    void setRetainedAges(RetainedAges ages) {
+        head.retainedAges = ages;
+        put(Table.HEAD, RETAINED_AGES_KEY, RetainedAges.CODEC.encode(ages));
     }
 
     /** About what the leader's system clock shows, for comparisons with the times of gateways and brokers. */

@@ -83,9 +83,14 @@ public final class WildcardSearch implements AutoCloseable {
             } else if (!found.isEmpty() && bytes >= query.maxBytes()) {
                 break;
             } else {
-                Message message = candidates.row(topic).message(topic);
-                found.add(message);
-                bytes += message.weight();
+                RetainedRow row = candidates.row(topic);
+                if (head.isTooOld(topic, row)) {
+                    misses++;
+                } else {
+                    Message message = row.message(topic);
+                    found.add(message);
+                    bytes += message.weight();
+                }
                 from = Keys.after(topic);
             }
         }

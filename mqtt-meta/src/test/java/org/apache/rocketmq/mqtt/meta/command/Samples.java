@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore;
+import org.apache.rocketmq.mqtt.common.internal.FilterLimits;
 import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.Timetable;
@@ -113,6 +114,8 @@ public final class Samples {
                 new Command.DiscardWill(new Claim(new ClientId("c"), 7)),
                 new Command.SetClockLag(-5),
                 new Command.Restored(7),
+                new Command.LimitRetained(FilterLimits.ofAges(List.of("a/b:none", "é/#:7d"))),
+                new Command.ExpireRetained(),
                 new Command.WriteProgress(List.of(new Command.WriteSession(
                         new Claim(new ClientId("c"), 7), List.of(new SessionChange.Completed(8))))),
                 new Command.EndReplay("$stream/s/t", new ClientId("c")),
