@@ -15,6 +15,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.BacklogLimits;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.MessageSearch;
 import org.apache.rocketmq.mqtt.common.internal.Quotas;
@@ -508,6 +509,11 @@ public final class DataServer implements AutoCloseable {
     /** Tells a listener the topic of each message of a backend service that this gateway reads. It must be quick. */
     public void observeServices(Consumer<TopicName> listener) {
         dispatcher.observe(listener);
+    }
+
+    /** The maximum age of a service's message counts from its send. To be called before the start. */
+    public void limitBacklogs(BacklogLimits limits) {
+        dispatcher.limit(limits);
     }
 
     /** Whether a name server answered the last request and a broker is up. */

@@ -15,6 +15,7 @@ import org.apache.rocketmq.mqtt.ds.format.DispatchKeys;
  *
  * @param position log position of the message
  * @param blocks the block that each consume queue has reached with this message
+ * @param isChanged whether the message has another expiry than the stored one, so that no reference can name it
  * @param queues empty if no queue needs the message now
  * @param again whether a copy or a reference may be stored already
  * @param isRepeated whether an earlier attempt may still be on its way to a broker, even if no search has found it
@@ -26,6 +27,7 @@ record Dispatch(
         Map<Integer, Long> blocks,
         String key,
         Message message,
+        boolean isChanged,
         Set<QueueName> queues,
         boolean again,
         boolean isRepeated,
@@ -53,13 +55,23 @@ record Dispatch(
 
     Dispatch withAgain(boolean mayBeStored) {
         return new Dispatch(
-                stored, position, blocks, key, message, queues, mayBeStored, isRepeated || mayBeStored, done);
+                stored,
+                position,
+                blocks,
+                key,
+                message,
+                isChanged,
+                queues,
+                mayBeStored,
+                isRepeated || mayBeStored,
+                done);
     }
 
     /** For the queues that a reference names, but that the broker has not added it to. */
     Dispatch replacing(Set<String> dropped) {
         Set<QueueName> lacking = new LinkedHashSet<>(queues);
         lacking.removeIf(queue -> !dropped.contains(queue.value()));
-        return new Dispatch(stored, position, blocks, key + "/dropped", message, lacking, true, isRepeated, done);
+        return new Dispatch(
+                stored, position, blocks, key + "/dropped", message, isChanged, lacking, true, isRepeated, done);
     }
 }

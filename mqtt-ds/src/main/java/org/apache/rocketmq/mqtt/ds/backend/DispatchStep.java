@@ -76,6 +76,7 @@ record DispatchStep(List<Dispatch> messages, Form form) {
         }
         MessageExt stored = message.stored();
         boolean canBeNamed = broker.equals(home)
+                && !message.isChanged()
                 && !InnerBatches.isPart(stored) // it has no log position of its own
                 && references.showsLogOffsets(broker, stored.getTopic())
                 && broker.host().millis() - stored.getStoreTimestamp() < OLDEST_MILLIS;

@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.internal.BacklogLimits;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
@@ -41,6 +42,7 @@ public final class LightQueueDispatcher {
     private final ShardWrites writes;
     private final AtomicLong runs = new AtomicLong();
     private volatile Consumer<TopicName> observer = topic -> {};
+    private volatile BacklogLimits limits = BacklogLimits.NONE;
 
     /** Stores a copy that only the given light queues contain. */
     @FunctionalInterface
@@ -102,6 +104,14 @@ public final class LightQueueDispatcher {
 
     public void observe(Consumer<TopicName> listener) {
         observer = listener;
+    }
+
+    public void limit(BacklogLimits backlogs) {
+        limits = backlogs;
+    }
+
+    BacklogLimits limits() {
+        return limits;
     }
 
     void onRouted(TopicName topic) {

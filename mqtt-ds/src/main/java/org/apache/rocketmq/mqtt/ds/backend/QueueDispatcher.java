@@ -32,6 +32,9 @@ final class QueueDispatcher implements QueueHandler {
 
     private static final Logger LOG = LoggerFactory.getLogger(QueueDispatcher.class);
 
+    /** The maximum age of a message counts from its entry, unless that comes so much later. */
+    private static final long LATE_MILLIS = 2_000;
+
     private final LightQueueDispatcher store;
     private final Broker broker;
     private final ShardAssignment assignment;
@@ -99,12 +102,14 @@ final class QueueDispatcher implements QueueHandler {
             return CompletableFuture.completedStage(null);
         }
         long position = broker.positionOf(stored.getCommitLogOffset());
+        boolean isLate = isLate(stored, message);
         Dispatch dispatch = new Dispatch(
                 stored,
                 position,
                 blocks,
                 key(handler, position, stored),
-                message,
+                isLate ? store.limits().forCopy(message, stored.getStoreTimestamp()) : message,
+                isLate,
                 queues,
                 again,
                 again,
@@ -114,6 +119,12 @@ final class QueueDispatcher implements QueueHandler {
         }
         batch.add(dispatch, run, !again && assignment.isActive() && waiting.areStored(), store.references());
         return dispatch.done();
+    }
+
+    /** Whether the message has a maximum age, of which an entry would hide too much. */
+    private boolean isLate(MessageExt stored, Message message) {
+        return store.limits().maxAge().find(message.topic()) != null
+                && broker.host().millis() - stored.getStoreTimestamp() > LATE_MILLIS;
     }
 
     /** Names the original message and the handler, but not the queues: they may differ when it is repeated. */
@@ -189,6 +200,7 @@ final class QueueDispatcher implements QueueHandler {
         return (step.form() == Form.COPY && broker.hasReachedQuota())
                 || step.messages().stream()
                         .anyMatch(each -> each.again()
+                                || (!each.isChanged() && isLate(each.stored(), each.message()))
                                 || !ReferenceStore.canName(each.queues())
                                 || waiting.lastOf(each.message().topic()) != null);
     }
@@ -250,8 +262,9 @@ final class QueueDispatcher implements QueueHandler {
         };
         CompletionStage<Void> before = waiting.lastOf(message.message().topic());
         CompletionStage<Void> stored = (before == null ? CompletableFuture.<Void>completedStage(null) : before)
-                .thenCompose(turn -> store.copy(
-                        message.message(),
+                .thenCompose(turn -> store.copy( // it may take long
+                        store.limits()
+                                .forCopy(message.message(), message.stored().getStoreTimestamp()),
                         message.queues(),
                         message.key(),
                         message.again(),
