@@ -110,7 +110,9 @@ final class DeviceFeatures {
                 replays,
                 replies,
                 quotas,
-                storage.topicAdmission(quotas));
+                storage.topicAdmission(quotas),
+                settings.backlogs());
+        parts.metadata.limitRetained(settings.backlogs().retainedMaxAge());
         shareSecret(replies);
         join(delayed, delays);
         join(receipts, storage.receiptPublisher());

@@ -270,6 +270,7 @@ class GatewayBeans {
                 host, brokerNetwork.sockets(), settings.store(), stored, scheduler, stalls, traces, meters);
         server.openReceipts(
                 metadata.timetable(ReceiptDesk.TIMETABLE), settings.devices().receipts());
+        server.limitBacklogs(settings.devices().backlogs());
         server.eventLoops().use(clientLoops.group(), clientLoops.network()::newSocket);
         Launch.step(
                 "RocketMQ, name servers " + String.join(";", settings.store().nameServers()));

@@ -132,7 +132,8 @@ final class Resources {
         PositionResource positions =
                 new PositionResource(clients, ports.history().moves(), host);
         RefusalResource refusals = new RefusalResource(ports.insight().refusals(), calls);
-        HistoryResource history = new HistoryResource(ports.history(), refusals, calls);
+        HistoryResource history =
+                new HistoryResource(ports.history(), ports.traces().omissions(), refusals, calls);
         routes.addAll(new ClientList(ports.directory(), operations).routes());
         routes.addAll(clients.routes());
         routes.addAll(positions.routes());
@@ -181,7 +182,12 @@ final class Resources {
                         stored,
                         clients,
                         messages.search(),
-                        new Diagnosis(ports.queues(), ports.storedQueues(), evidence, host))
+                        new Diagnosis(
+                                ports.queues(),
+                                ports.storedQueues(),
+                                evidence,
+                                ports.devices().ports().backlogs(),
+                                host))
                 .routes());
     }
 

@@ -8,6 +8,8 @@ import com.google.gson.JsonParser;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.apache.rocketmq.mqtt.common.internal.BacklogLimits;
+import org.apache.rocketmq.mqtt.common.internal.FilterLimits;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -28,6 +30,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The client {@code car} is connected to another gateway than the one that is asked. The message is at position 5. */
 final class DeliveryProofTest {
@@ -46,6 +50,11 @@ final class DeliveryProofTest {
     @BeforeEach
     void start(@TempDir Path folder) {
         FakeDirectory directory = new FakeDirectory();
+        directory.backlogs = new BacklogLimits(
+                FilterLimits.ofAges(List.of("a/#:1h")),
+                FilterLimits.ofCounts(List.of("a/#:10")),
+                FilterLimits.NONE,
+                FilterLimits.NONE);
         InMemoryCluster.Member other = cluster.join("two");
         asked = new TestGateway(member, directory, folder);
         serving = new TestGateway(other, directory, folder);
@@ -189,6 +198,28 @@ final class DeliveryProofTest {
         assertThat(verdict()).as("the message has QoS 1").isEqualTo("delivered");
         serving.traces.omitted(CAR, new OmittedMessages(queue, "b", 0, 6, Omission.AWAY_AT_QOS_0));
         assertThat(verdict()).isEqualTo("was_away");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"TOO_OLD, expired", "TOO_MANY, skipped", "SUPERSEDED, skipped"})
+    void namesTheLimitThatHasDiscardedAMessage(Omission limit, String verdict) throws Exception {
+        serving.traces.omitted(CAR, OmittedMessages.counted(queue, "b", 0, 4, limit, 4));
+        serving.traces.omitted(CAR, OmittedMessages.single(queue, "b", 5, limit));
+
+        assertThat(verdict()).isEqualTo(verdict);
+        assertThat(why("a.new", "text")).contains(limit.limit());
+        assertThat(get("/clients/car/events", "ClientEventPage").get("items").toString())
+                .contains("messagesDiscarded", limit.limit(), "\"count\":5");
+        assertThat(asked.send("GET", "/clients/car/diagnosis", "").body())
+                .contains("discarded 5 messages", limit.limit());
+    }
+
+    @Test
+    void tellsWhatTheLimitsMeanForAMessageThatWaits() throws Exception {
+        place(QueuePosition.at(at(3)));
+
+        assertThat(why("a.new", "text")).contains("backlogMaxAge discards it at", "the newest 10 of a/#");
+        assertThat(why("own.1000", "verdict")).isEqualTo("expired");
     }
 
     @Test

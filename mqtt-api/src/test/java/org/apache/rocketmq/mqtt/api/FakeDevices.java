@@ -8,14 +8,17 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.rocketmq.mqtt.common.internal.BacklogLimits;
 import org.apache.rocketmq.mqtt.common.internal.DelayedTopic;
 import org.apache.rocketmq.mqtt.common.internal.Delays;
 import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
 import org.apache.rocketmq.mqtt.common.internal.Forwarding;
 import org.apache.rocketmq.mqtt.common.internal.Receipts;
+import org.apache.rocketmq.mqtt.common.internal.ReplyProofs;
 import org.apache.rocketmq.mqtt.common.internal.ServerSubscriptions;
 import org.apache.rocketmq.mqtt.common.internal.StoredForwards;
 import org.apache.rocketmq.mqtt.common.internal.Timetable;
+import org.apache.rocketmq.mqtt.common.internal.TopicAdmission;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -42,16 +45,25 @@ final class FakeDevices implements Delays, Receipts, Forwarding, ServerSubscript
     volatile @Nullable String problem;
 
     private final MessageStore store;
+    private final BacklogLimits backlogs;
     private final Map<String, List<String>> receipts = new ConcurrentHashMap<>();
 
-    FakeDevices(MessageStore store, Bookmarks bookmarks) {
+    FakeDevices(MessageStore store, Bookmarks bookmarks, BacklogLimits backlogs) {
+        this.backlogs = backlogs;
         this.store = store;
         this.forwards = new StoredForwards(bookmarks);
     }
 
     ApiPorts.Devices ports(FakeNamedQueues queues) {
         return new ApiPorts.Devices(
-                new DevicePorts(this, this, replays),
+                new DevicePorts(
+                        this,
+                        this,
+                        replays,
+                        ReplyProofs.local(),
+                        DevicePorts.NONE.quotas(),
+                        TopicAdmission.ALL,
+                        backlogs),
                 delayed,
                 new FakeTimetable(),
                 id -> CompletableFuture.completedStage(receipts.getOrDefault(id, List.of())),

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.BacklogLimits;
 import org.apache.rocketmq.mqtt.common.internal.MemoryAccessStore;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The clients of a cluster in memory. */
 final class FakeDirectory implements ClientDirectory {
+
+    /** To be replaced before a gateway is created. */
+    BacklogLimits backlogs = BacklogLimits.NONE;
     /** Another part of the metadata that the gateways of a test share. */
     final MemoryAccessStore access = new MemoryAccessStore();
 

@@ -88,7 +88,7 @@ final class TestGateway implements AutoCloseable {
     final InMemoryMessageStore messages = new InMemoryMessageStore(routes);
     final FakeQueues storedQueues = new FakeQueues();
     final InMemoryMetadata retained = new InMemoryMetadata(routes);
-    final FakeDevices devices = new FakeDevices(messages, new InMemoryMetadata(routes));
+    final FakeDevices devices;
     final FakeSearch search = new FakeSearch();
     final FakeAccess access = new FakeAccess();
     final FakeSystem system;
@@ -108,6 +108,7 @@ final class TestGateway implements AutoCloseable {
     TestGateway(
             InMemoryCluster.Member member, FakeDirectory directory, Path folder, Function<AccessFeed, People> people) {
         String name = member.self();
+        devices = new FakeDevices(messages, new InMemoryMetadata(routes), directory.backlogs);
         traces = new Traces(name, System::currentTimeMillis);
         clients = new FakeClients(directory, name);
         system = new FakeSystem(clients);

@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.apache.rocketmq.mqtt.common.internal.BacklogLimits;
 import org.apache.rocketmq.mqtt.common.internal.ClaimBarrier;
 import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
 import org.apache.rocketmq.mqtt.common.internal.DrainedWills;
@@ -121,6 +122,12 @@ public final class FakePorts {
 
     /** The clients whose wills are discarded, or due to another node. */
     public final Set<ClientId> foreignWills = ConcurrentHashMap.newKeySet();
+
+    /** To be replaced before a gateway is created. */
+    public BacklogLimits backlogs = BacklogLimits.NONE;
+
+    /** How far the wall clock of the gateway is ahead, which makes all stored messages older. */
+    public volatile long laterMillis;
 
     public boolean canPark = true;
 

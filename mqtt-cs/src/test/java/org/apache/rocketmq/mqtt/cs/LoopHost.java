@@ -10,11 +10,12 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 
 /** The system's host, but its timers run on an event loop whose clock the test moves. */
-record LoopHost(ScheduledExecutorService loop) implements Host {
+record LoopHost(ScheduledExecutorService loop, LongSupplier skewMillis) implements Host {
 
     private static final Host SYSTEM = Host.system();
 
@@ -30,7 +31,7 @@ record LoopHost(ScheduledExecutorService loop) implements Host {
 
     @Override
     public long millis() {
-        return SYSTEM.millis();
+        return SYSTEM.millis() + skewMillis.getAsLong();
     }
 
     @Override

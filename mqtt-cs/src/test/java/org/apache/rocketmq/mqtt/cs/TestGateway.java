@@ -15,6 +15,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.apache.rocketmq.mqtt.common.internal.AccessChanges;
+import org.apache.rocketmq.mqtt.common.internal.BacklogLimits;
+import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.TrafficObserver;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -24,6 +26,7 @@ import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
 import org.apache.rocketmq.mqtt.cs.ConnectionLimits.Ban;
+import org.apache.rocketmq.mqtt.cs.access.AutoSubscriptions;
 import org.apache.rocketmq.mqtt.cs.codec.PacketDecoder;
 import org.apache.rocketmq.mqtt.cs.connect.ConnectHandler;
 import org.apache.rocketmq.mqtt.cs.connect.ConnectMeters;
@@ -83,10 +86,21 @@ public final class TestGateway implements AutoCloseable {
                         ConnectSettings.builder().with(s -> s.eventLoops = 1).build())) {
             ConformanceRun.needsFakes();
         }
-        this.node = NodeServices.of(new LoopHost(clock.eventLoop()), built, ports);
+        this.node = NodeServices.of(
+                new LoopHost(clock.eventLoop(), () -> fakes.laterMillis),
+                built,
+                ports,
+                devices(fakes.backlogs),
+                AutoSubscriptions.NONE);
         this.connectMeters = new ConnectMeters(fakes.meters);
         this.loop = new EventLoopServices(node, clock.eventLoop());
         clock.freezeTime();
+    }
+
+    private static DevicePorts devices(BacklogLimits limits) {
+        DevicePorts none = DevicePorts.NONE;
+        return new DevicePorts(
+                none.delays(), none.receipts(), none.replays(), none.replies(), none.quotas(), none.topics(), limits);
     }
 
     /** Opens a connection without sending anything. */

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Subscriptions by the server, replays, delayed messages and receipts. */
+/** Subscriptions by the server, replays, delayed messages, receipts, and limits for backlogs. */
 final class DeviceKeys {
     private DeviceKeys() {}
 
@@ -49,4 +49,24 @@ final class DeviceKeys {
     static final Key<Duration> RECEIPT_TIMEOUT = DEVICES.key(
                     "receiptTimeoutSeconds", "3600", Syntax.seconds(3, 31_622_400))
             .describe("When a message without an expiry gets the receipt `undelivered` if no client has answered.");
+
+    static final KeyGroup BACKLOGS = new KeyGroup(SERVICE, "Limits for waiting and retained messages, by topic filter");
+
+    static final Key<List<String>> BACKLOG_MAX_AGE = BACKLOGS.key("backlogMaxAge", "", rules("filter:time"))
+            .describe(
+                    "How long a message may wait for a subscriber, such as `car/+/update:none, car/+/door:30s, car/#:2h`;"
+                            + " the first matching filter decides.");
+    static final Key<List<String>> BACKLOG_MAX_MESSAGES = BACKLOGS.key("backlogMaxMessages", "", rules("filter:number"))
+            .describe(
+                    "How many of the newest messages wait for each subscription, such as `car/+/news:10, car/#:1000`.");
+    static final Key<List<String>> BACKLOG_LATEST_ONLY = BACKLOGS.key("backlogLatestOnly", "", rules("topic filters"))
+            .describe("Topics of which only the latest message waits, such as `car/+/config, prices/#`.");
+    static final Key<List<String>> RETAINED_MAX_AGE = BACKLOGS.key("retainedMaxAge", "", rules("filter:time"))
+            .describe(
+                    "When retained messages are deleted, also those that exist already, such as `car/+/position:7d`.");
+
+    /** {@link DeviceSettings} checks each rule. */
+    private static Syntax<List<String>> rules(String form) {
+        return new Syntax<>(form + " with commas between them, or empty", text -> Optional.of(Syntax.split(text, ",")));
+    }
 }

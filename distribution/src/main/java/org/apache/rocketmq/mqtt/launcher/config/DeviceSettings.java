@@ -2,6 +2,9 @@
 package org.apache.rocketmq.mqtt.launcher.config;
 
 import java.util.List;
+import java.util.function.Function;
+import org.apache.rocketmq.mqtt.common.internal.BacklogLimits;
+import org.apache.rocketmq.mqtt.common.internal.FilterLimits;
 import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.cs.access.AutoSubscriptions;
 import org.apache.rocketmq.mqtt.ds.event.ReceiptDesk;
@@ -12,10 +15,11 @@ public record DeviceSettings(
         AutoSubscriptions autoSubscriptions,
         ReplaySettings replays,
         Timetable.Quota delayed,
-        ReceiptDesk.Settings receipts) {
+        ReceiptDesk.Settings receipts,
+        BacklogLimits backlogs) {
     /** For the settings that a plug-in of an earlier release creates. */
     static DeviceSettings defaults() {
-        return of(AutoSubscriptions.NONE, new Values() {
+        return of(AutoSubscriptions.NONE, BacklogLimits.NONE, new Values() {
             @Override
             public <T> T get(Key<T> key) {
                 return key.syntax().parse(key.fallback()).orElseThrow();
@@ -38,10 +42,30 @@ public record DeviceSettings(
                     String.join(", ", filters) + ": " + e.getMessage(),
                     "filters such as cmd/%c:2");
         }
-        return of(subscriptions, checked::get);
+        BacklogLimits backlogs = new BacklogLimits(
+                limits(checked, DeviceKeys.BACKLOG_MAX_AGE, FilterLimits::ofAges),
+                limits(checked, DeviceKeys.BACKLOG_MAX_MESSAGES, FilterLimits::ofCounts),
+                limits(checked, DeviceKeys.BACKLOG_LATEST_ONLY, FilterLimits::ofFilters),
+                limits(checked, DeviceKeys.RETAINED_MAX_AGE, FilterLimits::ofAges));
+        if (!backlogs.retainedMaxAge().isEmpty()
+                && !checked.get(ClusterKeys.COMPATIBLE_WITH).equals("none")) {
+            checked.warn(
+                    checked.where(DeviceKeys.RETAINED_MAX_AGE) + ": has no effect yet (expected: compatibleWith=none)");
+        }
+        return of(subscriptions, backlogs, checked::get);
     }
 
-    private static DeviceSettings of(AutoSubscriptions subscriptions, Values values) {
+    private static FilterLimits limits(
+            Validation checked, Key<List<String>> key, Function<List<String>, FilterLimits> parser) {
+        try {
+            return parser.apply(checked.get(key));
+        } catch (IllegalArgumentException e) {
+            checked.fault(key, String.valueOf(e.getMessage()));
+            return FilterLimits.NONE;
+        }
+    }
+
+    private static DeviceSettings of(AutoSubscriptions subscriptions, BacklogLimits backlogs, Values values) {
         return new DeviceSettings(
                 subscriptions,
                 new ReplaySettings(
@@ -53,6 +77,7 @@ public record DeviceSettings(
                 new ReceiptDesk.Settings(
                         values.get(EventKeys.CLIENT_EVENTS_TOPIC),
                         values.get(DeviceKeys.RECEIPT_TIMEOUT),
-                        values.get(DeviceKeys.MAX_AWAITED_RECEIPTS)));
+                        values.get(DeviceKeys.MAX_AWAITED_RECEIPTS)),
+                backlogs);
     }
 }

@@ -30,6 +30,7 @@ final class Keys {
             LimitKeys.OVERLOAD,
             EventKeys.EVENTS,
             DeviceKeys.DEVICES,
+            DeviceKeys.BACKLOGS,
             RocketMqKeys.TOPICS,
             RocketMqKeys.STORAGE,
             RocketMqKeys.TLS,

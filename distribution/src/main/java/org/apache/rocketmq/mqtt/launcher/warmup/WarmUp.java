@@ -182,7 +182,8 @@ public final class WarmUp {
                 none.replays(),
                 none.replies(),
                 none.quotas(),
-                store.topicAdmission(none.quotas()));
+                store.topicAdmission(none.quotas()),
+                none.backlogs());
     }
 
     private static Ports ports(

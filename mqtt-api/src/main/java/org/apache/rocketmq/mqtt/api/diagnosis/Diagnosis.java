@@ -10,6 +10,7 @@ import org.apache.rocketmq.mqtt.api.diagnosis.CopyFinder.Copies;
 import org.apache.rocketmq.mqtt.api.diagnosis.CopyFinder.Copy;
 import org.apache.rocketmq.mqtt.api.diagnosis.CopyFinder.Purpose;
 import org.apache.rocketmq.mqtt.api.diagnosis.Explanation.Verdict;
+import org.apache.rocketmq.mqtt.common.internal.BacklogLimits;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -27,7 +28,8 @@ import org.apache.rocketmq.mqtt.common.port.StoredQueues;
  * Finds out why a client received a message, or did not, without earlier tracing. A message has a place in the light
  * queue of each matching filter, and the client has a position there. {@link Evidence} tells what happened before.
  */
-public record Diagnosis(LightQueues queues, StoredQueues stored, EvidenceFinder evidence, Host host) {
+public record Diagnosis(
+        LightQueues queues, StoredQueues stored, EvidenceFinder evidence, BacklogLimits limits, Host host) {
 
     /** Subscriptions of the client that are examined. Each takes several requests to RocketMQ. */
     private static final int MAX_MATCHES = 10;
@@ -49,7 +51,7 @@ public record Diagnosis(LightQueues queues, StoredQueues stored, EvidenceFinder 
     }
 
     public GroupDiagnosis groups(ClientDirectory directory) {
-        return new GroupDiagnosis(directory, queues, stored, evidence, host);
+        return new GroupDiagnosis(directory, queues, stored, evidence, limits, host);
     }
 
     private CompletionStage<PastDelivery> past(KnownClient client, Found message) {
@@ -127,14 +129,23 @@ public record Diagnosis(LightQueues queues, StoredQueues stored, EvidenceFinder 
     private CompletionStage<Explanation> explain(Match match, PastDelivery past) {
         Optional<Progress.Sent> sent = match.inFlight();
         if (sent.isPresent()) {
-            return answer(match.isInFlight(Verdict.IN_FLIGHT, "", sent.get()));
+            Explanation inFlight = match.isInFlight(Verdict.IN_FLIGHT, "", sent.get());
+            boolean isTooOld = limits.isTooOld(
+                    match.message().message().topic(), match.message().storedAtMillis(), host);
+            return answer(
+                    isTooOld
+                            ? match.is(
+                                    Verdict.IN_FLIGHT,
+                                    inFlight.text() + " It is older than backlogMaxAge allows, and is not sent again.")
+                            : inFlight);
         }
         QueuePosition position = match.position();
         if (position == null) {
             return answer(match.is(Verdict.UNKNOWN, NO_POSITION));
         }
         return match.isWaiting()
-                ? match.messagesAhead(stored, position).thenApply(ahead -> waiting(match, ahead, past))
+                ? match.messagesAhead(stored, position)
+                        .thenApply(ahead -> match.limited(waiting(match, ahead, past), limits))
                 : passed(match, past);
     }
 

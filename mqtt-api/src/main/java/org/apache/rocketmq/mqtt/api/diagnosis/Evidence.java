@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param omissions why the client did not get the message, by light queue
  * @param moves how an operator changed whether the client gets the message, by light queue
  * @param omissionsSince earlier omissions and moves may be missing
+ * @param discards the omissions that limits for backlogs have caused. Gateways of earlier releases neither send nor read them
  * @param background {@link Background#MISSING} from a gateway of an earlier release
  */
 record Evidence(
@@ -35,6 +36,7 @@ record Evidence(
         Map<String, Omission> omissions,
         Map<String, Move> moves,
         Instant omissionsSince,
+        Map<String, Omission> discards,
         Background background) {
 
     static final Evidence NONE = new Evidence(
@@ -46,9 +48,11 @@ record Evidence(
             Map.of(),
             Map.of(),
             Instant.MIN,
+            Map.of(),
             Background.NONE);
 
     Evidence {
+        discards = Objects.requireNonNullElse(discards, Map.of());
         background = Objects.requireNonNullElse(background, Background.MISSING);
     }
 
@@ -81,9 +85,17 @@ record Evidence(
     /** @param isSkipped whether the client does not get the message; otherwise it gets it again */
     record Move(Instant at, boolean isSkipped) {}
 
+    /** Why the client did not get the message from a light queue; null if no gateway remembers that. */
+    @Nullable
+    Omission omission(String queue) {
+        return discards.getOrDefault(queue, omissions.get(queue));
+    }
+
     Evidence plus(Evidence other) {
         Map<String, Omission> allOmissions = new HashMap<>(omissions);
         allOmissions.putAll(other.omissions);
+        Map<String, Omission> allDiscards = new HashMap<>(discards);
+        allDiscards.putAll(other.discards);
         Map<String, Move> allMoves = new HashMap<>(moves);
         other.moves.forEach(
                 (queue, move) -> allMoves.merge(queue, move, (one, two) -> one.at.isAfter(two.at) ? one : two));
@@ -99,6 +111,7 @@ record Evidence(
                 allOmissions,
                 allMoves,
                 later(omissionsSince, other.omissionsSince),
+                allDiscards,
                 background.plus(other.background));
     }
 
@@ -113,6 +126,7 @@ record Evidence(
                 omissions,
                 moves,
                 later(omissionsSince, time),
+                discards,
                 background.since(time));
     }
 

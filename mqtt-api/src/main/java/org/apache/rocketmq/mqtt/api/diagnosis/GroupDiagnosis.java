@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.api.diagnosis.Explanation.Verdict;
+import org.apache.rocketmq.mqtt.common.internal.BacklogLimits;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
@@ -22,7 +23,12 @@ import org.apache.rocketmq.mqtt.common.port.StoredQueues;
  * is up to a second old.
  */
 public record GroupDiagnosis(
-        ClientDirectory directory, LightQueues queues, StoredQueues stored, EvidenceFinder evidence, Host host) {
+        ClientDirectory directory,
+        LightQueues queues,
+        StoredQueues stored,
+        EvidenceFinder evidence,
+        BacklogLimits limits,
+        Host host) {
 
     /** @param asked a member of the group, or a spelling of the group itself */
     public CompletionStage<Explanation> explain(ClientId asked, Group group, Found message) {
@@ -73,14 +79,14 @@ public record GroupDiagnosis(
         if (!match.message().queues().contains(match.queue())) {
             return CompletableFuture.completedStage(done.withoutPlace());
         } else if (isInFlight(session.state(), match)) {
-            return CompletableFuture.completedStage(inFlight(match));
+            return CompletableFuture.completedStage(match.limited(inFlight(match), limits));
         } else if (position == null) {
             return CompletableFuture.completedStage(
                     match.is(Verdict.UNKNOWN, "The position of the group in the queue of the message is not known."));
         }
         // A message of QoS 0 that the group has left out does not move its stored position.
         return match.isWaiting() && !(match.isAtMostOnce() && done.omission() != null)
-                ? match.messagesAhead(stored, position).thenApply(ahead -> waiting(match, ahead))
+                ? match.messagesAhead(stored, position).thenApply(ahead -> match.limited(waiting(match, ahead), limits))
                 : CompletableFuture.completedStage(done.explain(asked, group));
     }
 

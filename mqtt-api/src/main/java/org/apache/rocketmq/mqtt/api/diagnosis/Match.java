@@ -5,9 +5,13 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.api.diagnosis.Explanation.Verdict;
+import org.apache.rocketmq.mqtt.common.internal.BacklogLimits;
+import org.apache.rocketmq.mqtt.common.internal.FilterLimits;
+import org.apache.rocketmq.mqtt.common.model.Omission;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.QueuePosition;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.MessageArchive.Found;
 import org.apache.rocketmq.mqtt.common.port.StoredQueues;
 import org.jspecify.annotations.Nullable;
@@ -118,6 +122,40 @@ record Match(
 
     boolean hasExpired() {
         return message.message().properties().isExpired(nowMillis);
+    }
+
+    /** @param why one of the limits for backlogs */
+    Explanation wasDiscarded(Omission why) {
+        String cause = switch (why) {
+            case TOO_OLD -> "it was not acknowledged within the time that backlogMaxAge allows.";
+            case TOO_MANY -> "as many newer messages waited as backlogMaxMessages allows.";
+            default -> "a newer message of its topic waited, and backlogLatestOnly applies.";
+        };
+        return is(why == Omission.TOO_OLD ? Verdict.EXPIRED : Verdict.SKIPPED, "The message was discarded: " + cause);
+    }
+
+    /** Tells what the limits for backlogs mean for a message that waits. */
+    Explanation limited(Explanation found, BacklogLimits limits) {
+        if (found.verdict() != Verdict.WAITING) {
+            return found;
+        }
+        TopicName topic = message.message().topic();
+        long end = limits.expiryOf(topic, message.storedAtMillis(), 0);
+        if (end != 0 && end <= nowMillis) {
+            return is(
+                    Verdict.EXPIRED,
+                    "The message is not sent: it has been older than backlogMaxAge allows since "
+                            + Instant.ofEpochMilli(end) + ".");
+        }
+        String text =
+                found.text() + (end == 0 ? "" : " backlogMaxAge discards it at " + Instant.ofEpochMilli(end) + ".");
+        FilterLimits.Rule count = limits.maxMessages().find(topic);
+        if (limits.latestOnly().find(topic) != null) {
+            text += " backlogLatestOnly discards it if a newer message of its topic waits.";
+        } else if (count != null) {
+            text += " backlogMaxMessages keeps only the newest " + count.limit() + " of " + count.filter() + ".";
+        }
+        return new Explanation(found.client(), found.verdict(), text, found.filter(), found.ahead(), found.sentAt());
     }
 
     Instant storedAt() {

@@ -98,7 +98,7 @@ record PastDelivery(Found message, Evidence evidence) {
                     "An operator moved the client behind the message at " + move.at()
                             + ", before an acknowledgement was stored.");
         }
-        Omission why = evidence.omissions().get(queue);
+        Omission why = evidence.omission(queue);
         if (why == null) {
             return null;
         }
@@ -106,6 +106,7 @@ record PastDelivery(Found message, Evidence evidence) {
             case EXPIRED -> match.is(Verdict.EXPIRED, "The message expired before it was sent.");
             case LARGER_THAN_ACCEPTED -> match.is(Verdict.SKIPPED, "The message is larger than the client accepts.");
             case DENIED -> match.is(Verdict.SKIPPED, "The access rules did not let the client read the topic.");
+            case TOO_OLD, TOO_MANY, SUPERSEDED -> match.wasDiscarded(why);
             case OWN -> match.is(Verdict.SKIPPED, Match.OWN);
             case STORED_WHILE_AWAY, AWAY_AT_QOS_0 -> atMostOnce(match);
             case NOT_REPEATED, REFUSED -> // see Causes for a refusal

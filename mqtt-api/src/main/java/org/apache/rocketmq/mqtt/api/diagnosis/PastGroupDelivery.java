@@ -47,6 +47,10 @@ record PastGroupDelivery(Match match, PastDelivery past) {
         if (later.isPresent()) {
             return beganLater(later.get());
         }
+        Omission omission = omission();
+        if (omission != null && omission.limit() != null) {
+            return match.wasDiscarded(omission);
+        }
         String doubt = doubt();
         return doubt != null
                 ? match.is(Verdict.UNKNOWN, "The message does not wait in the group any more. " + doubt)
@@ -82,7 +86,7 @@ record PastGroupDelivery(Match match, PastDelivery past) {
 
     @Nullable
     Omission omission() {
-        return past.evidence().omissions().get(match.queue().value());
+        return past.evidence().omission(match.queue().value());
     }
 
     private Optional<Change> start() {

@@ -3,9 +3,11 @@ package org.apache.rocketmq.mqtt.api.history;
 
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Omission;
 import org.apache.rocketmq.mqtt.common.model.OmittedMessages;
@@ -25,6 +27,9 @@ public final class Omissions {
 
     /** @param reasonCode of the PUBACK or PUBREC */
     public record Refusal(int reasonCode, Instant at) {}
+
+    /** @param limit the configuration key that has discarded the messages */
+    public record Discards(String limit, long messages, Instant at) {}
 
     /** @param clock milliseconds since 1970 */
     Omissions(LongSupplier clock) {
@@ -59,6 +64,15 @@ public final class Omissions {
                 .filter(each -> each.client.equals(client) && each.messages.includes(broker, position))
                 .reduce((one, later) -> later)
                 .map(each -> new Refusal(each.messages.reasonCode(), Instant.ofEpochMilli(each.atMillis)));
+    }
+
+    /** What limits for backlogs have discarded of a client's messages, the earliest first. */
+    public List<Discards> discards(ClientId client) {
+        return omitted.stream()
+                .filter(each -> each.client.equals(client))
+                .flatMap(each -> Stream.ofNullable(each.messages.why().limit())
+                        .map(limit -> new Discards(limit, each.messages.count(), Instant.ofEpochMilli(each.atMillis))))
+                .toList();
     }
 
     /** Since when none is missing. */

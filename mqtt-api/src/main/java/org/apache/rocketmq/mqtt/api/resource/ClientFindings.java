@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.api.history.Denials.Denial;
@@ -52,6 +53,7 @@ record ClientFindings(
                         slow(),
                         notSubscribed(),
                         expired(),
+                        discarded(),
                         closedTopic())
                 .filter(Objects::nonNull)
                 .forEach(found::add);
@@ -273,6 +275,25 @@ record ClientFindings(
                 .mapToLong(event -> Objects.requireNonNullElse(event.count(), 0L))
                 .sum();
         return counted(Finding.WARNING, "expired", messages);
+    }
+
+    /** Counts for the last connection, which may have moved between gateways. */
+    private @Nullable Finding discarded() {
+        Instant since = events(CONNECTED).map(Event::at).findFirst().orElse(Instant.MIN);
+        Map<String, Long> byLimit = events("messagesDiscarded")
+                .filter(event -> !event.at().isBefore(since))
+                .collect(Collectors.groupingBy(
+                        event -> String.valueOf(event.detail()),
+                        TreeMap::new,
+                        Collectors.summingLong(event -> Objects.requireNonNullElse(event.count(), 0L))));
+        long messages = byLimit.values().stream().mapToLong(Long::longValue).sum();
+        return messages == 0
+                ? null
+                : new Finding(
+                        Finding.WARNING,
+                        "discarded",
+                        texts.text("diagnosis.discarded", Map.of("n", messages)),
+                        texts.text("diagnosis.discarded.advice", Map.of("keys", String.join(", ", byLimit.keySet()))));
     }
 
     private @Nullable Finding counted(String severity, String kind, long count) {

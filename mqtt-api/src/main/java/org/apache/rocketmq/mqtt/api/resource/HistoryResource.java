@@ -8,6 +8,9 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -20,6 +23,7 @@ import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
 import org.apache.rocketmq.mqtt.api.history.ClientHistory.Reconnects;
 import org.apache.rocketmq.mqtt.api.history.Denials.Denial;
 import org.apache.rocketmq.mqtt.api.history.History;
+import org.apache.rocketmq.mqtt.api.history.Omissions;
 import org.apache.rocketmq.mqtt.api.history.Refusals.Refusal;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.Request;
@@ -61,8 +65,8 @@ public final class HistoryResource {
     /**
      * An event of a client.
      *
-     * @param kind connected, disconnected, notSubscribed, messagesExpired, deadLetter or refused
-     * @param count of the messages that have expired, or of equal refusals
+     * @param kind connected, disconnected, notSubscribed, messagesExpired, messagesDiscarded, deadLetter or refused
+     * @param count of the messages that have expired or were discarded, or of equal refusals
      * @param otherAddress from where the client connected again, if that ended the connection
      */
     record Event(
@@ -113,7 +117,7 @@ public final class HistoryResource {
 
     record DeniedPage(List<Denied> items, List<Unreached> unreached) {}
 
-    public HistoryResource(History history, RefusalResource refusals, GatewayCalls calls) {
+    public HistoryResource(History history, Omissions omissions, RefusalResource refusals, GatewayCalls calls) {
         this.refusals = refusals;
         String self = calls.nodes().self();
         client = calls.define(
@@ -121,10 +125,7 @@ public final class HistoryResource {
                 ClientQuestion.class,
                 ClientPart.class,
                 question -> done(new ClientPart(
-                        latest(
-                                history.events().of(new ClientId(question.id())).stream()
-                                        .map(event -> event(event, self)),
-                                question.most()),
+                        latest(events(new ClientId(question.id()), history, omissions, self), question.most()),
                         history.denials().recent(Integer.MAX_VALUE).stream()
                                 .filter(each -> each.client().equals(question.id()))
                                 .toList())));
@@ -153,6 +154,36 @@ public final class HistoryResource {
                         request -> of(ClientResource.id(request), request.limit())),
                 Route.get("/top/reconnects", Role.VIEWER, this::reconnects),
                 Route.get("/top/denied", Role.VIEWER, this::denied));
+    }
+
+    /** Discards become one event for each connection and limit, so that they do not displace the other events. */
+    private static Stream<Event> events(ClientId client, History history, Omissions omissions, String gateway) {
+        List<Event> events = history.events().of(client).stream()
+                .map(each -> event(each, gateway))
+                .toList();
+        NavigableMap<Instant, Event> connects = new TreeMap<>();
+        events.stream().filter(each -> each.kind.equals("connected")).forEach(each -> connects.put(each.at, each));
+        Map<String, Event> discards = new LinkedHashMap<>();
+        for (Omissions.Discards each : omissions.discards(client)) {
+            Map.Entry<Instant, Event> connect = connects.floorEntry(each.at());
+            long epoch = connect == null ? 0 : connect.getValue().epoch;
+            long sequence = connect == null ? 0 : connect.getValue().sequence;
+            discards.compute(
+                    epoch + each.limit(),
+                    (key, sum) -> new Event(
+                            each.at(),
+                            "messagesDiscarded",
+                            epoch,
+                            sequence,
+                            gateway,
+                            null,
+                            null,
+                            each.limit(),
+                            null,
+                            null,
+                            each.messages() + (sum == null ? 0 : Objects.requireNonNull(sum.count))));
+        }
+        return Stream.concat(discards.values().stream(), events.stream());
     }
 
     /** Refusals have no epoch, so their time decides. */

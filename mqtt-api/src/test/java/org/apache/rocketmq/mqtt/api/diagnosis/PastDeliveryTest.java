@@ -53,6 +53,7 @@ final class PastDeliveryTest {
                 Map.of(),
                 Map.of(),
                 Instant.EPOCH,
+                Map.of(),
                 Background.NONE);
     }
 
@@ -102,6 +103,7 @@ final class PastDeliveryTest {
                         Map.of(),
                         Map.of(),
                         Instant.EPOCH,
+                        Map.of(),
                         denied));
 
         assertThat(new Causes(past, null)

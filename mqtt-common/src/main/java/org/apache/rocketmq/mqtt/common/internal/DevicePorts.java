@@ -3,7 +3,13 @@ package org.apache.rocketmq.mqtt.common.internal;
 
 /** What the gateway offers beyond MQTT. */
 public record DevicePorts(
-        Delays delays, Receipts receipts, Replays replays, ReplyProofs replies, Quotas quotas, TopicAdmission topics) {
+        Delays delays,
+        Receipts receipts,
+        Replays replays,
+        ReplyProofs replies,
+        Quotas quotas,
+        TopicAdmission topics,
+        BacklogLimits backlogs) {
     private static final Unavailable MISSING = new Unavailable("a gateway whose parts no plug-in replaces");
 
     /** For parts that a plug-in creates with a constructor of an earlier release. Refuses everything. */
@@ -13,8 +19,8 @@ public record DevicePorts(
         this(delays, receipts, replays, ReplyProofs.local());
     }
 
-    /** Without quotas. */
+    /** Without quotas and limits for backlogs. */
     public DevicePorts(Delays delays, Receipts receipts, Replays replays, ReplyProofs replies) {
-        this(delays, receipts, replays, replies, MISSING, TopicAdmission.ALL);
+        this(delays, receipts, replays, replies, MISSING, TopicAdmission.ALL, BacklogLimits.NONE);
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.model;
 
+import org.jspecify.annotations.Nullable;
+
 /** Why a client does not get a message of its light queue. */
 public enum Omission {
     EXPIRED,
@@ -18,5 +20,21 @@ public enum Omission {
     /** The client answered the message with an error code in PUBACK or PUBREC. */
     REFUSED,
     /** The access rules deny the topic of a message that is to be sent again, or through a partial subscription. */
-    DENIED
+    DENIED,
+    /** The message has waited longer than {@code backlogMaxAge} allows. */
+    TOO_OLD,
+    /** As many newer messages waited as {@code backlogMaxMessages} allows. */
+    TOO_MANY,
+    /** A newer message of the topic waited, and {@code backlogLatestOnly} applies. */
+    SUPERSEDED;
+
+    /** The configuration key of the limit that has discarded the message; null if the reason is another one. */
+    public @Nullable String limit() {
+        return switch (this) {
+            case TOO_OLD -> "backlogMaxAge";
+            case TOO_MANY -> "backlogMaxMessages";
+            case SUPERSEDED -> "backlogLatestOnly";
+            default -> null;
+        };
+    }
 }

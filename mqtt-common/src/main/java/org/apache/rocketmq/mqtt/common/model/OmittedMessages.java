@@ -13,6 +13,7 @@ public final class OmittedMessages {
     private final Omission why;
     private final int reasonCode;
     private volatile long end;
+    private volatile long count = 1;
 
     /** @param end log position behind the last message */
     public OmittedMessages(QueueName queue, String broker, long from, long end, Omission why) {
@@ -30,6 +31,14 @@ public final class OmittedMessages {
 
     public static OmittedMessages single(QueueName queue, String broker, long position, Omission why) {
         return new OmittedMessages(queue, broker, position, position + 1, why);
+    }
+
+    /** A range with a known number of messages. */
+    public static OmittedMessages counted(
+            QueueName queue, String broker, long from, long end, Omission why, long count) {
+        OmittedMessages messages = new OmittedMessages(queue, broker, from, end, why);
+        messages.count = count;
+        return messages;
     }
 
     public static OmittedMessages refused(Delivery.Queued message, int reasonCode) {
@@ -50,12 +59,19 @@ public final class OmittedMessages {
         return reasonCode;
     }
 
+    /** How many messages the range has, at least. */
+    public long count() {
+        return count;
+    }
+
     public boolean includes(String at, long position) {
         return from <= position && position < end && broker.equals(at);
     }
 
     /** Adds the next message of the queue. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // one thread writes
     public void extendTo(long position) {
+        count++;
         end = position + 1;
     }
 }

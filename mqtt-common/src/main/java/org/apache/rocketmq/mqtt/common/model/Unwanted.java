@@ -14,6 +14,11 @@ import org.jspecify.annotations.Nullable;
  */
 public record Unwanted(long awayBefore, long awayUntilMillis, Qos granted, long nowMillis, long graceMillis) {
 
+    /** All messages before a commit log offset that were stored up to a time. They are skipped as missed ones. */
+    public static Unwanted all(long before, long untilMillis) {
+        return new Unwanted(before, untilMillis, Qos.AT_MOST_ONCE, 0, 0);
+    }
+
     /** Whether all messages up to an entry are unwanted, regardless of their lifetimes. */
     public boolean includesAllUpTo(long position, long storedAtMillis) {
         return granted == Qos.AT_MOST_ONCE && wasAway(position, storedAtMillis);

@@ -55,6 +55,11 @@ public interface SharedQueue {
     /** The latest messages. */
     MessageWindow window();
 
+    /** The offset behind the last entry. It is beyond the {@link #window} while that has yet to catch up. */
+    default CompletionStage<Long> end() {
+        return CompletableFuture.completedStage(window().end());
+    }
+
     /** Finds the offset of the first message at or after a commit log offset, or else of the next message. */
     CompletionStage<Long> locate(long mark);
 

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.model.Omission;
 import org.apache.rocketmq.mqtt.common.model.OmittedMessages;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.Skipped;
 import org.apache.rocketmq.mqtt.common.model.Unwanted;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets the store skip the backlog of a {@link Cursor} once it has dropped many messages in a row, and counts and reports
@@ -25,6 +27,7 @@ final class BacklogSkipper {
     private final String broker;
 
     private long inRow;
+    private Omission last = Omission.EXPIRED;
 
     /** Grows while the store cannot tell the lifetimes of the messages without reading them. */
     private int neededInRow = FEWEST_IN_ROW;
@@ -36,12 +39,16 @@ final class BacklogSkipper {
         this.broker = broker;
     }
 
-    /** Whether messages with this omission are {@link Unwanted}. */
+    /** Whether messages with this omission may be {@link Unwanted}. */
     static boolean covers(Omission why) {
-        return why == Omission.EXPIRED || why == Omission.STORED_WHILE_AWAY || why == Omission.AWAY_AT_QOS_0;
+        return why == Omission.EXPIRED
+                || why == Omission.STORED_WHILE_AWAY
+                || why == Omission.AWAY_AT_QOS_0
+                || why.limit() != null;
     }
 
-    void dropped() {
+    void dropped(Omission why) {
+        last = why;
         if (++inRow == FEWEST_IN_ROW) {
             cursor.expectSkips();
         }
@@ -51,33 +58,30 @@ final class BacklogSkipper {
         return inRow >= neededInRow && cursor.canSkip();
     }
 
-    void skip(Unwanted unwanted, Runnable onProgress) {
+    /** @param byLimit all messages that a limit is known to discard; null if it does not cover the whole queue */
+    void skip(Unwanted usual, Function<Omission, @Nullable Unwanted> byLimit, Runnable onProgress) {
         inRow = 0; // a fetch follows, also after a failure
-        cursor.skip(unwanted, skipped -> {
+        Omission why = last;
+        Unwanted discarded = byLimit.apply(why);
+        Omission away = usual.granted() == Qos.AT_MOST_ONCE ? Omission.AWAY_AT_QOS_0 : Omission.STORED_WHILE_AWAY;
+        cursor.skip(discarded == null ? usual : discarded, skipped -> {
             if (skipped.entries() == 0) {
                 neededInRow = Math.min(2 * neededInRow, MOST_IN_ROW);
             } else {
                 neededInRow = FEWEST_IN_ROW;
-                report(skipped, unwanted.granted());
+                // Of two reports for a message, the later one counts.
+                report(skipped, Omission.EXPIRED, skipped.expired()); // [MQTT5-3.3.2-5]
+                report(skipped, discarded == null ? away : why, skipped.missed());
                 onProgress.run();
             }
         });
     }
 
-    /** Of two reports for a message, the later one counts. */
-    private void report(Skipped skipped, Qos granted) {
-        if (skipped.expired() > 0) {
-            context.omissions.count(Omission.EXPIRED, skipped.expired());
-            reportRange(skipped, Omission.EXPIRED); // [MQTT5-3.3.2-5]
+    private void report(Skipped skipped, Omission why, long messages) {
+        if (messages > 0) {
+            context.omissions.count(why, messages);
+            context.omissions.report(OmittedMessages.counted(
+                    queue, broker, cursor.sentUpTo(), skipped.lastPosition() + 1, why, messages));
         }
-        if (skipped.missed() > 0) {
-            context.omissions.count(Omission.STORED_WHILE_AWAY, skipped.missed());
-            reportRange(skipped, granted == Qos.AT_MOST_ONCE ? Omission.AWAY_AT_QOS_0 : Omission.STORED_WHILE_AWAY);
-        }
-    }
-
-    private void reportRange(Skipped skipped, Omission why) {
-        context.omissions.report(
-                new OmittedMessages(queue, broker, cursor.sentUpTo(), skipped.lastPosition() + 1, why));
     }
 }

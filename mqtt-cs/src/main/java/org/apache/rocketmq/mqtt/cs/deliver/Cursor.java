@@ -115,6 +115,15 @@ final class Cursor {
         return sentUpTo;
     }
 
+    SharedQueue queue() {
+        return queue;
+    }
+
+    /** The queue offset of the entry of the last {@link #peek}; the end of the window if that message is early. */
+    long offset() {
+        return offset;
+    }
+
     /** The offset behind the last entry that was passed; -1 while none from the start position on was passed. */
     long reachedOffset() {
         return sentUpTo > from ? sentUpToOffset : -1;
@@ -405,8 +414,8 @@ final class Cursor {
         int wanted = budget.isScarce() ? maxCount : MAX_PER_FETCH;
         int count = (int) Math.max(1, Math.min(Math.min(MAX_PER_FETCH, wanted), maxBytes / lastMessageSize));
         long first = offset;
-        request(
-                () -> queue.fetch(first, count).thenApply(found -> keep(found, first, budget)),
+        request( // the thread that has read the messages counts them at once
+                () -> queue.fetch(first, count).thenApply(found -> new FetchedMessages(checked(found, first), budget)),
                 this::fetched,
                 State.LOCATED);
     }
@@ -446,12 +455,12 @@ final class Cursor {
         request(() -> queue.skip(offset, queue.window().first(), unwanted), move, State.LOCATED);
     }
 
-    /** On the thread that has read the messages, so that they count at once. */
-    private static FetchedMessages keep(Slice found, long first, MemoryBudget budget) {
+    /** Fails a read that has made no progress, so that it is repeated after a pause. */
+    static Slice checked(Slice found, long first) {
         if (found.next() <= first) {
             throw new IllegalStateException("nothing at or behind offset " + first);
         }
-        return new FetchedMessages(found, budget);
+        return found;
     }
 
     private void fetched(FetchedMessages found) {

@@ -38,7 +38,7 @@ final class DeliveryContext {
         this.writer = writer;
         this.receipts = new ReceiptReporter(loop, receiver);
         this.output = new SessionOutput(loop, owner, outlet, receiver, writer, receipts);
-        this.omissions = new Omissions(loop.host, outlet, receiver, meters, loop.tracer);
+        this.omissions = new Omissions(loop, outlet, receiver);
     }
 
     /** Whether the session has ended. */
@@ -70,7 +70,8 @@ final class DeliveryContext {
         boolean isDirect = stored.attempts() == 0
                 && delivery.source() instanceof Delivery.Queued queued
                 && queued.queue().equals(loop.queues.peerQueueOf(receiver.id()));
-        if (isDirect || omissions.mayRepeat(stored.message(), delivery.qos(), ReplayFilter.isSourceOf(delivery.source()))) {
+        if (isDirect
+                || omissions.mayRepeat(stored.message(), delivery.qos(), ReplayFilter.isSourceOf(delivery.source()))) {
             return false;
         }
         omissions.count(Omission.DENIED, 1);

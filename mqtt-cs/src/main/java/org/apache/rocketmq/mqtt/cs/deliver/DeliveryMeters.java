@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
-import org.apache.rocketmq.mqtt.common.model.Omission;
 import java.util.Arrays;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.Omission;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
@@ -22,7 +22,10 @@ public final class DeliveryMeters {
     final Counter expiredAtBroker;
     final Counter retainedReplaced;
     private final Counter missedWhileAway;
-    public final Counter expired;
+    private final Counter expired;
+    private final Counter tooOld;
+    private final Counter tooMany;
+    private final Counter superseded;
     private final Counter tooLarge;
     private final Counter denied;
     final Counter withheld;
@@ -56,6 +59,9 @@ public final class DeliveryMeters {
         retainedReplaced = meters.discard("retained_replaced");
         missedWhileAway = meters.discard("qos0_while_away");
         expired = meters.discard("message_expired");
+        tooOld = meters.discard("backlog_max_age");
+        tooMany = meters.discard("backlog_max_messages");
+        superseded = meters.discard("backlog_latest_only");
         tooLarge = meters.discard("larger_than_client_accepts");
         denied = meters.discard("no_longer_allowed");
         withheld = meters.counter("mqtt_withheld");
@@ -91,6 +97,9 @@ public final class DeliveryMeters {
             case EXPIRED -> expired;
             case STORED_WHILE_AWAY, AWAY_AT_QOS_0 -> missedWhileAway;
             case LARGER_THAN_ACCEPTED -> tooLarge;
+            case TOO_OLD -> tooOld;
+            case TOO_MANY -> tooMany;
+            case SUPERSEDED -> superseded;
             case DENIED -> denied;
             case NOT_REPEATED, RETAINED_INSTEAD, OWN, REFUSED -> null;
         };

@@ -7,10 +7,14 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.apache.rocketmq.mqtt.common.internal.BacklogLimits;
 import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.LeaseRenewals;
 import org.apache.rocketmq.mqtt.common.internal.Replays;
+import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.Omission;
+import org.apache.rocketmq.mqtt.common.model.OmittedMessages;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.port.RetryStore;
@@ -36,12 +40,13 @@ public final class EventLoopDelivery {
     final Replays replays;
     final ReceiptReporter.Sink receipts;
     final MessageCache cache;
+    final BacklogLimits limits;
     final SessionScheduler scheduler;
     final Map<QueueName, QueueWatch> watches = new HashMap<>();
     /** Any thread adds to it; each watch at most once. */
     final Queue<QueueWatch> changedWatches = new ConcurrentLinkedQueue<>();
 
-    /** Without replays and receipts. */
+    /** Without replays, receipts and limits for backlogs. */
     public EventLoopDelivery(
             Host host,
             ConnectSettings settings,
@@ -63,6 +68,7 @@ public final class EventLoopDelivery {
                         (client, message, outcome) -> {},
                         cache,
                         listener -> {}),
+                BacklogLimits.NONE,
                 tracer,
                 meters,
                 executor);
@@ -82,6 +88,7 @@ public final class EventLoopDelivery {
             Host host,
             ConnectSettings settings,
             Stores stores,
+            BacklogLimits limits,
             Tracer tracer,
             DeliveryMeters meters,
             EventExecutor executor) {
@@ -95,6 +102,7 @@ public final class EventLoopDelivery {
         this.replays = stores.replays;
         this.receipts = stores.receipts;
         this.cache = stores.cache;
+        this.limits = limits;
         this.tracer = tracer;
         this.scheduler = new SessionScheduler(host, executor, stores.lease);
     }
@@ -109,6 +117,22 @@ public final class EventLoopDelivery {
 
     public DeliveryMeters meters() {
         return meters;
+    }
+
+    public BacklogLimits limits() {
+        return limits;
+    }
+
+    /** Counts and reports a message that has expired in its group, while it waited for a member. */
+    public void expiredInGroup(GroupMessage message) {
+        boolean isTooOld = limits.isTooOld(message.head().topic(), message.storedAtMillis(), host);
+        meters.count(isTooOld ? Omission.TOO_OLD : Omission.EXPIRED, 1);
+        if (isTooOld) {
+            Delivery.Queued source = message.source();
+            tracer.omitted(
+                    message.group().client(),
+                    OmittedMessages.single(source.queue(), source.broker(), source.place(), Omission.TOO_OLD));
+        }
     }
 
     /** Tells the subscription from now on that messages arrived in its queue. */

@@ -13,7 +13,7 @@ import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 public final class Expiry {
 
     /** How long a connected subscriber has to take a message, at least. */
-    private static final long LEAST_MILLIS = 2_000;
+    static final long LEAST_MILLIS = 2_000;
 
     /** A message is late if it expired longer ago, for example during an outage of the broker. */
     static final long MOST_OVERDUE_MILLIS = 5_000;

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import org.apache.rocketmq.mqtt.common.internal.Receipts;
+import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Omission;
@@ -75,7 +76,7 @@ final class InflightResender {
         List<SubscriptionOptions> of(Delivery delivery, Message message);
     }
 
-    /** @param onDropped gets a message that the broker has deleted, or that is denied or too large for this connection */
+    /** @param onDropped gets a message that the broker has deleted, or that is denied, too old, or too large */
     InflightResender(
             DeliveryContext context,
             Inflight inflight,
@@ -293,9 +294,22 @@ final class InflightResender {
         onDropped.accept(delivery, Omission.NOT_REPEATED);
     }
 
+    /** A group decides later, because a member may still work on the message. */
+    private boolean isTooOld(Delivery delivery, StoredMessage stored) {
+        return context.receiver.isClient()
+                && !ReplayFilter.isSourceOf(delivery.source())
+                && context.omissions.isTooOld(stored.message(), stored.storedAtMillis());
+    }
+
     private void send(Delivery delivery, StoredMessage stored) {
         if (context.isDenied(delivery, stored)) {
             onDropped.accept(delivery, Omission.DENIED);
+            return;
+        }
+        if (isTooOld(delivery, stored)) {
+            context.omissions.count(Omission.TOO_OLD, 1);
+            context.omissions.trace(stored.message(), Omission.TOO_OLD);
+            onDropped.accept(delivery, Omission.TOO_OLD);
             return;
         }
         Message message = options.shown(delivery, stored);

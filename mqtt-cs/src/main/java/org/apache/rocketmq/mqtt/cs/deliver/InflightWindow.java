@@ -274,6 +274,7 @@ final class InflightWindow {
         context.receipts.forget(delivery.packetId());
         if (delivery.qos() == Qos.EXACTLY_ONCE
                 && (why == Omission.DENIED
+                        || why == Omission.TOO_OLD
                         || (delivery.source() instanceof Delivery.Held held && RetainedReference.is(held)))) {
             // The client may have the message, and would ignore the next one with this packet id [MQTT-4.3.3-2].
             pubRec(delivery.packetId(), () -> {

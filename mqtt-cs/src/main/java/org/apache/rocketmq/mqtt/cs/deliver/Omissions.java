@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 
 import java.util.List;
 import java.util.Locale;
+import org.apache.rocketmq.mqtt.common.internal.BacklogLimits;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
@@ -19,27 +20,34 @@ import org.jspecify.annotations.Nullable;
 final class Omissions {
 
     private final Host host;
+    private final BacklogLimits limits;
     private final Outlet outlet;
     private final Receiver receiver;
     private final DeliveryMeters meters;
     private final Tracer tracer;
 
-    Omissions(Host host, Outlet outlet, Receiver receiver, DeliveryMeters meters, Tracer tracer) {
-        this.host = host;
+    Omissions(EventLoopDelivery loop, Outlet outlet, Receiver receiver) {
+        this.host = loop.host;
+        this.limits = loop.limits;
         this.outlet = outlet;
         this.receiver = receiver;
-        this.meters = meters;
-        this.tracer = tracer;
+        this.meters = loop.meters;
+        this.tracer = outlet.onlyCounts() ? Tracer.NONE : loop.tracer;
     }
 
     /**
      * Why a message is not to be delivered, and counts as delivered; null if it is. Counts nothing.
      *
+     * @param storedAtMillis 0 for a message without a maximum age: a retained or replayed one
      * @param expiresAtMillis for this receiver, see {@link Expiry}
      * @param options those of one subscription
      */
     @Nullable
-    Omission find(Message message, long expiresAtMillis, Qos qos, List<SubscriptionOptions> options) {
+    Omission find(
+            Message message, long storedAtMillis, long expiresAtMillis, Qos qos, List<SubscriptionOptions> options) {
+        if (isTooOld(message, storedAtMillis)) {
+            return Omission.TOO_OLD;
+        }
         if (Expiry.hasPassed(expiresAtMillis, host)) { // [MQTT5-3.3.2-5]
             return Omission.EXPIRED;
         }
@@ -51,8 +59,9 @@ final class Omissions {
 
     /** Like {@link #find}, and counts the omission. */
     @Nullable
-    Omission check(Message message, long expiresAtMillis, Qos qos, List<SubscriptionOptions> options) {
-        Omission why = find(message, expiresAtMillis, qos, options);
+    Omission check(
+            Message message, long storedAtMillis, long expiresAtMillis, Qos qos, List<SubscriptionOptions> options) {
+        Omission why = find(message, storedAtMillis, expiresAtMillis, qos, options);
         if (why != null) {
             count(why, 1);
         }
@@ -60,7 +69,18 @@ final class Omissions {
     }
 
     void count(Omission why, long messages) {
-        meters.count(why, messages);
+        if (!outlet.onlyCounts()) {
+            meters.count(why, messages);
+        }
+    }
+
+    boolean isTooOld(Message message, long storedAtMillis) {
+        return limits.isTooOld(message.topic(), storedAtMillis, host);
+    }
+
+    /** See {@link Outlet#includes}. */
+    boolean isIncluded(OutgoingMessage message) {
+        return outlet.includes(message);
     }
 
     /** For a message that was sent before, perhaps with other rights. */

@@ -32,6 +32,16 @@ public interface Outlet {
     /** Whether the gateway does not read from the receiver at present, so that missing acknowledgements mean nothing. */
     boolean mayHaveUnreadAcknowledgements();
 
+    /** False for an entry of its light queues that the receiver drops when it is sent. */
+    default boolean includes(OutgoingMessage message) {
+        return true;
+    }
+
+    /** Whether the messages stay in their queues, so that an omission discards nothing. */
+    default boolean onlyCounts() {
+        return false;
+    }
+
     /** Whether the access rules let the receiver get a message again. The members of a group have their own checks. */
     default boolean mayRepeat(TopicName topic, Qos qos, boolean isReplayed) {
         return true;

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 
 import java.util.List;
 import java.util.Objects;
+import org.apache.rocketmq.mqtt.common.internal.FilterLimits;
 import org.apache.rocketmq.mqtt.common.internal.Receipts;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Omission;
@@ -10,6 +11,8 @@ import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.Unwanted;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter.QueueProgress;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +52,9 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     /** Null unless messages were dropped since the last one that was sent. */
     private @Nullable BacklogSkipper skipper;
 
+    /** Null unless messages wait that newer ones can displace. */
+    private @Nullable BacklogTrimmer trimmer;
+
     /** The queue cannot be read, and the others do not wait for it. */
     private boolean isUnreadable;
 
@@ -57,7 +63,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         SKIPPED,
         /** The rules deny the message. It counts as work, because a whole fleet may pass it. */
         WITHHELD,
-        /** The message waits for its retry delay, for those that are {@link RecordedAhead}, or for the end of its subscription. */
+        /** The message waits for its retry delay, for those that are {@link RecordedAhead}, for the end of its subscription, or for the {@link BacklogTrimmer}. */
         DELAYED,
         /** Another queue has yet to read the same message, and has become the earliest one. */
         LEFT_TO_OVERLAP,
@@ -127,6 +133,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             reachedOffset = reachedOffset();
             cursor.close();
             cursor = null;
+            closeTrimmer();
             skipper = null;
         }
         return cursor == null;
@@ -228,7 +235,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             return false;
         }
         if (skipper != null && skipper.isDue()) {
-            skipper.skip(subscription.unwanted(broker), merge::advanced);
+            skipper.skip(subscription.unwanted(broker), this::discardedBy, merge::advanced);
             return true;
         }
         int room = subscription.granted == Qos.AT_MOST_ONCE ? Integer.MAX_VALUE : merge.room();
@@ -236,6 +243,22 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             cursor.fetch(room, context.output.writableBytes());
         }
         return room > 0;
+    }
+
+    /** The next messages that a limit discards; null unless it applies to all topics of the queue. */
+    private @Nullable Unwanted discardedBy(Omission limit) {
+        TopicFilter filter = subscription.filter;
+        if (filter == null || limit.limit() == null) {
+            return null;
+        }
+        if (limit != Omission.TOO_OLD) {
+            return trimmer == null ? null : trimmer.displaced(filter);
+        }
+        return context.loop.limits.maxAge().ofAll(filter).stream()
+                .map(FilterLimits.Rule::limit)
+                .max(Long::compare)
+                .map(age -> Unwanted.all(Long.MAX_VALUE, context.loop.host.millis() - age))
+                .orElse(null);
     }
 
     private List<QueueSubscription> overlapping(StoredMessage stored) {
@@ -261,6 +284,17 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         List<QueueSubscription> others = overlapping(next);
         Qos qos = qosOf(next, others);
         Omission omission = subscription.omission(next, qos, broker);
+        if (trimmer != null && trimmer.endsBefore(next)) {
+            closeTrimmer();
+        }
+        if (omission == null
+                && subscription.isOrdered
+                && context.loop.limits.keepsNewest(next.message().topic())) {
+            if (mustLookAhead(source, next, qos)) {
+                return Result.DELAYED;
+            }
+            omission = trimmer == null ? null : trimmer.omission(next);
+        }
         if (omission != null) {
             omit(source, next, omission);
             return omission == Omission.DENIED ? Result.WITHHELD : Result.SKIPPED;
@@ -307,6 +341,39 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         return Result.SENT;
     }
 
+    /** Looks only when the message could be sent. A subscriber that takes its messages in time loses none. */
+    private boolean mustLookAhead(Cursor source, StoredMessage next, Qos qos) {
+        boolean hasWaited = subscription.mayBeOfAbsence(next, broker)
+                || context.loop.host.millis() - next.storedAtMillis() >= Expiry.LEAST_MILLIS;
+        if (hasWaited && (qos == Qos.AT_MOST_ONCE || merge.room() > 0)) {
+            if (trimmer == null) {
+                boolean hasOneTopic = subscription.filter != null && !subscription.filter.hasWildcard();
+                trimmer = new BacklogTrimmer(context, source, hasOneTopic, this::isWanted, this::onReady);
+            }
+            trimmer.lookBehind(next);
+        }
+        return trimmer != null && trimmer.isReading();
+    }
+
+    /** Whether the receiver would get a later message of the queue, unless a still later one displaces it. */
+    private boolean isWanted(StoredMessage later) {
+        Qos qos = qosOf(later, overlapping(later));
+        return subscription.omission(later, qos, broker) == null
+                && context.omissions.isIncluded(
+                        OutgoingMessage.single(later.message(), qos, 0, sourceOf(later), subscription.options));
+    }
+
+    private Delivery.Queued sourceOf(StoredMessage stored) {
+        return new Delivery.Queued(queue(), broker, stored.offset(), stored.commitLogOffset());
+    }
+
+    private void closeTrimmer() {
+        if (trimmer != null) {
+            trimmer.close();
+            trimmer = null;
+        }
+    }
+
     /**
      * With {@code compatibleWith=d44a9946}, a session stores only the positions of its queues. So all queues with a message
      * of QoS 2 must pass it together, or the next connection would get it again from one of them [MQTT-4.3.3-1].
@@ -334,7 +401,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     }
 
     private void send(StoredMessage stored, Qos qos, List<SubscriptionOptions> options, boolean mustWait) {
-        Delivery.Queued source = new Delivery.Queued(queue(), broker, stored.offset(), stored.commitLogOffset());
+        Delivery.Queued source = sourceOf(stored);
         int packetId = window.add(qos, source);
         onMoved();
         OutgoingMessage message = new OutgoingMessage(
@@ -399,7 +466,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         source.advance(message);
         if (subscription.isOrdered && BacklogSkipper.covers(why)) {
             skipper = skipper == null ? new BacklogSkipper(context, source, queue(), broker) : skipper;
-            skipper.dropped();
+            skipper.dropped(why);
         }
         if (why != Omission.STORED_WHILE_AWAY && why != Omission.AWAY_AT_QOS_0) {
             onMoved();
@@ -407,6 +474,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     }
 
     void close() {
+        closeTrimmer();
         if (cursor != null) {
             cursor.close();
         }

@@ -140,7 +140,7 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
         if (expiresAt != 0 && !mayBeOfAbsence(stored, broker)) {
             expiresAt = Expiry.whileConnected(stored);
         }
-        Omission omission = context.omissions.find(message, expiresAt, qos, options);
+        Omission omission = context.omissions.find(message, stored.storedAtMillis(), expiresAt, qos, options);
         if (omission != null) {
             return omission;
         }

@@ -165,7 +165,7 @@ public final class ReplaySource extends MessageSource {
 
     private void send(Delivery.Queued source, StoredMessage stored, Qos qos) {
         Message shown = shown(stored, position);
-        if (context.omissions.check(shown, shown.properties().expiresAtMillis(), qos, options) == null) {
+        if (context.omissions.check(shown, 0, shown.properties().expiresAtMillis(), qos, options) == null) {
 
             context.meters.replayed.increment();
             context.output.write(OutgoingMessage.single(shown, qos, window.add(qos, source), source, options));

@@ -415,12 +415,13 @@ public final class RetainedSender extends MessageSource {
             return false;
         }
         Qos qos = next.qos().min(query.subscription.granted); // [MQTT-3.8.4-6]
-        if (context.omissions.check(next, next.properties().expiresAtMillis(), qos, query.subscription.options)
+        if (context.omissions.check(next, 0, next.properties().expiresAtMillis(), qos, query.subscription.options)
                 != null) {
             query.sent();
             return false;
         }
-        Delivery.Held source = context.loop.cache.inFlight(cached, next);
+        Delivery.Held source = context.loop.cache.inFlight(
+                cached, next, context.loop.limits.retainedMaxAge().find(next.topic()) != null);
         if (qos != Qos.AT_MOST_ONCE && (window.room() == 0 || !window.hasMemoryFor(source))) {
             stopReason = window.room() == 0 ? StopReason.WINDOW_FULL : StopReason.MEMORY_FULL;
             return false;

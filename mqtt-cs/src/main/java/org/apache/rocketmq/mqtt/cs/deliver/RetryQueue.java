@@ -126,7 +126,8 @@ final class RetryQueue {
 
     private void sendAgain(Wait wait, StoredMessage stored) {
         Message message = stored.message();
-        boolean hasExpired = message.properties().isExpired(context.loop.host.millis());
+        boolean hasExpired = message.properties().isExpired(context.loop.host.millis())
+                || context.omissions.isTooOld(message, stored.storedAtMillis());
         if (hasExpired || attempts(wait, stored) >= context.loop.settings.maxAttempts()) {
             if (wait.isStillIgnored() && inflight.canMove()) { // the retry queue drops and reports an expired message
                 store(wait, stored);
@@ -194,7 +195,8 @@ final class RetryQueue {
         context.call(
                 () -> last
                         ? store.bury(client, message, "not acknowledged, sent " + attempt + " times")
-                        : store.setAside(client, message, attempt),
+                        : store.setAside(
+                                client, context.loop.limits.forCopy(message, stored.storedAtMillis()), attempt),
                 nothing -> {
                     finished.run();
                     if (last) {

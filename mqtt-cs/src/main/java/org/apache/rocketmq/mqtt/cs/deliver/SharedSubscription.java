@@ -248,7 +248,8 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
 
     /** Reports an omission for the group, which ends the message if no other member takes it. */
     private boolean isOmitted(GroupMessage message, Message whole, Qos qos) {
-        Omission why = context.omissions.check(whole, message.expiresAtMillis(), qos, List.of(wanted.options()));
+        Omission why = context.omissions.check(
+                whole, message.storedAtMillis(), message.expiresAtMillis(), qos, List.of(wanted.options()));
         if (why != null) {
             Delivery.Queued source = message.source();
             context.omissions.reportForGroup(
@@ -496,7 +497,7 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
                 ownMessages.keep(stored.message(), unsent.source()),
                 Expiry.whileConnected(stored),
                 false,
-                0);
+                stored.storedAtMillis());
     }
 
     private void putFirst(GroupMove.Unsent unsent, GroupMessage message) {

@@ -14,6 +14,7 @@ import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.deliver.Absence;
@@ -125,9 +126,13 @@ final class FilterSession extends GroupSession {
             writer().add(new SessionChange.Subscribed(name.filter(), Qos.EXACTLY_ONCE, queue, from));
             writer().flush(() -> {
                 ready(List.of());
-                delivery().subscribe(queue, from, Qos.EXACTLY_ONCE);
+                delivery().subscribe(queue, from, Qos.EXACTLY_ONCE).grant(subscription());
             });
         }
+    }
+
+    private Subscription subscription() {
+        return new Subscription(name.filter(), Qos.EXACTLY_ONCE);
     }
 
     private void resume(SessionState state, Absence absence) {
@@ -137,7 +142,9 @@ final class FilterSession extends GroupSession {
         if (left == null) {
             ready(state.inflight());
         }
-        delivery().resume(queue, state.positions().getOrDefault(queue, now), absence, Qos.EXACTLY_ONCE);
+        delivery()
+                .resume(queue, state.positions().getOrDefault(queue, now), absence, Qos.EXACTLY_ONCE)
+                .grant(subscription());
         delivery().skipSent(state);
         delivery().countExpired(state, expired -> {}); // a group has no events
         List<Delivery> unfinished = completeFinished(state.inflight());

@@ -65,7 +65,7 @@ final class GroupDispatcher {
         void rejected(GroupMessage message);
 
         /** A message has expired while it waited for a member. It is finished too. */
-        void expired();
+        void expired(GroupMessage message);
 
         /** To be answered by a call of {@link #sendToMembers} soon, once for any number of messages. */
         void sendToMembersSoon();
@@ -310,6 +310,9 @@ final class GroupDispatcher {
         }
         release(pending);
         if (pending.message.hasExpired(host)) {
+            if (reason != Reason.TOO_LARGE) { // otherwise the member has counted it
+                output.expired(pending.message);
+            }
             finish(pending);
         } else {
             waiting.put(pending.number, pending);
@@ -401,7 +404,7 @@ final class GroupDispatcher {
             PendingMessage next = all.next();
             if (next.message.hasExpired(host)) { // [MQTT5-3.3.2-5]
                 all.remove();
-                output.expired();
+                output.expired(next.message);
                 finish(next);
                 continue;
             }

@@ -395,8 +395,8 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
     }
 
     @Override
-    public void expired() {
-        loop.delivery().meters().expired.increment();
+    public void expired(GroupMessage message) {
+        loop.delivery().expiredInGroup(message);
     }
 
     @Override

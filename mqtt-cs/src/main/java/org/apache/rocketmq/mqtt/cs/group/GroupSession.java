@@ -175,7 +175,9 @@ abstract class GroupSession implements Outlet, SessionOwner {
                         : outgoing.qos().min(outgoing.message().qos()),
                 (Delivery.Queued) outgoing.source(), // a group subscribes to queues, and to no retained messages
                 loop.delivery().cache().keep(outgoing.message(), outgoing.source(), Use.GROUPS),
-                expiresAtMillis,
+                loop.delivery()
+                        .limits()
+                        .expiryOf(outgoing.message().topic(), outgoing.storedAtMillis(), expiresAtMillis),
                 isRedelivered,
                 outgoing.storedAtMillis()));
     }

@@ -94,6 +94,16 @@ final class QueueCounter implements Outlet {
     }
 
     @Override
+    public boolean includes(OutgoingMessage outgoing) {
+        return content.includes(outgoing);
+    }
+
+    @Override
+    public boolean onlyCounts() {
+        return true;
+    }
+
+    @Override
     public void sendRelease(int packetId) {
         // no message has QoS 2
     }

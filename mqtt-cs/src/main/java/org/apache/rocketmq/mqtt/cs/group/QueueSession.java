@@ -186,6 +186,11 @@ final class QueueSession extends GroupSession {
     }
 
     @Override
+    public boolean includes(OutgoingMessage outgoing) {
+        return content != null && content.includes(outgoing);
+    }
+
+    @Override
     public void send(OutgoingMessage outgoing) {
         if (content != null && content.includes(outgoing)) {
             boolean isRedelivered =

@@ -90,11 +90,17 @@ public final class MessageCache {
                         : RetainedReference.to(message, fingerprint(message.payload())));
     }
 
-    /** What a session keeps of a {@linkplain #keepRetained retained message} until it is acknowledged. */
-    public Delivery.Held inFlight(CachedMessage cached, Message whole) {
-        return cached.payloadSize() > MemoryBudget.MIN_ALLOWANCE && mayStoreReferences.getAsBoolean()
-                ? (Delivery.Held) cached.source
-                : new Delivery.Held(whole);
+    /**
+     * What a session keeps of a {@linkplain #keepRetained retained message} until it is acknowledged.
+     *
+     * @param hasMaxAge whether the store will delete the message, which a copy would outlast
+     */
+    public Delivery.Held inFlight(CachedMessage cached, Message whole, boolean hasMaxAge) {
+        if (!(hasMaxAge || cached.payloadSize() > MemoryBudget.MIN_ALLOWANCE) || !mayStoreReferences.getAsBoolean()) {
+            return new Delivery.Held(whole);
+        }
+        Delivery.Held source = (Delivery.Held) cached.source;
+        return RetainedReference.is(source) ? source : RetainedReference.to(whole, fingerprint(whole.payload()));
     }
 
     private long fingerprint(Payload payload) {

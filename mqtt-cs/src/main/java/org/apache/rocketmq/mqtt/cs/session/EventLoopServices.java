@@ -38,6 +38,7 @@ public record EventLoopServices(
                                 new ReceiptWrites(node, executor),
                                 node.cache(),
                                 node.ports().nodes() instanceof LeaseRenewals lease ? lease : listener -> {}),
+                        node.devices().backlogs(),
                         node.ports().tracer(),
                         node.deliveryMeters(),
                         executor),

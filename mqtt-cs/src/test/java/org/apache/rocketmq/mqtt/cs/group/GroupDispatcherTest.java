@@ -60,7 +60,7 @@ final class GroupDispatcherTest {
         public void rejected(GroupMessage message) {}
 
         @Override
-        public void expired() {
+        public void expired(GroupMessage message) {
             expired++;
         }
 

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.BacklogLimits;
 import org.apache.rocketmq.mqtt.common.internal.QueueIds;
 import org.apache.rocketmq.mqtt.common.internal.QueueSettings;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -137,7 +138,13 @@ abstract class QueueTestBase {
     }
 
     private TestGateway gateway(InMemoryCluster.Member node) {
+        fakes.backlogs = backlogs();
         return new TestGateway(fakes, fakes.ports(node), ConnectSettings.builder());
+    }
+
+    /** Called before the fields of a subclass are set. */
+    BacklogLimits backlogs() {
+        return BacklogLimits.NONE;
     }
 
     final User consumer(TestGateway gateway, int window) {

@@ -99,6 +99,11 @@ final class QueueView implements SharedQueue {
     }
 
     @Override
+    public CompletionStage<Long> end() {
+        return window.isCatchingUp() ? inOneGeneration(reader::endOffset) : SharedQueue.super.end();
+    }
+
+    @Override
     public CompletionStage<Long> locate(long position) {
         long from = position > 0 ? position : defaultStart();
         OptionalLong found = isStartValid() ? window.find(from) : OptionalLong.empty();
