@@ -18,6 +18,12 @@ import org.apache.rocketmq.mqtt.simulation.history.Times;
 /** A subscription gets each message that is published after it: in the end if it lasts, and promptly without faults. */
 record LossCheck(History history, Excuses excuses, Verdict verdict) {
     void run() {
+        history.messages.stream()
+                .filter(message -> message.mustBeDiscarded)
+                .forEach(message -> verdict.check(
+                        "limit-ignored",
+                        message.deliveries.isEmpty(),
+                        () -> message.deliveries.get(0) + " despite a limit"));
         for (Session session : history.sessions) {
             for (Subscription subscription : session.subscriptions) {
                 for (Message message : history.messages) {
@@ -41,6 +47,7 @@ record LossCheck(History history, Excuses excuses, Verdict verdict) {
     /** Whether a matching message was published after the subscription began. */
     static boolean follows(Message message, Subscription subscription) {
         if (message.empty
+                || message.mustBeDiscarded
                 || subscription.granted == NEVER
                 || published(message) == NEVER
                 || !subscription.matches(message)) {

@@ -22,7 +22,7 @@ import org.apache.rocketmq.mqtt.simulation.history.Times;
 record RetainedCheck(History history, Excuses excuses, Verdict verdict) {
     void run() {
         Map<String, List<Message>> topics = history.messages.stream()
-                .filter(message -> message.retain)
+                .filter(message -> message.retain && !message.mustBeDiscarded)
                 .collect(Collectors.groupingBy(message -> message.topic, TreeMap::new, Collectors.toList()));
         for (Session session : history.sessions) {
             for (Delivery delivery : session.deliveries) {

@@ -17,6 +17,10 @@ public record Content(List<String> topics, int qos, Option option, int amount) {
         REJECT,
         /** AMQP consumers give it back once. */
         REQUEUE,
+        /** A limit for backlogs must keep it from all subscribers. */
+        DISCARD,
+        /** The same, with RETAIN. */
+        RETAIN_AND_DISCARD,
         /** The amount is in seconds. */
         EXPIRY,
         /** The amount is in seconds. */
@@ -32,7 +36,8 @@ public record Content(List<String> topics, int qos, Option option, int amount) {
     Message newMessage(History history, Message.Origin origin, String publisher, String topic) {
         Message message = history.newMessage(origin, publisher, topic, qos);
         message.empty = option == Option.CLEAR_RETAINED;
-        message.retain = option == Option.RETAIN || message.empty;
+        message.retain = option == Option.RETAIN || option == Option.RETAIN_AND_DISCARD || message.empty;
+        message.mustBeDiscarded = option == Option.DISCARD || option == Option.RETAIN_AND_DISCARD;
         message.wantsReceipt = option == Option.RECEIPT;
         message.rejected = option == Option.REJECT;
         message.requeued = option == Option.REQUEUE;

@@ -42,6 +42,9 @@ public final class Message {
     /** AMQP consumers give it back, unless it is marked as redelivered. */
     public boolean requeued;
 
+    /** Whether a limit for backlogs must keep it from all subscribers. */
+    public boolean mustBeDiscarded;
+
     public boolean hasDeadLetter;
     public int expirySeconds;
     public int delaySeconds;
