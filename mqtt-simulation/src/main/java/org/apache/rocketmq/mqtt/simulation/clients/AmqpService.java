@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A service that publishes with confirms, and consumes durable queues. The filter {@code $share/QUEUE/FILTER} stands for
- * a queue with one binding. It does not repeat unconfirmed messages.
+ * a queue with one binding. A queue whose name begins with {@code temporary} is exclusive. The service does not repeat
+ * unconfirmed messages.
  */
 final class AmqpService extends Client<AmqpLink> {
     private static final String EXCHANGE = "amq.topic";
@@ -98,6 +99,7 @@ final class AmqpService extends Client<AmqpLink> {
         Subscription subscription =
                 Objects.requireNonNull(session).subscribe(filter, 1, link.connection, environment.now());
         String[] parts = filter.split("/", 3);
+        boolean isTemporary = parts[1].startsWith("temporary");
         Runnable bound = () -> {
             subscription.granted = environment.now();
             onBound.run();
@@ -110,7 +112,11 @@ final class AmqpService extends Client<AmqpLink> {
                     () -> {});
         };
         link.call(
-                new AMQP.Queue.Declare.Builder().queue(parts[1]).durable().build(),
+                new AMQP.Queue.Declare.Builder()
+                        .queue(parts[1])
+                        .durable(!isTemporary)
+                        .exclusive(isTemporary)
+                        .build(),
                 true,
                 () -> link.call(
                         new AMQP.Queue.Bind.Builder()

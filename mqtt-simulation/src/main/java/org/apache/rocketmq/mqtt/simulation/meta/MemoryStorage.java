@@ -29,6 +29,13 @@ public final class MemoryStorage implements Storage {
         return new TreeMap<>(Arrays::compareUnsigned);
     }
 
+    /** The number of rows by table. */
+    Map<String, Integer> rows() {
+        Map<String, Integer> rows = new TreeMap<>();
+        tables.forEach((name, table) -> rows.put(name, table.size()));
+        return rows;
+    }
+
     /** The same for the same rows. */
     long checksum() {
         return checksum;

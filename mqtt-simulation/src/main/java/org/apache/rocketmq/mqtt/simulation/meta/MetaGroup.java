@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.simulation.meta;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -126,6 +127,11 @@ public final class MetaGroup {
     /** Answers from all entries that any member has applied. */
     public Answer ask(Query query) {
         return checks.committed().query(query);
+    }
+
+    /** The number of a member's rows, by table. */
+    public Map<String, Integer> rows(int member) {
+        return members.get(member).raft.disk.tables.rows();
     }
 
     public void onLeaseEnd(Consumer<LeaseEnd> listener) {

@@ -6,7 +6,9 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.common.constant.PermName;
 import org.apache.rocketmq.mqtt.simulation.kernel.Machine;
@@ -61,6 +63,13 @@ public final class BrokerGroup {
     /** All messages that a master has stored, also internal ones. */
     public long countStored() {
         return stored.size();
+    }
+
+    /** The topics and light queues for which the running master needs memory. */
+    public Set<String> names() {
+        Set<String> names = new TreeSet<>(topics.keySet());
+        roles.master().ifRunning(broker -> broker.index.lightQueueNames().forEach(names::add));
+        return names;
     }
 
     /** Begins a fault, which ends by itself. Faults may overlap. */

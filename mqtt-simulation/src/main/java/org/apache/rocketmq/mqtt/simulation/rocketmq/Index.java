@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.rocketmq.common.message.MessageConst;
 import org.jspecify.annotations.Nullable;
 
@@ -100,6 +101,11 @@ final class Index {
 
     boolean has(QueueKey queue) {
         return queues.containsKey(queue);
+    }
+
+    /** Also those that were only asked for. */
+    Stream<String> lightQueueNames() {
+        return queues.keySet().stream().filter(QueueKey::isLight).map(QueueKey::topic);
     }
 
     int lightQueues() {
