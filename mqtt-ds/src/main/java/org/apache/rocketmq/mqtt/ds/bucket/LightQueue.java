@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.ds.bucket;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
@@ -79,7 +80,7 @@ public final class LightQueue {
 
     /** False for an entry that is in the bucket for other queues. */
     public boolean has(MessageExt entry) {
-        return !MessageCodec.isInBucket(entry) || MessageCodec.queueNames(entry).contains(name());
+        return !MessageCodec.isInBucket(entry) || MessageCodec.isFor(entry, name());
     }
 
     /** Whether differences of offsets may count entries of other queues. */
@@ -89,10 +90,16 @@ public final class LightQueue {
 
     /** See {@link BrokerCalls#pull}. */
     public CompletionStage<PullResponse> pull(long offset, int max) {
+        return pull(offset, max, null);
+    }
+
+    /** @param ofBacklog another way to read many entries of the bucket; it finds none if only a pull can tell */
+    public CompletionStage<PullResponse> pull(
+            long offset, int max, @Nullable BiFunction<QueueAddress, Long, CompletionStage<PullResponse>> ofBacklog) {
         return ask(
                 () -> report(own, offset, calls.pull(own, PullFilter.ALL, offset, max, 0)),
                 PullResponse::max,
-                merged -> merged.pull(offset, max));
+                merged -> merged.pull(offset, max, ofBacklog == null ? null : at -> ofBacklog.apply(bucket(), at)));
     }
 
     /** Shows the listener an entry that follows the first one within some time. Does nothing once there are buckets. */

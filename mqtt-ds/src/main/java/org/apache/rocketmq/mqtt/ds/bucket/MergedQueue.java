@@ -6,6 +6,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -29,6 +30,9 @@ final class MergedQueue implements OffsetQueue {
     /** The place in the log of an entry that has expired: before all others. */
     private static final long EXPIRED = -1;
 
+    /** Fewer entries of the bucket are always pulled. */
+    private static final int BACKLOG = 8;
+
     private final Part own;
     private final Part bucket;
     private final Predicate<MessageExt> isWanted;
@@ -43,6 +47,9 @@ final class MergedQueue implements OffsetQueue {
         /** Pulling from a queue creates it, and that is what buckets avoid. */
         volatile boolean exists;
 
+        /** The end when it was last asked for; 0 after the other way to read a backlog has found nothing. */
+        volatile long backlogEnd;
+
         Part(OffsetQueue queue) {
             this.queue = queue;
         }
@@ -50,6 +57,7 @@ final class MergedQueue implements OffsetQueue {
         CompletionStage<Long> end() {
             return queue.end().thenApply(end -> {
                 exists = end > 0;
+                backlogEnd = end;
                 return end;
             });
         }
@@ -62,10 +70,22 @@ final class MergedQueue implements OffsetQueue {
                     end > 0 ? pull(offset, max) : CompletableFuture.completedStage(new Page(this, 0, List.of(), 0, 0)));
         }
 
+        CompletionStage<Page> readBacklog(long offset, int max, LongFunction<CompletionStage<PullResponse>> way) {
+            return way.apply(offset).thenCompose(found -> {
+                if (found.messages().isEmpty()) {
+                    backlogEnd = 0;
+                    return read(offset, max);
+                }
+                return CompletableFuture.completedStage(pageOf(found, offset));
+            });
+        }
+
         CompletionStage<Page> pull(long offset, int max) {
-            return queue.pull(offset, max)
-                    .thenApply(pulled ->
-                            new Page(this, pulled.firstFrom(offset), pulled.messages(), pulled.min(), pulled.max()));
+            return queue.pull(offset, max).thenApply(pulled -> pageOf(pulled, offset));
+        }
+
+        private Page pageOf(PullResponse pulled, long offset) {
+            return new Page(this, pulled.firstFrom(offset), pulled.messages(), pulled.min(), pulled.max());
         }
 
         CompletionStage<Long> placeOf(long offset) {
@@ -120,6 +140,7 @@ final class MergedQueue implements OffsetQueue {
     public CompletionStage<Found> locate(long position) {
         return own.queue.locate(position).thenCombine(bucket.queue.locate(position), (inOwn, inBucket) -> {
             splits.reached(inOwn.end(), inBucket.end());
+            bucket.backlogEnd = inBucket.end();
             if (inOwn.end() == 0) { // the first pull would ask for both ends again
                 remember(new Split(0, inBucket.offset()));
             }
@@ -149,9 +170,15 @@ final class MergedQueue implements OffsetQueue {
 
     @Override
     public CompletionStage<PullResponse> pull(long offset, int max) {
+        return pull(offset, max, null);
+    }
+
+    /** @param ofBacklog another way to read many entries of the bucket from an offset on. It may find none */
+    CompletionStage<PullResponse> pull(
+            long offset, int max, @Nullable LongFunction<CompletionStage<PullResponse>> ofBacklog) {
         Split known = splits.find(offset);
         if (known != null) {
-            return new Read(offset, known, max).start();
+            return new Read(offset, known, max, ofBacklog).start();
         }
         Split earlierEnds = splits.ends();
         return own.end().thenCombine(bucket.end(), Split::new).thenCompose(end -> {
@@ -159,7 +186,7 @@ final class MergedQueue implements OffsetQueue {
             return left < offset
                     ? CompletableFuture.completedStage(shortenedTo(Math.max(0, left)))
                     : bisect(offset, Math.max(0, offset - end.bucket()), Math.min(offset, end.own()))
-                            .thenCompose(from -> new Read(offset, from, max).start());
+                            .thenCompose(from -> new Read(offset, from, max, ofBacklog).start());
         });
     }
 
@@ -185,12 +212,14 @@ final class MergedQueue implements OffsetQueue {
         private final long requested;
         private final Split from;
         private final int max;
+        private final @Nullable LongFunction<CompletionStage<PullResponse>> ofBacklog;
 
         /** @param from behind the requested offset if the entries in between have expired */
-        Read(long requested, Split from, int max) {
+        Read(long requested, Split from, int max, @Nullable LongFunction<CompletionStage<PullResponse>> ofBacklog) {
             this.requested = requested;
             this.from = from;
             this.max = max;
+            this.ofBacklog = ofBacklog;
         }
 
         CompletionStage<PullResponse> start() {
@@ -202,7 +231,9 @@ final class MergedQueue implements OffsetQueue {
         }
 
         private CompletionStage<Page> read(Part part) {
-            return part.read(offsetIn(part), max);
+            return part == bucket && ofBacklog != null && bucket.backlogEnd - from.bucket() >= BACKLOG
+                    ? bucket.readBacklog(from.bucket(), max, ofBacklog)
+                    : part.read(offsetIn(part), max);
         }
 
         private CompletionStage<PullResponse> complete(Page earlier) {
@@ -223,7 +254,7 @@ final class MergedQueue implements OffsetQueue {
             }
             Split kept = new Split(inOwn.first, inBucket.first);
             if (!kept.equals(from)) {
-                return new Read(requested, kept, max).start();
+                return new Read(requested, kept, max, ofBacklog).start();
             }
             long last = Math.min(earlier.lastPlace(), later.isAtEnd() ? Long.MAX_VALUE : later.lastPlace());
             return CompletableFuture.completedStage(

@@ -81,6 +81,11 @@ public record QueueReader(
         return queue.pull(offset, max);
     }
 
+    /** Like {@link #pull}, but a backlog in the bucket comes from the entries that all readers share. */
+    public CompletionStage<PullResponse> pull(SharedEntries shared, long offset, int max) {
+        return queue.pull(offset, max, (bucket, at) -> shared.pull(bucket, at, () -> true));
+    }
+
     /** A consumer may give up the only message of the queue, which then needs one of the {@link OffsetFillers}. */
     public void watchForDeadLetter(long holdMillis) {
         queue.awaitSecondEntry(holdMillis).exceptionally(fault -> {

@@ -283,6 +283,24 @@ public final class MessageCodec {
         return names;
     }
 
+    /** Whether a queue is among the {@link #queueNames} of an entry in a bucket. It does not split the lists. */
+    public static boolean isFor(MessageExt inBucket, String queue) {
+        return lists(inBucket.getProperty(MessageProperties.IN_BUCKETS), queue)
+                || lists(inBucket.getProperty(MessageProperties.DISPATCH_LIST), queue);
+    }
+
+    private static boolean lists(@Nullable String list, String name) {
+        if (list == null) {
+            return false;
+        }
+        for (int at = list.indexOf(name); at >= 0; at = list.indexOf(name, at + 1)) {
+            if ((at == 0 || list.charAt(at - 1) == ',') && endOf(list, at) == at + name.length()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private static void addQueues(@Nullable String list, Set<String> names) {
         for (String name : split(list)) {
             if (isOfSubscribers(name)) {

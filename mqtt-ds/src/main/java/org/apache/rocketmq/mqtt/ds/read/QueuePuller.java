@@ -157,7 +157,8 @@ final class QueuePuller {
             pullShared();
         } else {
             long offset = window.end();
-            CompletionStage<PullResponse> pull = inTurn(() -> reader.pull(offset, QueueView.MOST_PER_PULL));
+            CompletionStage<PullResponse> pull =
+                    inTurn(() -> reader.pull(context.sharedEntries(), offset, QueueView.MOST_PER_PULL));
             decode(pull, offset, QueueView.MOST_PER_PULL, result -> handle(result, wanted));
         }
     }

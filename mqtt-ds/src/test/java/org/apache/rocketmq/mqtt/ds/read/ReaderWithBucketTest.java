@@ -89,6 +89,7 @@ final class ReaderWithBucketTest {
     private long position;
 
     private Feed feed;
+    private QueueReaderContext context;
     private QueueReader calls;
     private SubscribedQueue subscribed;
     private SharedQueueReader reader;
@@ -103,7 +104,7 @@ final class ReaderWithBucketTest {
         cluster.start(60_000).toCompletableFuture().get(20, SECONDS);
         Broker broker = Objects.requireNonNull(cluster.broker("broker-a"));
         LmqMeters lmqMeters = new LmqMeters(meters);
-        QueueReaderContext context = Contexts.of(cluster.calls(), timers, lmqMeters, cluster.commitLogs()::refresh);
+        context = Contexts.of(cluster.calls(), timers, lmqMeters, cluster.commitLogs()::refresh);
         calls = new QueueReader(
                 cluster.calls(),
                 Buckets.withBucket(cluster.calls(), broker, QUEUE),
@@ -234,6 +235,29 @@ final class ReaderWithBucketTest {
 
         awaitEnd(3);
         assertThat(messagesInWindow()).endsWith(200L, 300L);
+    }
+
+    @Test
+    void readersOfABacklogPullEachEntryOfTheBucketOnce() {
+        for (int i = 0; i < 20; i++) {
+            storeInBucket(QUEUE.value() + i + ",x" + QUEUE.value() + (i % 10 == 9 ? "," + QUEUE.value() : ""));
+        }
+
+        for (int returning = 0; returning < 3; returning++) {
+            reader.close();
+            QueueReader fresh = new QueueReader(
+                    cluster.calls(),
+                    Buckets.withBucket(cluster.calls(), calls.queue().broker(), QUEUE),
+                    calls.meters(),
+                    calls.bursts(),
+                    calls.copies());
+            reader = new SharedQueueReader(subscribed, fresh, 0, context);
+            reader.check();
+            awaitEnd(21);
+            assertThat(messagesInWindow()).containsExactly(100L, 1_100L, 2_100L);
+        }
+
+        assertThat(pulls).hasValue(1);
     }
 
     /** Announces a message with its content, and shows it in the feed. */
