@@ -27,6 +27,7 @@ import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
 /**
  * Messages that consumer groups give up. RocketMQ 5.5 stores their copies at offsets of light queues where later
@@ -61,6 +62,7 @@ final class DeadLettersTest {
     }
 
     @Test
+    @DisabledIfSystemProperty(named = "embedded.rocksdb", matches = "true") // only files need the filler
     void deliversTheMessageAfterADeadLetter() throws Exception {
         Subscriber subscriber = GATEWAY.subscribe(topic + "/x");
         long before = GATEWAY.meters.count("mqtt_queue_fillers");

@@ -102,9 +102,12 @@ public final class LightQueue {
                 merged -> merged.pull(offset, max, ofBacklog == null ? null : at -> ofBacklog.apply(bucket(), at)));
     }
 
-    /** Shows the listener an entry that follows the first one within some time. Does nothing once there are buckets. */
+    /**
+     * Shows the listener an entry that follows the first one within some time. Does nothing once there are buckets, or
+     * with RocksDB: there a dead letter takes no new offset, and a pull costs the broker a kilobyte until it restarts.
+     */
     public CompletionStage<?> awaitSecondEntry(long holdMillis) {
-        return buckets.isUnused()
+        return buckets.isUnused() && broker().opensFilesForLightQueues()
                 ? report(own, 1, calls.pull(own, PullFilter.ALL, 1, 1, holdMillis))
                 : CompletableFuture.completedStage(null);
     }
