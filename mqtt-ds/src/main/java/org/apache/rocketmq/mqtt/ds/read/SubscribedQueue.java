@@ -142,6 +142,14 @@ final class SubscribedQueue {
         }
     }
 
+    /** Drops the offset that has no reader, and plans to ask for the others, so that the broker keeps them valid. */
+    void renewOffsets(long nowNanos) {
+        rest = null;
+        if (!readers.isEmpty()) {
+            checks.add(1, nowNanos);
+        }
+    }
+
     /** Saves a new reader the search for its start; null if that is not known. */
     @Nullable
     Start restAt(Broker broker) {

@@ -10,6 +10,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 final class SweepPlan {
 
     static final int SAMPLE = 100;
+
+    /** The embedded broker counts from 0 again in an empty queue that was not used for a week: see ADR 026. */
+    static final long RENEWAL_NANOS = TimeUnit.DAYS.toNanos(1);
 
     private final Collection<SubscribedQueue> queues;
 
@@ -40,6 +44,7 @@ final class SweepPlan {
     private @Nullable Long sinceNanos;
 
     private @Nullable Long leftOutAtNanos;
+    private @Nullable Long renewedAtNanos;
 
     /** @param isSample nothing suggests that the queue has messages without a notice */
     record Check(SubscribedQueue queue, Broker broker, boolean isSample) {}
@@ -104,6 +109,12 @@ final class SweepPlan {
 
     /** The checks of one interval. */
     synchronized List<Check> takeRegular(Collection<Broker> brokers, long nowNanos) {
+        if (renewedAtNanos == null) {
+            renewedAtNanos = nowNanos;
+        } else if (nowNanos - renewedAtNanos >= RENEWAL_NANOS) {
+            renewedAtNanos = nowNanos;
+            queues.forEach(queue -> queue.renewOffsets(nowNanos));
+        }
         brokers.stream().filter(seen::add).forEach(suspect::add);
         List<Check> checks = takeUrgent(brokers);
         List<Broker> known = brokers.stream().filter(Broker::isKnown).toList();

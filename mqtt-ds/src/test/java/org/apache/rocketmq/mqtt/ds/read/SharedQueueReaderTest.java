@@ -381,6 +381,39 @@ final class SharedQueueReaderTest {
         assertThat(received).containsExactly(100L, 200L);
     }
 
+    @Test
+    void offsetsAreRenewedOrDroppedEachDay() {
+        SubscribedQueue read =
+                new SubscribedQueue(QUEUE, (of, at, start) -> new SharedQueueReader(of, calls, start, context));
+        SubscribedQueue resting = new SubscribedQueue(QUEUE, (of, at, start) -> reader);
+        queue = List.of(100L);
+        read.add(returning(0));
+        read.onArrival(broker, 100, null, null);
+        resting.add(returning(200));
+        resting.readMissed(broker, calls);
+        await().atMost(20, SECONDS).until(() -> resting.restAt(broker) != null && hasRead(read));
+        SweepPlan plan = new SweepPlan(List.of(read, resting));
+        plan.startWith(List.of(broker));
+        plan.takeRegular(List.of(broker), 0);
+
+        plan.takeRegular(List.of(broker), SweepPlan.RENEWAL_NANOS - 1);
+        assertThat(resting.restAt(broker)).isNotNull();
+        plan.takeRegular(List.of(broker), SweepPlan.RENEWAL_NANOS);
+
+        assertThat(resting.restAt(broker)).isNull();
+        assertThat(plan.takeRegular(List.of(broker), SweepPlan.RENEWAL_NANOS + DueChecks.DELAY_NANOS))
+                .filteredOn(check -> !check.isSample())
+                .containsExactly(new SweepPlan.Check(read, broker, false));
+    }
+
+    private boolean hasRead(SubscribedQueue subscribers) {
+        return Objects.requireNonNull(subscribers.readers().get(broker))
+                        .view
+                        .window()
+                        .end()
+                == 1;
+    }
+
     private void readThreeMessages() {
         queue = List.of(99_000L, 99_100L, 99_200L);
         reader.onArrival(ArrivalListener.UNKNOWN, null, null);
