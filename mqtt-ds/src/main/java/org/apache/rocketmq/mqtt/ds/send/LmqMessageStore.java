@@ -121,7 +121,7 @@ public final class LmqMessageStore implements MessageStore {
                 settings,
                 cluster,
                 arrivals,
-                new Offers(settings, arrivals, directories.nodes()),
+                new Offers(settings, arrivals, cluster, directories.nodes()),
                 directories.nodes());
         BurstWriter bursts = new BurstWriter(senders, directories.bursts(), meters);
         SharedBursts shared = new SharedBursts(senders, bursts, meters);

@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.internal.Offer;
 import org.apache.rocketmq.mqtt.common.internal.Offer.Place;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -14,6 +13,7 @@ import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Awaited;
 
@@ -25,6 +25,7 @@ final class Offers {
 
     private final SendSettings settings;
     private final ArrivalListener arrivals;
+    private final Cluster cluster;
     private final Nodes nodes;
     private final Map<Instance, CompletableFuture<Place>> places = new ConcurrentHashMap<>();
 
@@ -43,7 +44,8 @@ final class Offers {
         }
     }
 
-    Offers(SendSettings settings, ArrivalListener arrivals, Nodes nodes) {
+    Offers(SendSettings settings, ArrivalListener arrivals, Cluster cluster, Nodes nodes) {
+        this.cluster = cluster;
         this.nodes = nodes;
         this.settings = settings;
         this.arrivals = arrivals;
@@ -80,9 +82,13 @@ final class Offers {
         CompletableFuture<Place> place = new CompletableFuture<>();
         places.put(new Instance(message), place);
         CompletionStage<?> unused = done.whenComplete((result, fault) -> complete(message, Place.NOWHERE));
-        // Without its lease, a gateway adds no entries for services.
-        BooleanSupplier isOnItsWay = () -> addsEntries(broker) && nodes.isLeaseSure();
-        return arrivals.offer(queues, new Offer(message, broker.name(), sinceNanos, hurry, place, isOnItsWay));
+        return arrivals.offer(
+                queues, new Offer(message, broker.name(), sinceNanos, hurry, place, this::areEntriesAdded));
+    }
+
+    /** The entry of a service's message needs the lease, and can wait behind one for another broker. */
+    private boolean areEntriesAdded() {
+        return nodes.isLeaseSure() && cluster.possible().stream().allMatch(Offers::addsEntries);
     }
 
     /** To be called before an entry is announced; see {@link Place}. */
