@@ -154,9 +154,10 @@ record RetainedRows(StateTransaction transaction, SessionRows sessions, DueWillR
 
     /** The messages that exist get their keys in steps, by {@link #deleteTooOld}. */
     Result limit(FilterLimits maxAge) {
-        boolean isSame = maxAge.equals(transaction.head.retainedAges.limits());
-        if (!isSame) {
-            transaction.setRetainedAges(new RetainedAges(maxAge, transaction.systemMillis()));
+        RetainedAges before = transaction.head.retainedAges;
+        boolean isSame = maxAge.equals(before.limits());
+        if (!isSame || before.exactFromMillis() == 0) {
+            transaction.setRetainedAges(before.with(maxAge, transaction.systemMillis(), transaction.head.clockLag));
             continueAt(maxAge.isEmpty() ? null : Table.NONE);
         }
         return new Result.Compared(isSame);

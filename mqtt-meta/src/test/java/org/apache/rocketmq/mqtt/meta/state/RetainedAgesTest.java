@@ -21,6 +21,8 @@ import org.junit.jupiter.api.Test;
 
 final class RetainedAgesTest extends StateTestBase {
 
+    private static final long DAY = 86_400_000;
+
     @Test
     void hidesOlderMessagesAtOnceAndDeletesThemInSteps() {
         int count = RetainedIndex.TOPICS_PER_STEP + 1;
@@ -74,12 +76,44 @@ final class RetainedAgesTest extends StateTestBase {
     void theTimeWithoutALeaderCounts() {
         limit("a:1h");
         writer.done("n1", retain("a"));
-        state.apply(
-                1,
-                state.appliedIndex() + 1,
-                new Entry(writer.now, "n2", 1, List.of(new Command.SetClockLag(3_600_000))));
+        setLag(3_600_000);
 
         assertThat(found("a")).isEmpty();
+    }
+
+    @Test
+    void theLagOfTheClockBeforeAnUpgradeMakesNoMessageOlder() {
+        writer.done("n1", retain("a")); // by the clock of the state, as in release 9dc8cae3
+        writer.now += 60_000;
+        setLag(2 * DAY);
+        limit("#:1d");
+        assertThat(deleteTooOld()).isZero();
+
+        writer.now += DAY - 60_001;
+        assertThat(deleteTooOld()).isZero();
+        writer.now++;
+        assertThat(deleteTooOld()).isOne();
+    }
+
+    @Test
+    void theLagOfTheClockMakesNoMessageYoungerThatIsRetainedAfterAnUpgrade() {
+        setLag(2 * DAY);
+        limit();
+        writer.now += 1_000;
+        long at = writer.now + 2 * DAY;
+        writer.done("n1", new Command.Retain("n1", message("a"), at, new Origin.Backend(at), false));
+        writer.now += DAY;
+        limit("#:1d");
+
+        assertThat(deleteTooOld()).isOne();
+    }
+
+    private void setLag(long millis) {
+        long next = state.appliedIndex() + 1;
+        state.apply(1, next, new Entry(writer.now, "n2", next, List.of(new Command.SetClockLag(millis))));
+        long now = writer.now;
+        writer = new EntryWriter(state);
+        writer.now = now;
     }
 
     @Test
