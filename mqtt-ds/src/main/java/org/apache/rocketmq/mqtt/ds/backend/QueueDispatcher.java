@@ -260,11 +260,13 @@ final class QueueDispatcher implements QueueHandler {
                 refused.complete(null);
             }
         };
+        // It may take long until the copy is stored.
+        Message copy = store.limits().forCopy(message.message(), message.stored().getStoreTimestamp());
+        store.references().storeAs(message.message(), copy);
         CompletionStage<Void> before = waiting.lastOf(message.message().topic());
         CompletionStage<Void> stored = (before == null ? CompletableFuture.<Void>completedStage(null) : before)
-                .thenCompose(turn -> store.copy( // it may take long
-                        store.limits()
-                                .forCopy(message.message(), message.stored().getStoreTimestamp()),
+                .thenCompose(turn -> store.copy(
+                        copy,
                         message.queues(),
                         message.key(),
                         message.again(),

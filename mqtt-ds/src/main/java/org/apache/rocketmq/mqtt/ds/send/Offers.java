@@ -91,6 +91,14 @@ final class Offers {
         return nodes.isLeaseSure() && cluster.possible().stream().allMatch(Offers::addsEntries);
     }
 
+    /** The entry of a message that may be offered is stored for another object. */
+    void storeAs(Message message, Message copy) {
+        CompletableFuture<Place> place = places.get(new Instance(message));
+        if (place != null && places.putIfAbsent(new Instance(copy), place) == null) {
+            CompletionStage<?> unused = place.thenRun(() -> places.remove(new Instance(copy)));
+        }
+    }
+
     /** To be called before an entry is announced; see {@link Place}. */
     void stored(Message message, Broker broker, long position, int number) {
         if (position != ArrivalListener.UNKNOWN && !places.isEmpty()) {

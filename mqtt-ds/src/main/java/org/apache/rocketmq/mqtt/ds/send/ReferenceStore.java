@@ -108,6 +108,9 @@ public interface ReferenceStore {
      */
     Awaited offer(Message message, Set<QueueName> queues, @Nullable Turn turn);
 
+    /** A changed copy is stored instead of a message. If that was offered, its subscribers learn the place of the copy. */
+    void storeAs(Message message, Message copy);
+
     /**
      * Stores and announces messages that no search has found. Completes with false if the light queues have certainly not
      * got them. After a failure, they may have.

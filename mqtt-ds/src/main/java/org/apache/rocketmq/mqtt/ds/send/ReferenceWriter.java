@@ -130,6 +130,11 @@ final class ReferenceWriter implements ReferenceStore {
         return senders.offers().offer(message, queues, home, turn.sinceNanos(), turn.hurry(), turn.done());
     }
 
+    @Override
+    public void storeAs(Message message, Message copy) {
+        senders.offers().storeAs(message, copy);
+    }
+
     private static long hashOf(long run, Broker broker, QueueName queue) {
         long ofSender = (run * 31 + hashOf(broker.name())) * 0x9E3779B97F4A7C15L;
         return ofSender + hashOf(queue.value());

@@ -91,6 +91,9 @@ final class FakeLightQueues implements LightQueueDispatcher.CopyStore, Reference
         return awaited;
     }
 
+    @Override
+    public void storeAs(Message message, Message copy) {}
+
     /** The gateway dies with the requests that it has not sent. */
     void dropRequests() {
         open.clear();

@@ -7,6 +7,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.simulation.clients.Action;
 import org.apache.rocketmq.mqtt.simulation.clients.ClientStep;
@@ -33,6 +35,7 @@ final class OffersTest {
     private static final Profile WRITER = client("writer", 0);
 
     private final List<Step> steps = new ArrayList<>();
+    private final SortedMap<String, String> keys = new TreeMap<>();
 
     @Test
     void quietPublishersShareRequestsWhileTheirSubscribersDoNotWait() {
@@ -71,6 +74,27 @@ final class OffersTest {
                 Duration.ofMillis(9_100), Target.gateway(gateway), ServerFault.How.STOP, Duration.ofSeconds(10)));
 
         assertThat(run().keySet()).noneMatch(key -> key.startsWith("repeated excused"));
+    }
+
+    @Test
+    void aMessageThatGetsALateCopyForItsMaximumAgeComesOnce() {
+        int gateway = 2; // it reads the topic
+        keys.put("backlogMaxAge", "#:1h");
+        at(4_000, new Action.Subscribe(client("r", gateway), "a/x", 1, List.of()));
+        for (int millis = 8_900; millis < 9_100; millis += 7) {
+            at(millis, new Action.Send(Content.of("a/x", 1)));
+        }
+        steps.add(new NetworkFault(
+                Duration.ofMillis(9_000),
+                Target.gateway(gateway),
+                List.of(Target.master(0)),
+                NetworkFault.How.LATE_REQUESTS,
+                Duration.ofMillis(4_600)));
+
+        Map<String, Long> counts = run();
+
+        assertThat(counts.keySet()).noneMatch(key -> key.startsWith("repeated excused"));
+        assertThat(counts).containsKey(OFFERED);
     }
 
     /** One of the gateways reads the topic. */
@@ -172,7 +196,7 @@ final class OffersTest {
     }
 
     private Map<String, Long> run() {
-        Outcome outcome = Run.of(new Plan<>(1, Variant.plain(), steps));
+        Outcome outcome = Run.of(new Plan<>(1, new Variant(Variant.plain().brokers(), keys), steps));
         assertThat(outcome.findings()).isEmpty();
         return outcome.counts();
     }
