@@ -7,11 +7,22 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.List;
+import org.apache.rocketmq.mqtt.common.internal.BacklogLimits;
+import org.apache.rocketmq.mqtt.common.internal.FilterLimits;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.PublishProperties;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The client {@code pump} has one dead letter. */
 final class DeadLettersTest {
@@ -55,6 +66,22 @@ final class DeadLettersTest {
 
         assertThat(done.get("messages").getAsInt()).isEqualTo(1);
         assertThat(gateway.redelivered).containsExactly("pump a/9");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 1", "5000, 0"})
+    void theMaximumAgeBeginsAgainButTheSendersExpiryStays(long expiresAtMillis, int delivered) throws Exception {
+        FilterLimits none = FilterLimits.NONE;
+        BacklogLimits limits = new BacklogLimits(FilterLimits.ofAges(List.of("a:1s")), none, none, none);
+        Message sent = new Message(new TopicName("a"), Payload.ofUtf8("x"), Qos.AT_LEAST_ONCE, false, null)
+                .with(PublishProperties.NONE.expiringAt(expiresAtMillis));
+        FakeQueues queues = gateway.storedQueues;
+        queues.store(queues.deadLetterQueueOf(new ClientId("pump")), limits.forCopy(sent, 1_000), 1_500);
+
+        JsonObject done = send("POST", "/redeliver", "Redelivered");
+
+        assertThat(done.get("messages").getAsInt()).isEqualTo(delivered);
+        assertThat(done.get("expired").getAsInt()).isEqualTo(1 - delivered);
     }
 
     @Test

@@ -100,6 +100,7 @@ public record DeadLetterResource(ClientResource clients, StoredQueues stored, Re
         long now = host.millis();
         List<Message> messages = new ArrayList<>(entries.stream()
                 .map(Entry::message)
+                .map(message -> message.with(message.properties().withoutLimit())) // its age begins again
                 .filter(message -> !message.properties().isExpired(now))
                 .toList());
         Collections.reverse(messages);

@@ -42,7 +42,7 @@ public record BacklogLimits(
     public Message forCopy(Message message, long storedAtMillis) {
         long own = message.properties().expiresAtMillis();
         long expiry = expiryOf(message.topic(), storedAtMillis, own);
-        return expiry == own ? message : message.with(message.properties().expiringAt(expiry));
+        return expiry == own ? message : message.with(message.properties().limitedTo(expiry));
     }
 
     /** Whether newer messages can displace a message of the topic. */

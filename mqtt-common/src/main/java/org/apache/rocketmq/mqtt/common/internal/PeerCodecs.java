@@ -80,7 +80,8 @@ public final class PeerCodecs {
                 PAYLOAD.optional(),
                 listOf(Codec.record(UserProperty.class, TEXT, TEXT)),
                 Codec.implied(hasFormat0),
-                Codec.absent(null));
+                Codec.absent(null),
+                Codec.implied(null)); // dead letters are made of stored messages
     }
 
     private static void writeProperties(ByteWriter out, PublishProperties properties) {

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param userProperties in the order of the packet; names may repeat
  * @param hasPayloadFormat whether the publisher sent a Payload Format Indicator, which may be 0; always true for text
  * @param receipt null unless the sender gets receipts; not for receivers
+ * @param ownExpiresAtMillis the sender's expiry, if the gateway has {@linkplain #limitedTo set an earlier one}; otherwise null
  */
 public record PublishProperties(
         boolean isText,
@@ -24,7 +25,8 @@ public record PublishProperties(
         @Nullable Payload correlationData,
         List<UserProperty> userProperties,
         boolean hasPayloadFormat,
-        @Nullable ReceiptRequest receipt) {
+        @Nullable ReceiptRequest receipt,
+        @Nullable Long ownExpiresAtMillis) {
 
     /** The properties of a message from an MQTT 3.1.1 client. */
     public static final PublishProperties NONE = new PublishProperties(false, 0, null, null, null, List.of());
@@ -35,6 +37,19 @@ public record PublishProperties(
     public PublishProperties {
         userProperties = List.copyOf(userProperties);
         hasPayloadFormat |= isText;
+    }
+
+    /** With the sender's expiry. */
+    public PublishProperties(
+            boolean isText,
+            long expiresAtMillis,
+            @Nullable String contentType,
+            @Nullable TopicName responseTopic,
+            @Nullable Payload correlationData,
+            List<UserProperty> userProperties,
+            boolean hasPayloadFormat,
+            @Nullable ReceiptRequest receipt) {
+        this(isText, expiresAtMillis, contentType, responseTopic, correlationData, userProperties, hasPayloadFormat, receipt, null);
     }
 
     /** Without receipts. */
@@ -73,6 +88,17 @@ public record PublishProperties(
                 isText, millis, contentType, responseTopic, correlationData, userProperties, hasPayloadFormat, receipt);
     }
 
+    /** With an earlier expiry for a maximum age, which {@link #withoutLimit} takes back. */
+    public PublishProperties limitedTo(long millis) {
+        long own = ownExpiresAtMillis == null ? expiresAtMillis : ownExpiresAtMillis;
+        return new PublishProperties(
+                isText, millis, contentType, responseTopic, correlationData, userProperties, hasPayloadFormat, receipt, own);
+    }
+
+    public PublishProperties withoutLimit() {
+        return ownExpiresAtMillis == null ? this : expiringAt(ownExpiresAtMillis);
+    }
+
     public PublishProperties withUserProperties(List<UserProperty> others) {
         return new PublishProperties(
                 isText,
@@ -82,7 +108,7 @@ public record PublishProperties(
                 correlationData,
                 others,
                 hasPayloadFormat,
-                receipt);
+                receipt, ownExpiresAtMillis);
     }
 
     public PublishProperties withReceipt(@Nullable ReceiptRequest request) {
@@ -94,7 +120,7 @@ public record PublishProperties(
                 correlationData,
                 userProperties,
                 hasPayloadFormat,
-                request);
+                request, ownExpiresAtMillis);
     }
 
     public PublishProperties withResponseTopic(TopicName topic) {
@@ -106,7 +132,7 @@ public record PublishProperties(
                 correlationData,
                 userProperties,
                 hasPayloadFormat,
-                receipt);
+                receipt, ownExpiresAtMillis);
     }
 
     public boolean isExpired(long nowMillis) {

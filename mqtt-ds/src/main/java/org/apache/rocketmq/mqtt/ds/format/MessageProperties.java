@@ -53,6 +53,9 @@ public final class MessageProperties {
     /** When the message expires, in Unix milliseconds. */
     public static final String EXPIRES_AT = "mqttExpireAt";
 
+    /** Set by gateways on a copy whose {@link #EXPIRES_AT} is the end of its maximum age: the sender's value; 0: none. */
+    static final String OWN_EXPIRES_AT = "mqttOwnExpireAt";
+
     /** Set by backend services: seconds after which the message expires, from the broker's store time on. */
     public static final String EXPIRY_SECONDS = "mqttExpirySeconds";
 

@@ -65,7 +65,16 @@ final class Mqtt5PropertyReader {
                 correlationData(),
                 userProperties(),
                 format != null,
-                receipt());
+                receipt(),
+                ownExpiresAt());
+    }
+
+    private @Nullable Long ownExpiresAt() {
+        String own = text(MessageProperties.OWN_EXPIRES_AT);
+        if (own == null) {
+            return null;
+        }
+        return own.equals("0") ? 0 : number(MessageProperties.OWN_EXPIRES_AT, Long.MAX_VALUE);
     }
 
     private @Nullable ReceiptRequest receipt() {

@@ -51,6 +51,10 @@ final class Mqtt5PropertyWriter {
         if (from.expiresAtMillis() != 0) {
             put(MessageProperties.EXPIRES_AT, Long.toString(from.expiresAtMillis()));
         }
+        Long own = from.ownExpiresAtMillis();
+        if (own != null) {
+            put(MessageProperties.OWN_EXPIRES_AT, own.toString());
+        }
         if (from.hasPayloadFormat()) {
             put(MessageProperties.PAYLOAD_FORMAT, from.isText() ? "1" : "0");
         }

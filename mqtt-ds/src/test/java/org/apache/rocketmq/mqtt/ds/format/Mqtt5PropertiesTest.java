@@ -51,6 +51,15 @@ final class Mqtt5PropertiesTest {
         assertSame(roundTrip(message("a", "hello", FULL)), FULL);
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {0, 1_800_000_000_123L})
+    void copiesForAMaximumAgeKeepTheExpiryOfTheSender(long own) {
+        PublishProperties sent = PublishProperties.NONE.expiringAt(own);
+        PublishProperties read = roundTrip(message("a", "x", sent.limitedTo(9).limitedTo(7))).properties();
+        assertThat(read.expiresAtMillis()).isEqualTo(7);
+        assertThat(read.withoutLimit()).isEqualTo(sent);
+    }
+
     @Test
     void keepsPayloadFormat0_MQTT5_3_3_2_4() {
         PublishProperties bytes = new PublishProperties(false, 0, null, null, null, List.of(), true);
