@@ -49,7 +49,16 @@ public record PublishProperties(
             List<UserProperty> userProperties,
             boolean hasPayloadFormat,
             @Nullable ReceiptRequest receipt) {
-        this(isText, expiresAtMillis, contentType, responseTopic, correlationData, userProperties, hasPayloadFormat, receipt, null);
+        this(
+                isText,
+                expiresAtMillis,
+                contentType,
+                responseTopic,
+                correlationData,
+                userProperties,
+                hasPayloadFormat,
+                receipt,
+                null);
     }
 
     /** Without receipts. */
@@ -92,7 +101,15 @@ public record PublishProperties(
     public PublishProperties limitedTo(long millis) {
         long own = ownExpiresAtMillis == null ? expiresAtMillis : ownExpiresAtMillis;
         return new PublishProperties(
-                isText, millis, contentType, responseTopic, correlationData, userProperties, hasPayloadFormat, receipt, own);
+                isText,
+                millis,
+                contentType,
+                responseTopic,
+                correlationData,
+                userProperties,
+                hasPayloadFormat,
+                receipt,
+                own);
     }
 
     public PublishProperties withoutLimit() {
@@ -108,7 +125,8 @@ public record PublishProperties(
                 correlationData,
                 others,
                 hasPayloadFormat,
-                receipt, ownExpiresAtMillis);
+                receipt,
+                ownExpiresAtMillis);
     }
 
     public PublishProperties withReceipt(@Nullable ReceiptRequest request) {
@@ -120,7 +138,8 @@ public record PublishProperties(
                 correlationData,
                 userProperties,
                 hasPayloadFormat,
-                request, ownExpiresAtMillis);
+                request,
+                ownExpiresAtMillis);
     }
 
     public PublishProperties withResponseTopic(TopicName topic) {
@@ -132,7 +151,8 @@ public record PublishProperties(
                 correlationData,
                 userProperties,
                 hasPayloadFormat,
-                receipt, ownExpiresAtMillis);
+                receipt,
+                ownExpiresAtMillis);
     }
 
     public boolean isExpired(long nowMillis) {

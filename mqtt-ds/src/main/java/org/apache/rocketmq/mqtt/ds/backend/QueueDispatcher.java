@@ -261,18 +261,13 @@ final class QueueDispatcher implements QueueHandler {
             }
         };
         // It may take long until the copy is stored.
-        Message copy = store.limits().forCopy(message.message(), message.stored().getStoreTimestamp());
+        Message copy =
+                store.limits().forCopy(message.message(), message.stored().getStoreTimestamp());
         store.references().storeAs(message.message(), copy);
         CompletionStage<Void> before = waiting.lastOf(message.message().topic());
         CompletionStage<Void> stored = (before == null ? CompletableFuture.<Void>completedStage(null) : before)
                 .thenCompose(turn -> store.copy(
-                        copy,
-                        message.queues(),
-                        message.key(),
-                        message.again(),
-                        since,
-                        assignment,
-                        checkQuota))
+                        copy, message.queues(), message.key(), message.again(), since, assignment, checkQuota))
                 .whenComplete((done, fault) -> run = store.newRun());
         if (before != null) {
             refused.complete(null);

@@ -55,7 +55,8 @@ final class Mqtt5PropertiesTest {
     @ValueSource(longs = {0, 1_800_000_000_123L})
     void copiesForAMaximumAgeKeepTheExpiryOfTheSender(long own) {
         PublishProperties sent = PublishProperties.NONE.expiringAt(own);
-        PublishProperties read = roundTrip(message("a", "x", sent.limitedTo(9).limitedTo(7))).properties();
+        PublishProperties read =
+                roundTrip(message("a", "x", sent.limitedTo(9).limitedTo(7))).properties();
         assertThat(read.expiresAtMillis()).isEqualTo(7);
         assertThat(read.withoutLimit()).isEqualTo(sent);
     }

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 record RetainedAges(FilterLimits limits, long sinceMillis, long exactFromMillis, long earlierLag) {
 
     static final RetainedAges NONE = new RetainedAges(FilterLimits.NONE, 0, 0, 0);
-    static final Codec<RetainedAges> CODEC = Codec.record(RetainedAges.class, MetaCodec.FILTER_LIMITS, Codec.I64, Codec.I64, Codec.I64);
+    static final Codec<RetainedAges> CODEC =
+            Codec.record(RetainedAges.class, MetaCodec.FILTER_LIMITS, Codec.I64, Codec.I64, Codec.I64);
 
     /** Each gateway sets its limits, even none, as soon as the state knows the lag of its clock. */
     RetainedAges with(FilterLimits maxAge, long systemMillis, long clockLag) {
