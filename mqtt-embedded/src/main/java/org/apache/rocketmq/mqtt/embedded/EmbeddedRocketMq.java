@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -98,6 +99,10 @@ public final class EmbeddedRocketMq implements AutoCloseable {
 
     public int brokerPort() {
         return broker.getNettyServerConfig().getListenPort();
+    }
+
+    Set<String> consumedQueues() {
+        return ((QuickBroker) broker).consumedQueues();
     }
 
     public String brokerName() {

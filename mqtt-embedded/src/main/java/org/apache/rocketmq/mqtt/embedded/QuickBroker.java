@@ -2,10 +2,15 @@
 package org.apache.rocketmq.mqtt.embedded;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.apache.rocketmq.broker.BrokerController;
+import org.apache.rocketmq.broker.offset.ConsumerOffsetManager;
+import org.apache.rocketmq.broker.offset.LmqConsumerOffsetManager;
 import org.apache.rocketmq.broker.processor.PopReviveService;
 import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.mqtt.embedded.queue.LightQueueStart;
@@ -38,11 +43,23 @@ final class QuickBroker extends BrokerController {
         LightQueueStart start = new LightQueueStart(store);
         try {
             return lightQueuesInRocksDb
-                    ? start.inRocksDb(super::recoverAndInitService)
+                    ? start.inRocksDb(super::recoverAndInitService, this::consumedQueues)
                     : start.inFiles(super::recoverAndInitService);
         } catch (Exception e) {
             throw EmbeddedStartException.of("the light queues cannot be loaded", e);
         }
+    }
+
+    /** Gateways store no offsets in the broker, so these are queues of other consumers. */
+    Set<String> consumedQueues() {
+        ConsumerOffsetManager offsets = getConsumerOffsetManager();
+        Set<String> keys = new HashSet<>(offsets.getOffsetTable().keySet());
+        if (offsets instanceof LmqConsumerOffsetManager light) {
+            keys.addAll(light.getLmqOffsetTable().keySet());
+        }
+        return keys.stream()
+                .map(key -> key.substring(0, key.lastIndexOf(ConsumerOffsetManager.TOPIC_GROUP_SEPARATOR)))
+                .collect(Collectors.toSet());
     }
 
     @Override

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.embedded;
 
 import java.net.InetSocketAddress;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.apache.rocketmq.broker.BrokerController;
 import org.apache.rocketmq.broker.metrics.BrokerMetricsManager;
@@ -47,7 +48,7 @@ final class WarmUpBroker extends BrokerController implements AutoCloseable {
     private boolean loadStore() throws Exception {
         LightQueueStart start = new LightQueueStart((DefaultMessageStore) getMessageStore());
         Callable<Boolean> load = getMessageStore()::load;
-        return lightQueuesInRocksDb ? start.inRocksDb(load) : start.inFiles(load);
+        return lightQueuesInRocksDb ? start.inRocksDb(load, Set::of) : start.inFiles(load);
     }
 
     @Override

@@ -58,6 +58,7 @@ final class EmbeddedRocketMqTest {
             assertThat(second.brokerAddr()).isEqualTo(first.brokerAddr());
             assertThat(client.readFirst("%LMQ%Kept%a").getBody()).isEqualTo("before".getBytes(UTF_8));
             assertThat(client.committed("%LMQ%Kept%a")).isEqualTo(1);
+            assertThat(second.consumedQueues()).contains("%LMQ%Kept%a");
             client.send("after", "%LMQ%Kept%a");
             assertThat(client.read("%LMQ%Kept%a", 1).getBody()).isEqualTo("after".getBytes(UTF_8));
             assertThat(files).doesNotExist();

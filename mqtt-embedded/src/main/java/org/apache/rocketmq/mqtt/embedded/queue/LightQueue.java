@@ -32,7 +32,7 @@ final class LightQueue extends RocksDBConsumeQueue {
         this.store = store;
         this.index = index;
         this.offsets = offsets;
-        this.range = index.range(name);
+        this.range = index.use(name);
     }
 
     @Override

@@ -18,6 +18,12 @@ import org.apache.rocketmq.mqtt.embedded.queue.RocksTable.Row;
  */
 final class LightQueueIndex implements AutoCloseable {
 
+    /**
+     * How long a queue without entries keeps its end after its last use. Gateways renew the offsets that they hold each
+     * day, and a stored session needs the end to count what it has missed.
+     */
+    static final int KEPT_HOURS = 7 * 24;
+
     /** At this size the cache is emptied. */
     private static final int MOST_CACHED = 16_384;
 
@@ -27,9 +33,11 @@ final class LightQueueIndex implements AutoCloseable {
     private final Map<String, Range> cache = new ConcurrentHashMap<>(); // only changes fill it, so it is never outdated
     private final AtomicInteger queues = new AtomicInteger();
     private final AtomicLong lastPosition = new AtomicLong(-1);
+    private volatile long hour;
 
     LightQueueIndex(Path folder) {
         table = new RocksTable(folder);
+        hour = number(QueueRows.HOUR);
         forEach((queue, range) -> count(Range.NONE, range));
     }
 
@@ -40,6 +48,28 @@ final class LightQueueIndex implements AutoCloseable {
     Range range(String queue) {
         Range cached = cache.get(queue);
         return cached != null ? cached : Range.read(table.get(QueueRows.rangeKey(queue)));
+    }
+
+    /** Like {@link #range}, for a client. The end stays valid for {@link #KEPT_HOURS}. */
+    Range use(String queue) {
+        Range range = range(queue);
+        return range.isUnusedSince(hour) ? renew(queue) : range;
+    }
+
+    private synchronized Range renew(String queue) {
+        Range before = range(queue);
+        if (before.isUnusedSince(hour)) {
+            Range after = before.usedIn(hour);
+            table.writeLogged(batch -> batch.put(QueueRows.rangeKey(queue), after.bytes()));
+            changed(queue, before, after);
+        }
+        return before;
+    }
+
+    /** Counts the hours in which the broker has run. A clock would also count those in which no client could ask. */
+    synchronized void nextHour() {
+        put(QueueRows.HOUR, hour + 1);
+        hour++;
     }
 
     /** The first entries from an offset on, and before another one. */
@@ -121,18 +151,26 @@ final class LightQueueIndex implements AutoCloseable {
     /** Deletes the queues whose last message has expired. */
     void deleteExpiredQueues(long logStart) {
         forEach((queue, listed) -> {
-            synchronized (this) {
-                if (listed.lastPosition() < logStart && range(queue).equals(listed)) {
-                    delete(queue);
-                }
+            if (listed.lastPosition() < logStart) {
+                deleteIfUnchanged(queue, listed);
             }
         });
     }
 
-    /** Removes the entries of expired messages. A queue keeps its end. */
-    void removeBefore(long logStart) {
+    private synchronized boolean deleteIfUnchanged(String queue, Range listed) {
+        return range(queue).equals(listed) && delete(queue);
+    }
+
+    /**
+     * Removes the entries of expired messages. A queue without entries keeps its end for {@link #KEPT_HOURS}.
+     *
+     * @param hasConsumer whether a consumer group has stored an offset in a queue, which then keeps its end for ever
+     */
+    void removeBefore(long logStart, Predicate<String> hasConsumer) {
         forEach((queue, listed) -> {
-            if (listed.exists() ? listed.firstPosition() < logStart : listed.lastPosition() < logStart) {
+            boolean isUnused = listed.isUnusedSince(hour - KEPT_HOURS) && !hasConsumer.test(queue);
+            if ((isUnused && deleteIfUnchanged(queue, listed))
+                    || (listed.exists() ? listed.firstPosition() : listed.lastPosition()) < logStart) {
                 removeBefore(queue, logStart);
             }
         });
@@ -149,7 +187,7 @@ final class LightQueueIndex implements AutoCloseable {
         List<Entry> first = start < before.end() ? entries(queue, start, before.end(), 1) : List.of();
         Range after = before.startingAt(
                 start, first.isEmpty() ? Range.NO_ENTRY : first.get(0).position());
-        shrink(queue, before, after, before.start(), start);
+        shrink(queue, before, after.usedIn(hour), before.start(), start);
     }
 
     /** Removes the entries of messages that the commit log has lost, as after a crash of the machine. */
@@ -189,15 +227,23 @@ final class LightQueueIndex implements AutoCloseable {
 
     /** All messages before this position in the commit log were added. */
     long checkpoint() {
-        byte[] value = table.get(QueueRows.CHECKPOINT);
+        return number(QueueRows.CHECKPOINT);
+    }
+
+    private void put(byte[] key, long number) {
+        byte[] value = ByteBuffer.allocate(Long.BYTES).putLong(number).array();
+        table.write(batch -> batch.put(key, value));
+    }
+
+    private long number(byte[] key) {
+        byte[] value = table.get(key);
         return value.length == 0 ? 0 : ByteBuffer.wrap(value).getLong();
     }
 
     /** Returns when all changes are on the disk. */
     void save(long checkpoint) {
         if (checkpoint != checkpoint()) {
-            byte[] value = ByteBuffer.allocate(Long.BYTES).putLong(checkpoint).array();
-            table.write(batch -> batch.put(QueueRows.CHECKPOINT, value));
+            put(QueueRows.CHECKPOINT, checkpoint);
         }
         table.flush();
     }

@@ -7,7 +7,9 @@ import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import org.apache.rocketmq.store.DefaultMessageStore;
 import org.apache.rocketmq.store.config.MessageStoreConfig;
 import org.apache.rocketmq.store.config.StorePathConfigHelper;
@@ -41,14 +43,15 @@ public final class LightQueueStart {
      * Returns the result of {@code load}.
      *
      * @param load loads the store, and returns whether that worked
+     * @param consumed the light queues in which consumer groups have stored offsets
      */
-    public boolean inRocksDb(Callable<Boolean> load) throws Exception {
+    public boolean inRocksDb(Callable<Boolean> load, Supplier<Set<String>> consumed) throws Exception {
         LightQueueIndex index = new LightQueueIndex(folder);
         boolean isLoaded = false;
         try {
             QueueFiles.moveToIndex(allQueues, index, trash);
             fileSize.adapt();
-            MixedQueueStore queues = new MixedQueueStore(store, index);
+            MixedQueueStore queues = new MixedQueueStore(store, index, consumed);
             install(queues);
             if (load.call()) {
                 queues.complete();
@@ -87,7 +90,7 @@ public final class LightQueueStart {
                 return false;
             }
             new LogIndexer(index, store.getCommitLog(), queue -> {}).catchUp();
-            index.removeBefore(store.getMinPhyOffset());
+            index.removeBefore(store.getMinPhyOffset(), queue -> true);
             index.forEach((queue, range) -> QueueFiles.write(queue, range, index, store.getQueueStore()));
         }
         store.getQueueStore().flush();

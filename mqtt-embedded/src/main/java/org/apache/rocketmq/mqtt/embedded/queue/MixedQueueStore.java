@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.embedded.queue;
 
+import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.apache.rocketmq.store.DefaultMessageStore;
 import org.apache.rocketmq.store.DispatchRequest;
 import org.apache.rocketmq.store.exception.ConsumeQueueException;
@@ -27,11 +29,13 @@ final class MixedQueueStore extends ConsumeQueueStore {
     private final LightQueueIndex index;
     private final NextOffsets offsets;
     private final LogIndexer indexer;
+    private final Supplier<Set<String>> consumed;
     private volatile boolean isComplete;
     private long cleanedTo; // owned by the store's thread for cleaning
 
-    MixedQueueStore(DefaultMessageStore store, LightQueueIndex index) {
+    MixedQueueStore(DefaultMessageStore store, LightQueueIndex index, Supplier<Set<String>> consumed) {
         super(store);
+        this.consumed = consumed;
         this.index = index;
         this.offsets = new NextOffsets(index);
         this.indexer = new LogIndexer(index, store.getCommitLog(), offsets::indexed);
@@ -49,6 +53,15 @@ final class MixedQueueStore extends ConsumeQueueStore {
         ScheduledExecutorService cleaner = messageStore.getScheduledCleanQueueExecutorService();
         Future<?> unused = cleaner.scheduleWithFixedDelay(this::maintain, SAVE_SECONDS, SAVE_SECONDS, TimeUnit.SECONDS);
         unused = cleaner.scheduleWithFixedDelay(this::maintainIfBusy, 1, 1, TimeUnit.SECONDS);
+        unused = cleaner.scheduleWithFixedDelay(this::countHour, 1, 1, TimeUnit.HOURS);
+    }
+
+    private void countHour() {
+        try {
+            index.nextHour();
+        } catch (IllegalStateException e) {
+            log.error("the hour cannot be saved, so unused light queues stay longer", e);
+        }
     }
 
     private void maintainIfBusy() {
@@ -61,7 +74,7 @@ final class MixedQueueStore extends ConsumeQueueStore {
         try {
             long logStart = messageStore.getMinPhyOffset();
             if (logStart > cleanedTo) {
-                index.removeBefore(logStart);
+                index.removeBefore(logStart, consumed.get()::contains);
                 cleanedTo = logStart;
             }
             indexer.save();

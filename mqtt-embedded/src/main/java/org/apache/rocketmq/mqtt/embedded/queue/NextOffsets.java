@@ -19,7 +19,7 @@ final class NextOffsets {
 
     long of(String queue) {
         Long next = ahead.get(queue);
-        return Math.max(next == null ? 0 : next, index.range(queue).end());
+        return Math.max(next == null ? 0 : next, index.use(queue).end());
     }
 
     /** The offsets before this one are in use. Their messages may be indexed already. */

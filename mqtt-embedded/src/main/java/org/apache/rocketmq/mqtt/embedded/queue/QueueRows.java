@@ -8,10 +8,11 @@ import java.util.Arrays;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
-/** The keys of the {@link LightQueueIndex}: one row for each queue, one for each entry, and the checkpoint. */
+/** The keys of the {@link LightQueueIndex}: one row for each queue, one for each entry, the checkpoint and the hour. */
 final class QueueRows {
 
     static final byte[] CHECKPOINT = {'c'};
+    static final byte[] HOUR = {'h'};
     static final byte[] BEFORE_RANGES = {'r'};
     static final byte[] AFTER_RANGES = {'r' + 1};
 

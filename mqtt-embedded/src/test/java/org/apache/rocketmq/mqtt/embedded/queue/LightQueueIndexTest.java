@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -62,16 +64,55 @@ final class LightQueueIndexTest {
             add(QUEUE, i, 10L * i);
         }
 
-        index.removeBefore(10L * count);
+        index.removeBefore(10L * count, queue -> false);
 
         assertThat(rows(QUEUE)).containsExactly(count + "@" + 10 * count);
         assertThat(rows(OTHER)).isEmpty();
-        assertThat(index.range(OTHER)).isEqualTo(new Range(1, 1, Range.NO_ENTRY, 0));
+        assertThat(index.range(OTHER)).isEqualTo(new Range(1, 1, Range.NO_ENTRY, 0, 0));
 
         index.deleteExpiredQueues(10L * count);
         assertThat(index.queues()).isEqualTo(1);
-        index.removeBefore(10L * count);
+        index.removeBefore(10L * count, queue -> false);
         assertThat(index.range(OTHER)).isEqualTo(Range.NONE);
+    }
+
+    @Test
+    void forgetsAQueueAWeekAfterItsLastEntryAndItsLastUse() {
+        List<String> queues = List.of("%LMQ%once", "%LMQ%asked", "%LMQ%written", "%LMQ%consumed", "%LMQ%kept");
+        queues.forEach(queue -> add(queue, 0, queue.endsWith("kept") ? 200 : 100));
+        pass(LightQueueIndex.KEPT_HOURS + 1);
+        index.removeBefore(200, queue -> false);
+        pass(LightQueueIndex.KEPT_HOURS);
+        index.removeBefore(200, queue -> false);
+        assertThat(index.queues()).isEqualTo(5);
+
+        assertThat(index.use("%LMQ%asked").end()).isOne();
+        assertThat(new NextOffsets(index).of("%LMQ%written")).isOne();
+        index.save(210);
+        index.close();
+        index = new LightQueueIndex(folder);
+        pass(1);
+        index.removeBefore(200, "%LMQ%consumed"::equals);
+
+        List<String> left = new ArrayList<>();
+        index.forEach((queue, range) -> left.add(queue));
+        assertThat(left).containsExactlyInAnyOrderElementsOf(queues.subList(1, 5));
+        assertThat(index.queues()).isEqualTo(4);
+        add("%LMQ%once", index.use("%LMQ%once").end(), 300);
+        assertThat(rows("%LMQ%once")).containsExactly("0@300");
+    }
+
+    private void pass(int hours) {
+        for (int i = 0; i < hours; i++) {
+            index.nextHour();
+        }
+    }
+
+    @Test
+    void readsARowWithoutAnHour() {
+        byte[] earlier = Arrays.copyOf(new Range(1, 2, 3, 4, 5).bytes(), 4 * Long.BYTES);
+
+        assertThat(Range.read(earlier)).isEqualTo(new Range(1, 2, 3, 4, 0));
     }
 
     @Test

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -58,7 +59,7 @@ final class TestStore implements AutoCloseable {
             System.setProperty("user.home", home);
         }
         LightQueueStart start = new LightQueueStart(store);
-        assertThat(inRocksDb ? start.inRocksDb(store::load) : start.inFiles(store::load))
+        assertThat(inRocksDb ? start.inRocksDb(store::load, Set::of) : start.inFiles(store::load))
                 .isTrue();
         store.start();
     }
