@@ -55,6 +55,9 @@ public sealed interface Answer {
             @Nullable ClusterState clusterState)
             implements Answer {}
 
+    /** @param revision each row was read at this revision, or at an earlier one since the query was sent */
+    record FoundRoutes(List<RouteRow> rows, long revision) implements Answer {}
+
     /** @param untried epochs of the wills that were never due to another node or run */
     record WillPage(List<DueWill> wills, boolean isLast, List<Long> untried) implements Answer {}
 

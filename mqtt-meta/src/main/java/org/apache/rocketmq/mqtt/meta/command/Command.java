@@ -248,6 +248,12 @@ public sealed interface Command {
      */
     record Restored(long backupTerm) implements Command {}
 
+    /**
+     * Counts the shapes of the next filters of a {@linkplain RouteShapes group}. Returns {@link Result.StillEnding} until the
+     * group has its summary, which it then keeps.
+     */
+    record SummarizeRoutes(String group) implements Command {}
+
     /** @param limit null removes it */
     record SetQuota(String user, QuotaKind kind, @Nullable Long limit) implements Command {}
 

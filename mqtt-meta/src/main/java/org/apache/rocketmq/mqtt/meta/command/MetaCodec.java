@@ -218,6 +218,7 @@ public final class MetaCodec {
             .add(40, Command.Restored.class, NUMBER)
             .add(41, Command.LimitRetained.class, FILTER_LIMITS)
             .add(42, Command.ExpireRetained.class)
+            .add(43, Command.SummarizeRoutes.class, TEXT)
             .versionedCodec();
 
     private static final Codec<Result> RESULT = result(DUE_WILL, absent(Claimed.UNKNOWN));
@@ -272,6 +273,7 @@ public final class MetaCodec {
             .add(17, Query.FindRetainedTopics.class, FILTER.list(), SMALL)
             .add(18, Query.FindDueWill.class, TEXT, I64, NUMBER)
             .add(19, Query.FindLateEnd.class, NUMBER)
+            .add(20, Query.FindRoutes.class, TEXT.list(), TEXT.list())
             .versionedCodec();
 
     private static final Codec<Node> NODE = record(Node.class, TEXT, TEXT, I64);
@@ -320,6 +322,7 @@ public final class MetaCodec {
                     Answer.RetainedPages.class,
                     page(message(NUMBER, PROPERTIES), NUMBER).list())
             .add(16, Answer.LateEnd.class, CHANGES_AHEAD.optional())
+            .add(17, Answer.FoundRoutes.class, ROUTE.list(), NUMBER)
             .versionedCodec();
 
     public static final Codec<Entry> ENTRY =

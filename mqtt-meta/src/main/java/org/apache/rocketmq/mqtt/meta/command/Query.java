@@ -86,6 +86,9 @@ public sealed interface Query {
     /** The last changes of a claim that ended after it was fenced. Returns {@link Answer.LateEnd}. */
     record FindLateEnd(long epoch) implements Query {}
 
+    /** Returns {@link Answer.FoundRoutes}. */
+    record FindRoutes(List<String> filters, List<String> clients) implements Query {}
+
     /** Returns {@link Answer.StatusCounts}. */
     record Status() implements Query {}
 

@@ -43,7 +43,7 @@ public sealed interface Result {
     /** Nothing changed, because another process with a valid lease has the node name. Its address may be empty. */
     record NameTaken(String peerAddress) implements Result {}
 
-    /** Rows of dead nodes or deleted sessions are left for later entries. A node with such rows has not joined. */
+    /** Rows of dead nodes, deleted sessions or a summary are left for later entries. A node with such rows has not joined. */
     record StillEnding() implements Result {}
 
     /** Nothing changed, because the session is parked, or was unparked a moment ago. */

@@ -5,7 +5,7 @@ package org.apache.rocketmq.mqtt.meta.command;
  * A route: an owner needs the messages of a filter or client. As a change, it is added or removed. Applying a row twice
  * has the same effect as once, so readers may receive a change repeatedly.
  *
- * @param key a topic filter or a client id
+ * @param key a topic filter or a client id; for the other kinds, a shape or a group
  * @param owner node with the connected subscriber or client, or {@link #STORED}
  * @param isPresent whether the route exists or was added; false if it was removed
  */
@@ -26,7 +26,11 @@ public record RouteRow(Kind kind, String key, String owner, boolean isPresent) {
         /** Messages that match a topic filter. */
         FILTER(1),
         /** Direct messages to a client. */
-        PEER(2);
+        PEER(2),
+        /** Some filters of a group with a summary have this {@linkplain RouteShapes shape}. The owner is {@link #STORED}. */
+        SHAPE(3),
+        /** The shapes of this group are complete, and snapshots leave its routes out. The owner is {@link #STORED}. */
+        SUMMARY(4);
 
         private final int tag;
 
@@ -38,11 +42,18 @@ public record RouteRow(Kind kind, String key, String owner, boolean isPresent) {
             return tag;
         }
 
+        /** False for the parts of a summary. */
+        public boolean isRoute() {
+            return this == FILTER || this == PEER;
+        }
+
         public static Kind of(int tag) {
             return switch (tag) {
                 case 1 -> FILTER;
                 case 2 -> PEER;
-                default -> throw new IllegalArgumentException("route kind: " + tag + " (expected: 1 or 2)");
+                case 3 -> SHAPE;
+                case 4 -> SUMMARY;
+                default -> throw new IllegalArgumentException("route kind: " + tag + " (expected: 1..4)");
             };
         }
     }

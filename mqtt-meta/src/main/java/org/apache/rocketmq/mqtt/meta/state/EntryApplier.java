@@ -172,6 +172,8 @@ final class EntryApplier {
         } else if (command instanceof Command.SetClockLag lag) {
             transaction.setClockLag(lag.millis());
             return Result.DONE;
+        } else if (command instanceof Command.SummarizeRoutes summarize) {
+            return routes.summarize(summarize.group());
         } else if (command instanceof Command.Restored restored) {
             transaction.restored(restored.backupTerm());
             return Result.DONE;

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.apache.rocketmq.mqtt.meta.command.RouteRow;
+import org.apache.rocketmq.mqtt.meta.command.RouteShapes;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes the keys of rows. Node names end with a zero byte, which no key contains. Numbers are big-endian. */
@@ -33,6 +34,9 @@ final class Keys {
 
     /** The single key of the next topic that lacks its key {@link #BY_MAX_AGE}. */
     static final byte[] MAX_AGE_PROGRESS = {18};
+
+    /** In {@link Table#REMOVED}: a group of routes to the first key of {@link Table#ROUTES} whose shape is not counted. */
+    static final byte[] SUMMARY_PROGRESS = {24};
 
     /** The {@link AccessRows} in {@link Table#REMOVED}, their log, and the single key of their revision. */
     static final byte[] OF_ACCESS = {32};
@@ -101,6 +105,16 @@ final class Keys {
 
     static byte[] filtersOf(String node) {
         return join(owner(node), new byte[] {(byte) RouteRow.Kind.FILTER.tag()});
+    }
+
+    /** The common prefix of the keys of an owner's routes in a {@linkplain RouteShapes group}. */
+    static byte[] group(String owner, String group) {
+        return group.equals(RouteShapes.CLIENTS) ? clientsOf(owner) : join(filtersOf(owner), of(group + "/"));
+    }
+
+    /** A key after all that continue a prefix with a text, because UTF-8 never has this byte. */
+    static byte[] afterTexts(byte[] prefix) {
+        return join(prefix, new byte[] {(byte) 0xFF});
     }
 
     static byte[] idle(long disconnectedAt, String client) {

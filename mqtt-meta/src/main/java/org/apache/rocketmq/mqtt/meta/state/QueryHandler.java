@@ -41,6 +41,8 @@ record QueryHandler(
             return AccessRows.logAfter(store, read.after());
         } else if (query instanceof Query.RouteChanges changes) {
             return routes(changes);
+        } else if (query instanceof Query.FindRoutes find) {
+            return new RouteQueries(store).find(find);
         } else if (query instanceof Query.DueWills wills) {
             return wills(wills);
         } else if (query instanceof Query.FindDueWill find) {
@@ -139,14 +141,9 @@ record QueryHandler(
         return isComplete ? List.copyOf(found.values()) : List.of();
     }
 
-    /** Reads a page of all routes. Routes can change between pages, so the reader must then apply the changes. */
+    /** Reads a page of the routes. Routes can change between pages, so the reader must then apply the changes. */
     private Answer snapshot(Query.RouteChanges query, long revision, byte[] from) {
-        List<RouteRow> found = new ArrayList<>();
-        try (RangeScan rows = store.scan(Table.ROUTES, null)) {
-            for (rows.seek(from); found.size() < query.maxRows() && rows.isValid(); rows.next()) {
-                found.add(Keys.route(rows.key()));
-            }
-        }
+        List<RouteRow> found = new RouteQueries(store).page(from, revision, query.maxRows());
         // if the table ends with this page, the next one is empty
         boolean isLast = found.size() < query.maxRows();
         RouteRow.Cursor next = isLast ? null : new RouteRow.Cursor(revision, found.get(found.size() - 1));

@@ -52,8 +52,7 @@ final class StateTransaction implements AutoCloseable {
     }
 
     static StateHeader head(TableStore store) {
-        byte[] row = store.get(Table.HEAD, HEAD_KEY);
-        StateHeader head = row == null ? new StateHeader() : StateHeader.read(row);
+        StateHeader head = storedHead(store);
         head.clockLag = number(store, LAG_KEY);
         head.backupTerm = number(store, BACKUP_TERM_KEY);
         head.backupEpoch = number(store, BACKUP_EPOCH_KEY);
@@ -68,6 +67,12 @@ final class StateTransaction implements AutoCloseable {
             }
         }
         return head;
+    }
+
+    /** Only the fields of the header's own row. */
+    static StateHeader storedHead(TableStore store) {
+        byte[] row = store.get(Table.HEAD, HEAD_KEY);
+        return row == null ? new StateHeader() : StateHeader.read(row);
     }
 
     private static long number(TableStore store, byte[] key) {

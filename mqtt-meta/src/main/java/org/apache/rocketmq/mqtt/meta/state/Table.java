@@ -99,7 +99,8 @@ record Table<R>(String name, Codec<R> rows) {
      */
     static final Table<byte[]> REMOVED = new Table<>("removed", Codec.BYTES);
 
-    /** Owner, kind and key of each route. Filters of stored sessions have the number of sessions as content. */
+    /** Owner, kind and key of each route. Filters of stored sessions have the number of sessions as content,
+     * shapes the number of their routes, and summaries their revision. */
     static final Table<byte[]> ROUTES = new Table<>("routes", Codec.BYTES);
 
     /** Revision to the changed row of {@link #ROUTES}. */

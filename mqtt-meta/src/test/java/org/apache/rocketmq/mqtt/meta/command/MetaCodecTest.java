@@ -139,6 +139,7 @@ final class MetaCodecTest {
                 new Query.QuotaRefusals(),
                 new Query.FindDueWill("n", 1, 7),
                 new Query.FindLateEnd(7),
+                new Query.FindRoutes(List.of("a/1"), List.of("c")),
                 new Query.FindClient(new ClientId("é"), false),
                 new Query.FindClient(new ClientId("é"), true),
                 new Query.RouteChanges("n", -5, -1, 1, null, -1, true),
@@ -172,6 +173,7 @@ final class MetaCodecTest {
                 new Answer.WillPage(List.of(will), true, List.of()),
                 new Answer.WillPage(List.of(will), false, List.of(3L)),
                 new Answer.LateEnd(null),
+                new Answer.FoundRoutes(List.of(new RouteRow(RouteRow.Kind.FILTER, "a/1", "n1", true)), 7),
                 new Answer.LateEnd(List.of(new SessionChange.Completed(7))),
                 new Answer.StatusCounts(1, 2, 3, 4, 5, 6, -1),
                 new Answer.QuotaPage(new Quotas.Page(List.of(new Quotas.Use("u", QuotaKind.QUEUES, 1, 2, true)), "31")),
@@ -295,7 +297,7 @@ final class MetaCodecTest {
 
         assertThatThrownBy(() -> MetaCodec.ENTRY.decode(changed(entry, tagAt, 99)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("command tag: 99 (expected: 1..42)");
+                .hasMessage("command tag: 99 (expected: 1..43)");
         assertThatThrownBy(() -> MetaCodec.ENTRY.decode(changed(entry, tagAt + 1, 2)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("command 11 version: 2 (expected: 1..1)");
@@ -303,9 +305,9 @@ final class MetaCodecTest {
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("entry version: 7 (expected: 1..1)");
         assertThatThrownBy(() -> MetaCodec.QUERY.decode(new byte[] {77, 1}))
-                .hasMessage("query tag: 77 (expected: 1..19)");
+                .hasMessage("query tag: 77 (expected: 1..20)");
         assertThatThrownBy(() -> MetaCodec.ANSWER.decode(new byte[] {0, 1}))
-                .hasMessage("answer tag: 0 (expected: 1..16)");
+                .hasMessage("answer tag: 0 (expected: 1..17)");
         assertThatThrownBy(() -> MetaCodec.REPLY.decode(new byte[] {1, 0, 1, 99}))
                 .hasMessage("result tag: 99 (expected: 1..15)");
     }

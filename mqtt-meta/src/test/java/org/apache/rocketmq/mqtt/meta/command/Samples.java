@@ -111,6 +111,7 @@ public final class Samples {
                 new Command.SetQuota("*", QuotaKind.TOPICS, null),
                 new Command.SetQuota("é", QuotaKind.GROUPS, Quotas.UNLIMITED),
                 new Command.Reserve(QuotaKind.GROUPS, "$share/g/t", new ClientId("c"), true),
+                new Command.SummarizeRoutes("dev"),
                 new Command.DiscardWill(new Claim(new ClientId("c"), 7)),
                 new Command.SetClockLag(-5),
                 new Command.Restored(7),

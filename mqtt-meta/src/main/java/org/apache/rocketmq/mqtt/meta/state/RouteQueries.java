@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.meta.state;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.apache.rocketmq.mqtt.common.internal.Codec;
+import org.apache.rocketmq.mqtt.meta.command.Answer;
+import org.apache.rocketmq.mqtt.meta.command.Query;
+import org.apache.rocketmq.mqtt.meta.command.RouteRow;
+import org.apache.rocketmq.mqtt.meta.command.RouteRow.Kind;
+import org.apache.rocketmq.mqtt.meta.command.RouteShapes;
+
+/** Reads the committed routes, while entries are being applied. Safe for any thread. */
+record RouteQueries(TableStore store) {
+
+    /**
+     * The next rows of a snapshot. It leaves out the groups that had a summary when it began; the reader learns of later
+     * summaries from the changes.
+     */
+    List<RouteRow> page(byte[] from, long revision, int most) {
+        Set<String> summarized = summarizedAt(revision);
+        List<RouteRow> found = new ArrayList<>();
+        try (RangeScan rows = store.scan(Table.ROUTES, null)) {
+            rows.seek(from);
+            while (found.size() < most && rows.isValid()) {
+                RouteRow row = Keys.route(rows.key());
+                String group = summarized.isEmpty() ? null : RouteShapes.groupOf(row.kind(), row.key());
+                if (group != null && summarized.contains(group)) {
+                    rows.seek(Keys.afterTexts(Keys.group(row.owner(), group)));
+                } else {
+                    found.add(row);
+                    rows.next();
+                }
+            }
+        }
+        return found;
+    }
+
+    private Set<String> summarizedAt(long revision) {
+        byte[] prefix = Keys.route(new RouteRow(Kind.SUMMARY, "", RouteRow.STORED, true));
+        Set<String> groups = new LinkedHashSet<>();
+        store.rows(Table.ROUTES, prefix, prefix, Integer.MAX_VALUE).forEach((key, since) -> {
+            if (Codec.NUMBER.decode(since) <= revision) {
+                groups.add(Keys.route(key).key());
+            }
+        });
+        return groups;
+    }
+
+    /** Reads one row for each key and owner. The revision is read last, so that no row is newer. */
+    Answer.FoundRoutes find(Query.FindRoutes query) {
+        List<RouteRow> found = new ArrayList<>();
+        for (String owner : owners()) {
+            addPresent(Kind.FILTER, query.filters(), owner, found);
+            addPresent(Kind.PEER, query.clients(), owner, found);
+        }
+        return new Answer.FoundRoutes(found, StateTransaction.storedHead(store).revision);
+    }
+
+    /** Dead nodes are read last, because a node can die meanwhile. */
+    private Set<String> owners() {
+        Set<String> owners = new LinkedHashSet<>(List.of(RouteRow.STORED));
+        store.rows(Table.NODES, Table.NONE, Table.NONE, Integer.MAX_VALUE)
+                .keySet()
+                .forEach(name -> owners.add(Keys.text(name)));
+        owners.addAll(StateTransaction.storedHead(store).ending.keySet());
+        return owners;
+    }
+
+    private void addPresent(Kind kind, List<String> keys, String owner, List<RouteRow> found) {
+        for (String key : keys) {
+            RouteRow row = new RouteRow(kind, key, owner, true);
+            if (store.get(Table.ROUTES, Keys.route(row)) != null) {
+                found.add(row);
+            }
+        }
+    }
+}

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.meta.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.meta.command.RouteRow.Kind;
+import org.junit.jupiter.api.Test;
+
+final class RouteShapesTest {
+
+    @Test
+    void shapesKeepTheirStoredForm() {
+        assertThat(RouteShapes.of("dev7/17/cmd")).isEqualTo("dev7/0/y");
+        assertThat(RouteShapes.of("/+//car-x9/#")).isEqualTo("/+//0/#");
+    }
+
+    @Test
+    void onlyFiltersBelowAnOrdinaryFirstLevelHaveAGroup() {
+        assertThat(RouteShapes.groupOf(Kind.FILTER, "dev/#")).isEqualTo("dev");
+        assertThat(RouteShapes.groupOf(Kind.FILTER, "/a")).isEmpty();
+        assertThat(RouteShapes.groupOf(Kind.PEER, "a/b")).isEqualTo(RouteShapes.CLIENTS);
+        assertThat(List.of("dev", "#", "+/a", "$SYS/a", "$share/g/a"))
+                .allSatisfy(filter ->
+                        assertThat(RouteShapes.groupOf(Kind.FILTER, filter)).isNull());
+    }
+
+    @Test
+    void eachMatchingFilterFollowsFromItsShapeAndTheTopic() {
+        int matches = 0;
+        for (String filter : texts("", "a", "17", "\u00e4", "+", "#")) {
+            for (String topic : texts("", "a", "17", "\u00e4")) {
+                if (TopicFilter.fault(filter) == null
+                        && TopicName.fault(topic) == null
+                        && new TopicFilter(filter).matches(new TopicName(topic))) {
+                    matches++;
+                    TopicFilter shape = new TopicFilter(RouteShapes.of(filter));
+                    assertThat(shape.matches(new TopicName(RouteShapes.of(topic))))
+                            .as("%s and %s", filter, topic)
+                            .isTrue();
+                    assertThat(RouteShapes.filterFor(shape.value(), topic)).isEqualTo(filter);
+                }
+            }
+        }
+        assertThat(matches).isGreaterThan(1_000);
+    }
+
+    /** With up to three levels after the first. */
+    private static List<String> texts(String... levels) {
+        List<String> all = new ArrayList<>(List.of("", "dev"));
+        for (int i = 0; all.get(i).split("/", -1).length < 4; i++) {
+            for (String level : levels) {
+                all.add(all.get(i) + "/" + level);
+            }
+        }
+        return all;
+    }
+}
