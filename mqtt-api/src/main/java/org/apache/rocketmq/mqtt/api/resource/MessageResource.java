@@ -19,6 +19,7 @@ import org.apache.rocketmq.mqtt.api.resource.ClientOperations.Most;
 import org.apache.rocketmq.mqtt.api.resource.ClientOperations.Subscriber;
 import org.apache.rocketmq.mqtt.api.resource.ClientOperations.TopicRequest;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.RouteLookup;
 import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.MessageArchive;
@@ -103,6 +104,10 @@ public record MessageResource(
     private CompletionStage<SubscriberPage> subscribers(Request request) {
         TopicName topic = Request.parse("topic", request.required("topic"), TopicName::new, "a topic");
         int limit = request.limit();
+        return RouteLookup.of(routeTable).require(topic).thenCompose(known -> subscribers(topic, limit));
+    }
+
+    private CompletionStage<SubscriberPage> subscribers(TopicName topic, int limit) {
         List<String> filters = new ArrayList<>();
         routeTable.match(topic, filter -> filters.add(filter.value()));
         return operations

@@ -11,7 +11,7 @@ import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds a message back while this node may lack a route for it, together with the later ones of its publisher.
+ * Holds a message back while this node may lack a route for it or would assume one, together with the later ones of its publisher.
  *
  * <p>The check must come after the message was received and before its queues are chosen. Then a pause at any point does
  * no harm: a route that is granted after the check is also younger than the message. Safe for any thread.
@@ -19,31 +19,40 @@ import org.jspecify.annotations.Nullable;
 public final class RouteCheck {
 
     private final RouteTable routes;
+    private final RouteLookup lookup;
     private final @Nullable RouteCopy copy;
     private final PublisherSteps held = new PublisherSteps();
 
     public RouteCheck(RouteTable routes) {
         this.routes = routes;
+        this.lookup = RouteLookup.of(routes);
         this.copy = RouteCopy.of(routes);
     }
 
     /** Whether the queues of a message may be chosen at once. */
     public boolean passes(Message message) {
-        return copy == null || (hasRoutes(copy, message.topic()) && !held.isWaiting(message));
+        return lookup.knows(message.topic()) && hasRoutes(message.topic()) && !held.isWaiting(message);
     }
 
-    /** @param store is told whether this node has all routes for the message */
+    /** @param store is told whether this node has all routes for the message. It may assume more than exist */
     public CompletionStage<Void> hold(Message message, Function<Boolean, CompletionStage<Void>> store) {
+        boolean isKnown = lookup.knows(message.topic());
+        // An assumed client proves nothing: an older answer may deny it before the queues are chosen.
+        boolean hasAll =
+                copy == null || ((isKnown || message.topic().addressee() == null) && hasRoutes(message.topic()));
         return held.start(
                 message,
-                copy == null || hasRoutes(copy, message.topic())
+                isKnown && hasAll
                         ? CompletableFuture.completedStage(true)
-                        : copy.catchUp(),
+                        : lookup.catchUp().thenApply(isLatest -> isLatest || hasAll),
                 store);
     }
 
-    private boolean hasRoutes(RouteCopy known, TopicName topic) {
+    private boolean hasRoutes(TopicName topic) {
+        if (copy == null) {
+            return true;
+        }
         ClientId addressee = topic.addressee();
-        return known.hasAllFilters() && (addressee == null || routes.hasPeer(addressee));
+        return copy.hasAllFilters() && (addressee == null || routes.hasPeer(addressee));
     }
 }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * A {@link RouteTable} that is a copy of the routes in the metadata, and so can be behind. See ADR 036. Safe for any
  * thread.
  */
-public interface RouteCopy {
+public interface RouteCopy extends RouteLookup {
 
     /** Stands for a run that has ended. */
     long NO_RUN = -1;
@@ -28,12 +28,6 @@ public interface RouteCopy {
      * client, because a CONNECT does not wait for other nodes. Cheap.
      */
     boolean hasAllFilters();
-
-    /** Whether the copy has got all filters and clients that existed at this call. Completes soon, and never fails. */
-    CompletionStage<Boolean> catchUp();
-
-    /** Like {@link #catchUp}, for work that cannot continue without metadata. Fails with RETRY. */
-    CompletionStage<Void> requireLatest();
 
     /** A run of this node: unless it has ended, the copy has all filters now. */
     long run();

@@ -150,7 +150,9 @@ public final class StoreWriter implements MessageStore, RetryStore, Redelivery {
         String id = request.payload().utf8();
         return store.find(id)
                 .thenCompose(found -> found.filter(stored -> stored.queues().contains(LACKS_ROUTES))
-                        .map(stored -> complete(stored, id, permit))
+                        .map(stored -> RouteLookup.of(routes)
+                                .require(stored.message().topic())
+                                .thenCompose(known -> complete(stored, id, permit)))
                         .orElse(CompletableFuture.completedStage(null)))
                 .exceptionally(fault -> {
                     if (GatewayException.of(fault).category() != GatewayException.Category.REFUSED) {

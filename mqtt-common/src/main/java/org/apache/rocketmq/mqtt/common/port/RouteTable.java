@@ -10,6 +10,9 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 /**
  * The topic filters that have subscribers on any node. Only these get messages in their light queues. Reads are local
  * and lock-free, from any thread. A filter stays until it was removed as often as it was added.
+ *
+ * <p>For a large fleet, the table of the gateway has only a summary. Then reads can name more filters, clients and nodes
+ * than exist, but never fewer, and listeners get one filter of the same first level in place of many similar ones.
  */
 public interface RouteTable {
 

@@ -156,7 +156,8 @@ final class StoreRouteRequestsTest {
                     case "canBeBehind" -> true;
                     case "hasAllFilters" -> hasMetadata;
                     case "catchUp" -> completedStage(hasMetadata);
-                    case "requireLatest" -> completedStage(null);
+                    case "knows" -> true;
+                    case "require", "requireLatest" -> completedStage(null);
                     default -> method.invoke(known, arguments);
                 });
     }

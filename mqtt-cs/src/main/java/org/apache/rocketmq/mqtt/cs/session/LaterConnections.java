@@ -13,6 +13,7 @@ import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.PeerService;
 import org.apache.rocketmq.mqtt.common.internal.Retry;
 import org.apache.rocketmq.mqtt.common.internal.RouteCopy;
+import org.apache.rocketmq.mqtt.common.internal.RouteLookup;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.Peers.Service;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
@@ -55,12 +56,12 @@ public final class LaterConnections {
      * @param isWanted asked on any thread before each repetition; if not, the last failure is the result
      */
     public CompletionStage<Boolean> exists(ClientId client, long since, EventExecutor loop, BooleanSupplier isWanted) {
-        RouteCopy routes = RouteCopy.of(ports.routes());
+        RouteLookup lookup = RouteLookup.of(ports.routes());
         return Retry.on(loop, PAUSES)
                 .asLongAs(isWanted)
-                .run(failures -> routes == null
+                .run(failures -> lookup.knows(client) && RouteCopy.of(ports.routes()) == null
                         ? askAll(client, since)
-                        : routes.requireLatest().thenCompose(latest -> askAll(client, since)));
+                        : lookup.requireLatest().thenCompose(latest -> askAll(client, since)));
     }
 
     private CompletionStage<Boolean> askAll(ClientId client, long since) {

@@ -59,19 +59,21 @@ record DirectMessageHandler(
 
     @Override
     public CompletionStage<Void> prepare(List<MessageExt> pulled) {
-        return RouteCopy.of(queues.routes()) != null && pulled.stream().anyMatch(this::mayAddressUnknownClient)
-                ? queues.learnClients()
-                : CompletableFuture.completedStage(null);
+        boolean knowsRoutes = subscribers.knowsRoutes(pulled);
+        if (RouteCopy.of(queues.routes()) != null && pulled.stream().anyMatch(this::mayAddressUnknownClient)) {
+            return queues.learnClients();
+        }
+        return knowsRoutes ? CompletableFuture.completedStage(null) : subscribers.awaitRoutes();
     }
 
     private boolean mayAddressUnknownClient(MessageExt stored) {
         TopicName topic = MessageCodec.topicOf(stored);
-        return GatewayMark.isCopied(stored) // its topic is not known yet
-                || (topic != null && queues.lacksAddressee(topic))
+        return (topic != null && queues.lacksAddressee(topic))
                 || MessageCodec.queueNames(stored).stream()
                         .filter(MessageCodec::isDirectQueue)
                         .map(MessageCodec::queueName)
-                        .anyMatch(queue -> queue != null && !queues.isWanted(queue));
+                        .anyMatch(queue ->
+                                queue != null && !(queues.knows(null, List.of(queue)) && queues.isWanted(queue)));
     }
 
     @Override
@@ -80,7 +82,6 @@ record DirectMessageHandler(
     }
 
     private CompletionStage<Void> handle(MessageExt stored, boolean again, QueueDispatcher queue) {
-        topics.parents().removeCopiedProperties(stored);
         CompletionStage<Void> done = retained.store(stored, queue.assignment())
                 .thenCombine(receipts.expect(stored, queue.assignment()), (kept, expected) -> null)
                 .thenCombine(deliver(stored, again, queue), (kept, delivered) -> null);

@@ -62,8 +62,9 @@ public record RouteRequestHandler(
 
     private CompletionStage<Set<QueueName>> lacking(RouteRequest request) {
         TopicName topic = request.message().topic();
-        CompletionStage<Void> known =
-                queues.lacksAddressee(topic) ? queues.learnClients() : CompletableFuture.completedStage(null);
+        CompletionStage<Void> known = !routes.knows(topic) || queues.lacksAddressee(topic)
+                ? queues.learnClients()
+                : CompletableFuture.completedStage(null);
         return known.thenCompose(done -> lackingFilters(request)).thenApply(lacking -> {
             QueueName direct = queues.directQueue(topic);
             if (direct != null && !request.hasServed(direct)) {

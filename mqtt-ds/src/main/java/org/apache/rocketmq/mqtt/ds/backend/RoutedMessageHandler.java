@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.backend;
 
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -42,13 +44,39 @@ record RoutedMessageHandler(
         return PullFilter.sql(GatewayMark.SQL_IS_ABSENT);
     }
 
+    /** Without an answer of the metadata, the routes are assumed. */
+    @Override
+    public CompletionStage<Void> prepare(List<MessageExt> pulled) {
+        return knowsRoutes(pulled) ? CompletableFuture.completedStage(null) : awaitRoutes();
+    }
+
+    /** Removes copied properties, which name other routes, and asks for all routes that are not known. */
+    boolean knowsRoutes(List<MessageExt> pulled) {
+        boolean knowsAll = true;
+        for (MessageExt stored : pulled) {
+            topics.parents().removeCopiedProperties(stored);
+            if (queues.lookup().hasSummaries()) {
+                knowsAll &= queues.knows(
+                        MessageCodec.topicOf(stored),
+                        MessageCodec.queueNames(stored).stream()
+                                .map(MessageCodec::queueName)
+                                .filter(Objects::nonNull)
+                                .toList());
+            }
+        }
+        return knowsAll;
+    }
+
+    CompletionStage<Void> awaitRoutes() {
+        return queues.lookup().catchUp().thenApply(isLatest -> null);
+    }
+
     @Override
     public QueueHandler begin(Broker broker, ShardAssignment assignment) {
         return new QueueDispatcher(dispatcher, broker, assignment, this::handle);
     }
 
     private CompletionStage<Void> handle(MessageExt stored, boolean again, QueueDispatcher queue) {
-        topics.parents().removeCopiedProperties(stored);
         if (topics.isRoutedOutsideItsParent(stored)) {
             return CompletableFuture.completedStage(null); // DirectMessageHandler routes it
         }

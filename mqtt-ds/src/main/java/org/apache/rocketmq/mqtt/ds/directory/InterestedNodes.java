@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
+import org.apache.rocketmq.mqtt.common.internal.RouteLookup;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -39,7 +40,7 @@ public final class InterestedNodes implements RouteListener {
         this.routes = routes;
     }
 
-    /** Calls {@code node} with the name of each node; never, if no filter or client of the queue is known. */
+    /** Calls {@code node} with the name of each node; with all that may have it, if the queue is a hash of a summarized route. */
     public void of(QueueName queue, Consumer<String> node) {
         boolean hashed = LmqNames.isHashed(queue);
         TopicFilter filter = hashed ? hashedFilters.get(queue) : LmqNames.filterOf(queue);
@@ -50,6 +51,8 @@ public final class InterestedNodes implements RouteListener {
         ClientId client = hashed ? hashedClient(queue) : LmqNames.clientOf(queue);
         if (client != null) {
             routes.others(client, node);
+        } else if (hashed) {
+            RouteLookup.of(routes).othersOfUnlisted(node);
         }
     }
 

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.directory;
 
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.internal.RouteCopy;
+import org.apache.rocketmq.mqtt.common.internal.RouteLookup;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -25,6 +27,22 @@ public record QueueDirectory(RouteTable routes, boolean hasPrivateP2p) {
 
     public QueueDirectory(RouteTable routes) {
         this(routes, false);
+    }
+
+    public RouteLookup lookup() {
+        return RouteLookup.of(routes);
+    }
+
+    /** Whether the routes of a topic and of further queues are known. Asks for all that are not: see {@link RouteLookup}. */
+    public boolean knows(@Nullable TopicName topic, Collection<QueueName> named) {
+        RouteLookup lookup = lookup();
+        boolean knowsAll = topic == null || lookup.knows(topic);
+        for (QueueName queue : named) {
+            ClientId client = LmqNames.clientOf(queue);
+            TopicFilter filter = client == null ? LmqNames.filterOf(queue) : null;
+            knowsAll &= client != null ? lookup.knows(client) : filter == null || lookup.knows(filter);
+        }
+        return knowsAll;
     }
 
     /** The queues of all matching subscribed filters, and the direct queue of the client in the topic, if any. */
@@ -63,7 +81,7 @@ public record QueueDirectory(RouteTable routes, boolean hasPrivateP2p) {
     /** Whether a topic addresses a client that this node does not know. It may just have connected to another node. */
     public boolean lacksAddressee(TopicName topic) {
         ClientId client = topic.addressee();
-        return client != null && !routes.hasPeer(client);
+        return client != null && !(lookup().knows(client) && routes.hasPeer(client));
     }
 
     /** Completes when this node knows all clients that have connected until now. Fails with RETRY. */

@@ -163,6 +163,9 @@ public final class ReceiptDesk implements Receipts {
 
     /** Waits for the latest routes: a guess would give a wrong receipt, or one that is an hour late. */
     private CompletionStage<Boolean> lacksReceiver(TopicName topic, Set<QueueName> named) {
+        if (!queues.knows(topic, named)) {
+            return queues.lookup().requireLatest().thenApply(latest -> !hasReceiver(topic, named));
+        }
         RouteCopy copy = RouteCopy.of(queues.routes());
         if (copy == null || (copy.hasAllFilters() && topic.addressee() == null && named.isEmpty())) {
             return CompletableFuture.completedStage(!hasReceiver(topic, named));
