@@ -47,6 +47,10 @@ final class MetaNodes implements Nodes, LeaseRenewals {
         return clusterState.features().contains(feature.name());
     }
 
+    boolean isAnyReady() {
+        return !clusterState.ready().isEmpty();
+    }
+
     boolean counts(QuotaKind kind) {
         return clusterState.features().contains(kind.name());
     }

@@ -75,7 +75,11 @@ final class MetaOperations {
 
     /** Completes when this node's replica of the routes contains the changes of a command. */
     CompletionStage<Void> known(Outcome outcome) {
-        return routePoller.reached(outcome.revision());
+        return known(outcome.revision());
+    }
+
+    CompletionStage<Void> known(long revision) {
+        return routePoller.reached(revision);
     }
 
     /** Completes when this node's replica contains all routes that exist now. */

@@ -17,8 +17,10 @@ import org.apache.rocketmq.mqtt.common.internal.RouteCopy;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.port.Nodes.Node;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.meta.command.RouteRow.Kind;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +42,8 @@ final class MetaRouteTable implements RouteTable, RouteCopy {
     private final RouteReplica replica;
     private final RouteSender sender;
     private final NodeLease lease;
-    private final String node;
+    private final MetaNodes nodes;
+    private final RouteQuestions questions;
     private final RouteCatchUp catchUp;
     private final long graceMillis;
     private final GraceTimer grace;
@@ -71,18 +74,20 @@ final class MetaRouteTable implements RouteTable, RouteCopy {
             MetaOperations meta,
             RouteReplica replica,
             NodeLease lease,
-            String node,
+            MetaNodes nodes,
             long graceMillis,
             Scheduler scheduler) {
         this.meta = meta;
         this.replica = replica;
         this.lease = lease;
-        this.node = node;
-        this.catchUp = new RouteCatchUp(() -> meta.knownUpToNow(node), meta::isClosed, scheduler);
-        this.sender = new RouteSender(meta, node);
+        this.nodes = nodes;
+        this.questions = new RouteQuestions(meta, replica, nodes);
+        this.catchUp = new RouteCatchUp(questions::askAll, meta::isClosed, scheduler);
+        this.sender = new RouteSender(meta, nodes.self());
         this.graceMillis = graceMillis;
         this.grace = new GraceTimer(graceMillis, scheduler, meta.host()::nanos);
         this.scheduler = scheduler;
+        replica.onChanges(questions::summarizeIfCrowded, catchUp::request);
     }
 
     @Override
@@ -313,8 +318,7 @@ final class MetaRouteTable implements RouteTable, RouteCopy {
 
     @Override
     public CompletionStage<Void> requireLatest() {
-        return catchUp()
-                .thenCompose(hasAll -> hasAll ? CompletableFuture.completedStage(null) : meta.knownUpToNow(node));
+        return catchUp().thenCompose(hasAll -> hasAll ? CompletableFuture.completedStage(null) : questions.askAll());
     }
 
     @Override
@@ -349,12 +353,51 @@ final class MetaRouteTable implements RouteTable, RouteCopy {
 
     @Override
     public void others(TopicFilter filter, Consumer<String> node) {
-        replica.others(filter, node);
+        if (!replica.others(filter, node)) {
+            allOthers(node);
+        }
     }
 
     @Override
     public void others(ClientId client, Consumer<String> node) {
-        replica.others(client, node);
+        if (!replica.others(client, node)) {
+            allOthers(node);
+        }
+    }
+
+    @Override
+    public void othersOfUnlisted(Consumer<String> node) {
+        if (replica.hasSummaries()) {
+            allOthers(node);
+        }
+    }
+
+    private void allOthers(Consumer<String> node) {
+        for (Node each : nodes.living()) {
+            if (!each.name().equals(nodes.self())) {
+                node.accept(each.name());
+            }
+        }
+    }
+
+    @Override
+    public boolean hasSummaries() {
+        return replica.hasSummaries();
+    }
+
+    @Override
+    public boolean knows(TopicName topic) {
+        return replica.knows(topic);
+    }
+
+    @Override
+    public boolean knows(TopicFilter filter) {
+        return replica.knows(Kind.FILTER, filter.value());
+    }
+
+    @Override
+    public boolean knows(ClientId client) {
+        return replica.knows(Kind.PEER, client.value());
     }
 
     @Override

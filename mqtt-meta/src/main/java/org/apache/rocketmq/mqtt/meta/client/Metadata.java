@@ -49,6 +49,7 @@ public final class Metadata implements AutoCloseable {
     private final MetaClient client;
     private final NodeLease lease;
     private final NodeNameClaim nodeName;
+    private final RouteReplica replica;
     private final RoutePoller routePoller;
     private final MetaOperations meta;
     private final MetaSessionStore sessions;
@@ -89,13 +90,13 @@ public final class Metadata implements AutoCloseable {
         this.nodeName = new NodeNameClaim(lease, node, peerAddress, leaseMillis, host);
         this.duties = new MetaDuties(client, lease, node, scheduler);
         this.nodes = new MetaNodes(node, lease, duties);
-        RouteReplica replica = new RouteReplica(node, host);
+        this.replica = new RouteReplica(node, meters, host);
         this.routePoller = new RoutePoller(transport, replica, lease, nodes, this::hasWills, report, scheduler, host);
         this.meta = new MetaOperations(
                 client, routePoller, new RouteBarrier(transport, leaseMillis, meters, scheduler), meters, host);
         this.wills = new MetaWillStore(meta, nodes, lease::incarnation, scheduler);
         this.routes = new MetaRouteTable(
-                meta, replica, lease, node, timing.routeGrace().toMillis(), scheduler);
+                meta, replica, lease, nodes, timing.routeGrace().toMillis(), scheduler);
         this.sessions = new MetaSessionStore(meta, nodes, lease, routes, wills::report, scheduler);
         this.retained = new SharedRetainedReads(
                 new MetaRetainedStore(meta, nodes, lease, new RetainedLookups(meta::ask)), scheduler::after);
@@ -184,6 +185,11 @@ public final class Metadata implements AutoCloseable {
      */
     public void stayCompatibleWith(String release) {
         lease.offerOnly(Feature.compatibleWith(release));
+    }
+
+    /** For tests: how many routes of a group this node holds before it asks for a summary. Call this before the start. */
+    public void limitRoutes(int most) {
+        replica.limit(most);
     }
 
     /** {@linkplain #stayCompatibleWith Stays compatible with} release d44a9946. */

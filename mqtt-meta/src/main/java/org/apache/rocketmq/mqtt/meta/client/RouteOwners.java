@@ -140,6 +140,17 @@ final class RouteOwners {
         owners.keySet().stream().filter(key -> !stored.contains(key)).forEach(action);
     }
 
+    /** The keys of this node. */
+    List<String> own() {
+        List<String> keys = new ArrayList<>();
+        owners.forEach((key, all) -> {
+            if (all.contains(self)) {
+                keys.add(key);
+            }
+        });
+        return keys;
+    }
+
     /** Calls {@code action} with the removal of each key and owner. */
     void forEachRemoval(Consumer<RouteRow> action) {
         stored.forEach(key -> action.accept(new RouteRow(kind, key, RouteRow.STORED, false)));

@@ -41,16 +41,16 @@ final class MetaRouteTableTest {
     private final CountingMeters meters = new CountingMeters();
     private final MetaClient client =
             new MetaClient(log, "sender", MetaClient.PATIENCE, fault -> {}, meters, scheduler, Host.system());
-    private final RouteReplica replica = new RouteReplica("n", Host.system());
+    private final RouteReplica replica = new RouteReplica("n", meters, Host.system());
     private final NodeLease lease =
             new NodeLease(client, "n", "n:1", 60_000, scheduler, () -> {}, () -> {}, Host.system());
+    private final MetaNodes nodes = new MetaNodes("n", lease, new MetaDuties(client, lease, "n", scheduler));
     private final MetaOperations meta = operations();
-    private final MetaRouteTable routes = new MetaRouteTable(meta, replica, lease, "n", 0, scheduler);
-    private final MetaRouteTable withGrace = new MetaRouteTable(meta, replica, lease, "n", 5_000, scheduler);
+    private final MetaRouteTable routes = new MetaRouteTable(meta, replica, lease, nodes, 0, scheduler);
+    private final MetaRouteTable withGrace = new MetaRouteTable(meta, replica, lease, nodes, 5_000, scheduler);
 
     private MetaOperations operations() {
 
-        MetaNodes nodes = new MetaNodes("n", lease, new MetaDuties(client, lease, "n", scheduler));
         RoutePoller poller =
                 new RoutePoller(log, replica, lease, nodes, () -> {}, fault -> {}, scheduler, Host.system());
         return new MetaOperations(

@@ -48,7 +48,7 @@ final class RoutePollerTest {
             }
         };
         Duration patience = Duration.ofSeconds(20);
-        RouteReplica replica = new RouteReplica("n", Host.system());
+        RouteReplica replica = new RouteReplica("n", new CountingMeters(), Host.system());
         try (ThreadScheduler scheduler = new ThreadScheduler("test-scheduler");
                 MetaClient client = new MetaClient(
                         transport, "n", patience, fault -> {}, new CountingMeters(), scheduler, Host.system());

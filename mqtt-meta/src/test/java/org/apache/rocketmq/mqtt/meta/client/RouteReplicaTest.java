@@ -10,16 +10,18 @@ import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.RouteTable.RouteListener;
 import org.apache.rocketmq.mqtt.meta.command.Answer.RouteDelta;
 import org.apache.rocketmq.mqtt.meta.command.RouteRow;
 import org.apache.rocketmq.mqtt.meta.command.RouteRow.Kind;
+import org.apache.rocketmq.mqtt.meta.command.RouteShapes;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class RouteReplicaTest {
 
-    private final RouteReplica replica = new RouteReplica("self", Host.system());
+    private final RouteReplica replica = new RouteReplica("self", new CountingMeters(), Host.system());
     private final List<String> events = new ArrayList<>();
 
     @Test
@@ -129,6 +131,118 @@ final class RouteReplicaTest {
         assertThat(events).containsExactly("+new", "-old");
         assertThat(replica.hasPeer(new ClientId("old"))).isFalse();
         assertThat(replica.hasPeer(new ClientId("kept"))).isTrue();
+    }
+
+    @Test
+    void asksForASummaryOfACrowdedGroupAndThenDropsItsRoutes() {
+        replica.limit(2);
+        snapshot(filter("dev/1", "n2"), filter("dev/2", RouteRow.STORED), filter("+/1", "n2"));
+        assertThat(replica.crowdedGroup()).isNull();
+        changes(filter("dev/3", "self"));
+        assertThat(replica.crowdedGroup()).isEqualTo("dev");
+        replica.listen(new RecordingListener());
+        events.clear();
+
+        changes(shape("dev/3"), summary("dev"));
+
+        assertThat(replica.crowdedGroup()).isNull();
+        assertThat(events).startsWith("+dev/0").containsExactlyInAnyOrder("+dev/0", "-dev/1", "-dev/2", "-dev/3");
+        assertThat(matches("dev/1")).extracting(TopicFilter::value).containsExactlyInAnyOrder("dev/1", "+/1");
+    }
+
+    @Test
+    void assumesAFilterOfAKnownShapeUntilTheAnswerComes() {
+        snapshot(shape("dev/1/cmd"), summary("dev"));
+
+        assertThat(replica.knows(new TopicName("dev/7/up"))).as("no shape").isTrue();
+        assertThat(matches("dev/7/up")).isEmpty();
+        assertThat(replica.knows(new TopicName("dev/7/cmd"))).isFalse();
+        assertThat(replica.knows(new TopicName("dev/8/cmd"))).isFalse();
+        assertThat(matches("dev/8/cmd")).hasSize(1);
+        assertThat(replica.others(new TopicFilter("dev/7/cmd"), node -> {})).isFalse();
+
+        replica.answer(replica.questions(), List.of(filter("dev/7/cmd", "n2"), filter("dev/7/cmd", "self")));
+
+        assertThat(replica.knows(new TopicName("dev/8/cmd"))).isTrue();
+        assertThat(matches("dev/8/cmd")).isEmpty();
+        assertThat(others("dev/7/cmd")).containsExactly("n2");
+        changes(filter("dev/8/cmd", "n3"), gone(filter("dev/7/cmd", "n2")), gone(filter("dev/7/cmd", "self")));
+        assertThat(others("dev/8/cmd")).containsExactly("n3");
+        assertThat(matches("dev/7/cmd")).isEmpty();
+    }
+
+    @Test
+    void changesSinceAQuestionCorrectItsAnswer() {
+        snapshot(summary(RouteShapes.CLIENTS));
+        assertThat(replica.knows(new TopicName("a/p2p/c"))).isFalse();
+        List<RouteCache.Entry> asked = replica.questions();
+
+        changes(peer("c", "n3"), gone(peer("c", "n2")));
+        replica.answer(asked, List.of(peer("c", "n2")));
+        replica.answer(asked, List.of());
+
+        assertThat(peers("c")).containsExactly("n3");
+    }
+
+    @Test
+    void forgetsTheAnswersThatAreNotUsed() {
+        replica.limit(2);
+        snapshot(shape("dev/1"), summary("dev"));
+        List<TopicName> topics =
+                Stream.of("dev/1", "dev/2", "dev/3").map(TopicName::new).toList();
+        assertThat(topics).noneMatch(replica::knows);
+        replica.answer(replica.questions(), List.of());
+        assertThat(matches("dev/1")).isEmpty();
+
+        replica.makeRoom();
+
+        assertThat(topics.stream().map(replica::knows)).containsExactly(true, false, true);
+    }
+
+    @Test
+    void keepsSummarizedFiltersOfANodeThatMayServeClientsWithoutALease() {
+        replica.keepFiltersWhile("n2"::equals);
+        snapshot(shape("dev/1"), summary("dev"));
+
+        changes(gone(filter("dev/1", "n2")));
+        assertThat(matches("dev/1")).hasSize(1);
+        changes(gone(shape("dev/1")), summary("other"));
+        assertThat(matches("dev/1")).hasSize(1);
+    }
+
+    @Test
+    void findsOwnClientsAtOtherNodesAfterMissedChanges() {
+        snapshot(summary(RouteShapes.CLIENTS));
+        changes(peer("own", "self"));
+        assertThat(replica.knows(Kind.PEER, "late")).isFalse();
+        List<RouteCache.Entry> outdated = replica.questions();
+        replica.listen(new RecordingListener());
+        replica.onChanges(() -> {}, () -> events.add("gap"));
+
+        snapshot(summary(RouteShapes.CLIENTS));
+        replica.answer(outdated, List.of());
+        assertThat(replica.hasPeer(new ClientId("late"))).isTrue();
+        replica.answer(replica.questions(), List.of(peer("own", "n2")));
+
+        assertThat(events).containsExactly("gap", "client own:n2");
+    }
+
+    @Test
+    void listsAGroupAgainIfRestoredMetadataHasNoSummary() {
+        snapshot(shape("dev/1"), summary("dev"));
+
+        snapshot(filter("dev/1", "n2"));
+
+        assertThat(others("dev/1")).containsExactly("n2");
+        assertThat(matches("dev/2")).isEmpty();
+    }
+
+    private static RouteRow shape(String filter) {
+        return new RouteRow(Kind.SHAPE, RouteShapes.of(filter), RouteRow.STORED, true);
+    }
+
+    private static RouteRow summary(String group) {
+        return new RouteRow(Kind.SUMMARY, group, RouteRow.STORED, true);
     }
 
     private void snapshot(RouteRow... rows) {
