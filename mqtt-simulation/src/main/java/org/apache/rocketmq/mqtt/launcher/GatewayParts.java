@@ -7,6 +7,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.apache.rocketmq.mqtt.api.ApiPorts;
@@ -52,6 +53,7 @@ public final class GatewayParts {
      * What a gateway otherwise takes from its machine.
      *
      * @param metrics the value of a metric, added up over its labels
+     * @param mostRoutes see {@link Metadata#limitRoutes}
      */
     public record Surroundings(
             Host host,
@@ -60,7 +62,8 @@ public final class GatewayParts {
             MemberNetwork members,
             Meters meters,
             ToLongFunction<String> metrics,
-            Function<Forward, ForwardTarget> forwards) {}
+            Function<Forward, ForwardTarget> forwards,
+            OptionalInt mostRoutes) {}
 
     /** Returns when clients can connect. After a {@link StartException} the process must end. */
     public GatewayParts(Settings settings, Surroundings around) throws InterruptedException {
@@ -171,6 +174,7 @@ public final class GatewayParts {
                 around.meters,
                 scheduler,
                 around.host));
+        around.mostRoutes.ifPresent(opened::limitRoutes);
         try {
             DurableState.start(opened, choice);
         } catch (GatewayException | IOException e) {

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -40,6 +41,7 @@ public final class Cluster {
 
     private final World world;
     private final SimNetwork network;
+    private final OptionalInt mostRoutes;
     private final Counts counts = new Counts();
     private final Machine nameServer;
     private final Machine clients;
@@ -53,6 +55,7 @@ public final class Cluster {
 
     public Cluster(World world, Variant variant) {
         this.world = world;
+        mostRoutes = variant.mostRoutes();
         ClusterKeys keys = new ClusterKeys(variant);
         network = new SimNetwork(world);
         clients = world.newMachine("clients", "10.0.0.1");
@@ -99,7 +102,8 @@ public final class Cluster {
                         metadata.networkOf(process),
                         counts,
                         counts::sum,
-                        forward -> Objects.requireNonNull(receiver).apply(process)));
+                        forward -> Objects.requireNonNull(receiver).apply(process),
+                        mostRoutes));
         metadata.watch(process, gateway.metadata());
         return gateway;
     }

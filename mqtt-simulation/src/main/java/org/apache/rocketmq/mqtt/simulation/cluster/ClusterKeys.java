@@ -37,7 +37,11 @@ final class ClusterKeys {
         set(shared, "windowMemoryBytes", MEMORY_BYTES);
         set(shared, "pendingMemoryBytes", 2 * MEMORY_BYTES);
         set(shared, "maxUnansweredBytesOfNode", MEMORY_BYTES);
-        variant.keys().forEach((key, value) -> set(shared, key, value));
+        variant.keys().forEach((key, value) -> {
+            if (!key.equals(Variant.MOST_ROUTES)) {
+                set(shared, key, value);
+            }
+        });
     }
 
     Settings ofGateway(Machine machine, String nameServer, List<String> members) {

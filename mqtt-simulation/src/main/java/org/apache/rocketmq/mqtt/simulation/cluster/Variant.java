@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -21,6 +22,9 @@ import org.apache.rocketmq.mqtt.simulation.rocketmq.Replication;
  * @param keys the configuration keys that do not have their default
  */
 public record Variant(List<BrokerSetup> brokers, SortedMap<String, String> keys) {
+    /** Not a key of the product: a limit of routes that makes the few clients a large fleet. */
+    public static final String MOST_ROUTES = "mostRoutes";
+
     private static final BrokerSetup PLAIN_BROKER = BrokerSetup.plain(Flavour.V5);
 
     public static Variant plain() {
@@ -49,7 +53,13 @@ public record Variant(List<BrokerSetup> brokers, SortedMap<String, String> keys)
             sometimes(random, 50, keys, "maxRetryTime", "1");
         }
         sometimes(random, 10, keys, "compatibleWith", "9dc8cae3", "9dc8cae3", "d44a9946");
+        sometimes(random, 35, keys, MOST_ROUTES, "0", "2", "8"); // summaries, at once or during the run
         return new Variant(brokers, keys);
+    }
+
+    public OptionalInt mostRoutes() {
+        String most = keys.get(MOST_ROUTES);
+        return most == null ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(most));
     }
 
     public Duration lease() {
