@@ -11,6 +11,7 @@ import org.apache.rocketmq.mqtt.common.internal.BacklogLimits;
 import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.LeaseRenewals;
+import org.apache.rocketmq.mqtt.common.internal.LogCuts;
 import org.apache.rocketmq.mqtt.common.internal.Replays;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Omission;
@@ -34,6 +35,7 @@ public final class EventLoopDelivery {
     final ConnectSettings settings;
     final DeliveryMeters meters;
     final LightQueues queues;
+    final LogCuts cuts;
     final RetryStore retries;
     final SessionStore sessions;
     final Tracer tracer;
@@ -97,6 +99,7 @@ public final class EventLoopDelivery {
         this.settings = settings;
         this.meters = meters;
         this.queues = stores.queues;
+        this.cuts = queues instanceof LogCuts own ? own : LogCuts.NONE;
         this.retries = stores.retries;
         this.sessions = stores.sessions;
         this.replays = stores.replays;

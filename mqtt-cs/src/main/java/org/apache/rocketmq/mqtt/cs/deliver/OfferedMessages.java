@@ -93,7 +93,7 @@ final class OfferedMessages {
                 && window.resender() == null
                 && window.room() > 0
                 && sources.isIdleSince(offer.sinceNanos())
-                && merges.haveReached(offer.broker(), Cursor.NONE);
+                && merges.areAtEnd(offer.broker());
     }
 
     private void send(QueueSubscription subscription, Offer offer) {

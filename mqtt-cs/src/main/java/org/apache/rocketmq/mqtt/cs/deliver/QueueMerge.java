@@ -9,7 +9,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import org.apache.rocketmq.mqtt.common.internal.LogCuts;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.apache.rocketmq.mqtt.cs.deliver.MessageSource.StopReason;
@@ -19,7 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Delivers the messages that the subscriptions of a session have at one broker in the order of its log, which is that of
- * each publisher [MQTT-4.6.0-5]. A message waits while another queue may have an earlier one that is not read yet.
+ * each publisher [MQTT-4.6.0-5]. A message waits while another queue may have an earlier one that is not read yet. One
+ * behind a {@linkplain LogCuts cut} also waits for those before it at the other brokers.
  *
  * <p>Only the earliest queue is asked for each message. The positions of the others are kept in a heap until they
  * {@linkplain #changed change}, so idle queues cost nothing. Event loop only; ends with the session.
@@ -37,6 +40,10 @@ final class QueueMerge extends MessageSource {
     private final InflightWindow window;
     private final SourceScheduler sources;
     final String broker;
+
+    /** Null for a retry queue, which has no order. */
+    private final @Nullable QueueMerges merges;
+
     private final Collection<QueueDelivery> queues = new CompactSet<>();
 
     /** All queues except the earliest. */
@@ -66,16 +73,26 @@ final class QueueMerge extends MessageSource {
     /** The broker has indexed its log up to here. Only kept while a queue lacks its route. */
     private long indexedEnd;
 
+    /** The cut at which the next message waits for other brokers. */
+    private @Nullable StartPoint awaitedCut;
+
+    private @Nullable StartPoint passedCut;
     private boolean isChecking;
     private boolean isQosChanged;
     private boolean hasAdvanced;
     private @Nullable Future<?> timer;
 
-    QueueMerge(DeliveryContext context, InflightWindow window, SourceScheduler sources, String broker) {
+    QueueMerge(
+            DeliveryContext context,
+            InflightWindow window,
+            SourceScheduler sources,
+            String broker,
+            @Nullable QueueMerges merges) {
         this.context = context;
         this.window = window;
         this.sources = sources;
         this.broker = broker;
+        this.merges = merges;
     }
 
     void add(QueueDelivery queue) {
@@ -156,8 +173,10 @@ final class QueueMerge extends MessageSource {
             }
         }
         if (!fetching.isEmpty()) {
-
             fetching.removeIf(queue -> !queue.isReading());
+        }
+        if (merges != null) {
+            merges.afterTurn();
         }
         return delivered;
     }
@@ -175,8 +194,9 @@ final class QueueMerge extends MessageSource {
             long limit = second == null ? Cursor.NONE : second.position();
             boolean isPaused = first != null && first.subscription.isPaused();
             if (next != null && next.commitLogOffset() <= limit && !isPaused) {
-                isWaiting = false;
-                return next;
+                awaitedCut = unreachedCutBefore(next.commitLogOffset());
+                setWaiting(awaitedCut != null); // its timer finds a broker that has failed meanwhile
+                return awaitedCut == null ? next : null;
             }
             if (second != null && (first == null || limit < positionOf(first))) {
                 setEarliest(second.queue);
@@ -194,6 +214,26 @@ final class QueueMerge extends MessageSource {
                 }
                 return null;
             }
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // an equal cut only costs a second check
+    private @Nullable StartPoint unreachedCutBefore(long position) {
+        StartPoint cut = merges == null ? null : merges.cutBefore(broker, position);
+        if (merges == null || cut == null || cut == passedCut) {
+            return null;
+        }
+        if (!merges.haveReachedElsewhere(broker, cut)) {
+            return cut;
+        }
+        passedCut = cut;
+        return null;
+    }
+
+    void continueAtCut() {
+        if (awaitedCut != null && merges != null && merges.haveReachedElsewhere(broker, awaitedCut)) {
+            awaitedCut = null;
+            ready();
         }
     }
 

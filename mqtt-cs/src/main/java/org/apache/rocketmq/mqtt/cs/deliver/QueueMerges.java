@@ -5,11 +5,13 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.LogCuts;
 import org.apache.rocketmq.mqtt.common.internal.Offer;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.cs.Slices;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes one stream of the subscriptions of a session: each broker has a {@link QueueMerge} that keeps their order, and a
@@ -79,14 +81,14 @@ final class QueueMerges {
 
     QueueMerge mergeOf(QueueSubscription subscription, String broker) {
         if (!subscription.isOrdered) {
-            return new QueueMerge(context, window, sources, broker);
+            return new QueueMerge(context, window, sources, broker, null);
         }
         for (QueueMerge merge : merges) {
             if (merge.broker.equals(broker)) {
                 return merge;
             }
         }
-        QueueMerge merge = new QueueMerge(context, window, sources, broker);
+        QueueMerge merge = new QueueMerge(context, window, sources, broker, this);
         merges = Stream.concat(merges.stream(), Stream.of(merge)).toList();
         for (QueueSubscription other : subscriptions) {
             if (other != subscription) {
@@ -143,6 +145,40 @@ final class QueueMerges {
         return point.marks().entrySet().stream()
                 .anyMatch(end ->
                         !context.loop.queues.hasFailed(end.getKey()) && !haveReached(end.getKey(), end.getValue()));
+    }
+
+    /** Whether a new message at a broker would overtake none, also none that another broker got before a change. */
+    boolean areAtEnd(String broker) {
+        StartPoint cut = cutBefore(broker, Cursor.NONE);
+        return haveReached(broker, Cursor.NONE) && (cut == null || haveReachedElsewhere(broker, cut));
+    }
+
+    /** The latest of the {@link LogCuts} that is not behind a log position; null if there is none. */
+    @Nullable
+    StartPoint cutBefore(String broker, long position) {
+        List<StartPoint> cuts = context.loop.cuts.cuts();
+        for (int i = cuts.size() - 1; i >= 0; i--) {
+            Long mark = cuts.get(i).marks().get(broker);
+            if (mark != null && mark <= position) {
+                return cuts.get(i);
+            }
+        }
+        return null;
+    }
+
+    /** Whether all subscriptions have passed the messages before a cut, at the other brokers that have not failed. */
+    boolean haveReachedElsewhere(String broker, StartPoint cut) {
+        return cut.marks().entrySet().stream()
+                .allMatch(end -> end.getKey().equals(broker)
+                        || context.loop.queues.hasFailed(end.getKey())
+                        || haveReached(end.getKey(), end.getValue()));
+    }
+
+    /** A merge has had its turn, and others may have waited for it at a cut. */
+    void afterTurn() {
+        for (int i = 0; i < merges.size(); i++) {
+            merges.get(i).continueAtCut();
+        }
     }
 
     boolean haveReached(String broker, long position) {
