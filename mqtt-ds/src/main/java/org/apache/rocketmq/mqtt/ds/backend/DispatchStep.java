@@ -12,6 +12,7 @@ import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.format.InnerBatches;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
+import org.apache.rocketmq.mqtt.ds.send.Layout;
 import org.apache.rocketmq.mqtt.ds.send.ReferenceStore;
 import org.apache.rocketmq.mqtt.ds.send.ReferenceStore.Form;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,7 @@ record DispatchStep(List<Dispatch> messages, Form form) {
 
     /** @param needed messages that queues lack, in their order */
     static List<DispatchStep> plan(List<Dispatch> needed, Broker broker, ReferenceStore references) {
+        Layout layout = references.layout();
         List<Row> rows = new ArrayList<>();
         Map<Broker, Row> open = new HashMap<>(); // only messages for the same broker keep their order
         for (Dispatch each : needed) {
@@ -60,7 +62,9 @@ record DispatchStep(List<Dispatch> messages, Form form) {
                 open.put(home, row);
             }
         }
-        return rows.stream().flatMap(row -> row.steps(references).stream()).toList();
+        return layout.equals(references.layout()) // otherwise a device may be in the rows of two brokers
+                ? rows.stream().flatMap(row -> row.steps(references).stream()).toList()
+                : plan(needed, broker, references);
     }
 
     private static List<DispatchStep> planCopies(List<Dispatch> messages) {

@@ -6,15 +6,25 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The consume queues of a topic on all brokers, ordered by broker name and queue id. */
-public record TopicQueues(List<QueueAddress> readable, List<QueueAddress> writable) {
+/**
+ * The consume queues of a topic on all brokers, ordered by broker name and queue id.
+ *
+ * @param drained the brokers that are read-only as a whole. They still store what they get
+ */
+public record TopicQueues(List<QueueAddress> readable, List<QueueAddress> writable, List<Broker> drained) {
+
+    public TopicQueues(List<QueueAddress> readable, List<QueueAddress> writable) {
+        this(readable, writable, List.of());
+    }
 
     public TopicQueues {
         readable = List.copyOf(readable);
         writable = List.copyOf(writable);
+        drained = List.copyOf(drained);
     }
 
     /**
@@ -23,24 +33,35 @@ public record TopicQueues(List<QueueAddress> readable, List<QueueAddress> writab
      * deliver them, have room for light queues, and reported the end of their commit log.
      */
     public @Nullable QueueAddress home(int hash) {
-        return home(hash, hash);
+        return home(hash, hash, Set.of());
     }
 
-    /** The same with one hash that selects the broker, and another that selects its queue. */
-    public @Nullable QueueAddress home(int brokerHash, int queueHash) {
+    /**
+     * The same with one hash that selects the broker, and another that selects its queue.
+     *
+     * @param agreed names of brokers. They keep their topics while they are drained, and others get only those of one that
+     *     has failed. Empty: all that are writable
+     */
+    public @Nullable QueueAddress home(int brokerHash, int queueHash, Set<String> agreed) {
         Broker best = null;
         for (QueueAddress queue : writable) {
             Broker each = queue.broker();
-            if (each != best && !each.isRemoved() && (best == null || isBetter(each, best, brokerHash))) {
+            if (each != best && !each.isRemoved() && (best == null || isBetter(each, best, brokerHash, agreed))) {
                 best = each;
             }
         }
-        return best == null ? null : queueAt(best, queueHash);
+        for (int i = 0; best != null && i < drained.size(); i++) {
+            Broker each = drained.get(i);
+            if (agreed.contains(each.name()) && !each.isRemoved() && isBetter(each, best, brokerHash, agreed)) {
+                best = each;
+            }
+        }
+        return best == null ? null : usedAt(best, queueHash);
     }
 
-    private static boolean isBetter(Broker broker, Broker than, int hash) {
-        int rank = rank(broker);
-        int other = rank(than);
+    private static boolean isBetter(Broker broker, Broker than, int hash, Set<String> agreed) {
+        int rank = 2 * rank(broker) + (agreed.contains(broker.name()) ? 1 : 0);
+        int other = 2 * rank(than) + (agreed.contains(than.name()) ? 1 : 0);
         return rank == other ? affinity(hash, broker) > affinity(hash, than) : rank > other;
     }
 

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -49,6 +50,7 @@ public final class TopicRoutes {
     private final Set<String> reported = ConcurrentHashMap.newKeySet(); // unusable topics, logged already
 
     private volatile @Nullable Set<String> listed; // replaced by the owner
+    private volatile @Nullable String ownTopic;
     private boolean isConfirming;
 
     /** The thread on which the name server answers. */
@@ -163,9 +165,38 @@ public final class TopicRoutes {
                 return CompletableFuture.completedStage(Optional.empty());
             }
             return learnBrokers(route.get())
-                    .thenCompose(
-                            found -> lookUpType(topic, found).thenApply(known -> Optional.of(queuesOf(topic, found))));
+                    .thenCompose(found -> lookUpType(topic, found)
+                            .thenCompose(known -> drainedIn(topic, found))
+                            .thenApply(drained -> Optional.of(queuesOf(topic, found, drained))));
         });
+    }
+
+    /** A route looks the same if its topic is read-only and if its broker is. A topic of the gateway tells them apart. */
+    public void findDrainsIn(String topic) {
+        ownTopic = topic;
+    }
+
+    private CompletionStage<List<Broker>> drainedIn(String topic, TopicRouteData route) {
+        String own = ownTopic;
+        List<Broker> here = own == null ? List.of() : readOnlyIn(route);
+        if (own == null || here.isEmpty() || topic.equals(own)) {
+            return CompletableFuture.completedStage(here);
+        }
+        return nameServer
+                .route(own)
+                .thenApply(other -> here.stream()
+                        .filter(other.map(this::readOnlyIn).orElse(List.of())::contains)
+                        .toList());
+    }
+
+    private List<Broker> readOnlyIn(TopicRouteData route) {
+        return route.getQueueDatas().stream()
+                .filter(data -> !choice.isForeign(data.getBrokerName()) && data.getReadQueueNums() > 0)
+                .filter(data -> PermName.isReadable(data.getPerm()) && !PermName.isWriteable(data.getPerm()))
+                .map(data -> brokers.find(data.getBrokerName()))
+                .filter(Objects::nonNull)
+                .sorted(Comparator.comparing(Broker::name))
+                .toList();
     }
 
     /** Only a route that follows the list of brokers has all listed ones. */
@@ -286,7 +317,7 @@ public final class TopicRoutes {
                 || (broker != null && (master == null || master.equals(broker.address())));
     }
 
-    private TopicQueues queuesOf(String topic, TopicRouteData route) {
+    private TopicQueues queuesOf(String topic, TopicRouteData route, List<Broker> drained) {
         Map<?, ?> logicalQueues = route.getTopicQueueMappingByBroker();
         if (logicalQueues != null && !logicalQueues.isEmpty()) {
             report(topic, "topic " + topic + " is a static topic and cannot be used (expected: an ordinary topic)");
@@ -312,7 +343,7 @@ public final class TopicRoutes {
                         }
                     }
                 });
-        return new TopicQueues(readable, writable);
+        return new TopicQueues(readable, writable, drained);
     }
 
     private static void addQueues(List<QueueAddress> to, Broker broker, String topic, int count) {

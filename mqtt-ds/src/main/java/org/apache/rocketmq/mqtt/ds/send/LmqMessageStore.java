@@ -106,7 +106,7 @@ public final class LmqMessageStore implements MessageStore {
                         meters,
                         settings.storeTimeout().multipliedBy(3)),
                 cluster::possible,
-                settings.brokerChoice(),
+                new SendBarrier(settings.brokerChoice()),
                 scheduler,
                 pauses,
                 settings.sendTimeout().toMillis(),
@@ -156,6 +156,11 @@ public final class LmqMessageStore implements MessageStore {
                 RecentBursts bursts) {
             this(parents, topics, queues, placement, bursts, new SingleNode("alone"));
         }
+    }
+
+    /** For changes of the layout. */
+    public SendBarrier barrier() {
+        return senders.context().barrier();
     }
 
     /** The number of messages that were published at this gateway. */
@@ -382,9 +387,14 @@ public final class LmqMessageStore implements MessageStore {
                 : null;
         CompletionStage<Void> stored = withMemory(publication, () -> {
             senders.arrivals().onSend(publication.queues(), publication.done());
-            if (!wills.offer(publication)) {
-                storeInOrder(publication);
-            }
+            barrier().enter(() -> {
+                CompletionStage<Void> unused = publication
+                        .done()
+                        .whenComplete((done, fault) -> barrier().leave());
+                if (!wills.offer(publication)) {
+                    storeInOrder(publication);
+                }
+            });
         });
         return id == null ? stored : stored.thenRun(() -> tracer.add(TraceStep.ofStored(publication.message(), id)));
     }

@@ -89,6 +89,9 @@ public interface ReferenceStore {
     @Nullable
     Broker homeOf(Message message);
 
+    /** That of {@link #homeOf}. */
+    Layout layout();
+
     /** Whether all gateways find a burst, and a reference that names messages of several consume queues. */
     boolean canSpanQueues();
 

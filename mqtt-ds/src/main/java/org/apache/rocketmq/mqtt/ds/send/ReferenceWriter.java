@@ -92,9 +92,13 @@ final class ReferenceWriter implements ReferenceStore {
     @Override
     public @Nullable Broker homeOf(Message message) {
         TopicQueues queues = senders.context().topics().known(topic());
-        int hash = senders.context().brokerChoice().hashOf(message.topic(), message.publisher());
-        QueueAddress home = queues == null ? null : queues.home(hash);
+        QueueAddress home = queues == null ? null : layout().home(queues, message.topic(), message.publisher());
         return home != null && senders.allReadReferences() ? home.broker() : null;
+    }
+
+    @Override
+    public Layout layout() {
+        return senders.context().barrier().layout();
     }
 
     @Override
@@ -146,11 +150,15 @@ final class ReferenceWriter implements ReferenceStore {
 
     @Override
     public CompletionStage<Boolean> store(Step step) {
-        CompletionStage<Boolean> done = switch (step.form()) {
-            case COPY -> send(step, copyOf(step));
-            case REFERENCE -> send(step, referenceToOriginals(step));
-            case BURST -> storeBurst(step);
-        };
+        SendBarrier barrier = senders.context().barrier();
+        CompletableFuture<Void> entered = new CompletableFuture<>();
+        CompletionStage<Boolean> done = entered.thenCompose(now -> switch (step.form()) {
+                    case COPY -> send(step, copyOf(step));
+                    case REFERENCE -> send(step, referenceToOriginals(step));
+                    case BURST -> storeBurst(step);
+                })
+                .whenComplete((isStored, fault) -> barrier.leave());
+        barrier.enter(() -> entered.complete(null));
         senders.arrivals()
                 .onSend(
                         step.entries().stream()
@@ -252,7 +260,7 @@ final class ReferenceWriter implements ReferenceStore {
                 broker,
                 false,
                 () -> step.permit().getAsBoolean()
-                        && broker.equals(homeOf(step.entries().get(0).message()))
+                        && step.entries().stream().allMatch(each -> broker.equals(homeOf(each.message())))
                         && !broker.mayHaveOtherLog()
                         && positions.stream().noneMatch(broker::isOfEarlierGeneration));
     }

@@ -54,9 +54,9 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
                             && !preferred.hasReachedQuota()
                     ? queues.queueAt(preferred, hash())
                     : null;
-            return there == null ? queues.home(brokerHash(), hash()) : there;
+            return there == null ? context.barrier().layout().home(queues, key.topic(), key.publisher()) : there;
         }
-        QueueAddress queue = only.takesMessages() ? queues.queueAt(only, hash()) : null;
+        QueueAddress queue = only.takesMessages() ? context.barrier().layout().queueAt(queues, only, hash()) : null;
         if (queue == null) {
             throw new GatewayException(Category.REFUSED, only + " takes no messages of topic " + key.parent());
         }
@@ -257,7 +257,7 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
     }
 
     private int brokerHash() {
-        return context.brokerChoice().hashOf(key.topic(), key.publisher());
+        return context.barrier().layout().choice().hashOf(key.topic(), key.publisher());
     }
 
     private int hash() {

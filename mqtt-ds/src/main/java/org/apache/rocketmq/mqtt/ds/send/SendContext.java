@@ -22,7 +22,7 @@ record SendContext(
         BatchSender batches,
         DuplicateCheck duplicates,
         Supplier<Collection<Broker>> possible,
-        BrokerChoice brokerChoice,
+        SendBarrier barrier,
         Scheduler scheduler,
         PauseDetector pauses,
         long sendTimeoutMillis,

@@ -123,7 +123,7 @@ final class OrderedSenderTest {
                         meters,
                         Duration.ofSeconds(3)),
                 List::of,
-                BrokerChoice.FIRST_LEVEL,
+                new SendBarrier(BrokerChoice.FIRST_LEVEL),
                 delayed,
                 new PauseDetector(),
                 1_000,
