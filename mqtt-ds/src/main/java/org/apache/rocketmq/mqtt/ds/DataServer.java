@@ -78,6 +78,7 @@ import org.apache.rocketmq.mqtt.ds.internal.BrokerState;
 import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
 import org.apache.rocketmq.mqtt.ds.internal.LightQueueRoom;
 import org.apache.rocketmq.mqtt.ds.internal.Network;
+import org.apache.rocketmq.mqtt.ds.layout.LayoutAgreement;
 import org.apache.rocketmq.mqtt.ds.peer.ArrivalExchange;
 import org.apache.rocketmq.mqtt.ds.peer.NoticeProtocol;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
@@ -115,6 +116,7 @@ public final class DataServer implements AutoCloseable {
     private final BackendReader backend;
     private final SubscribedQueues subscribedQueues;
     private final LmqMessageStore store;
+    private final LayoutAgreement layout;
     private final LmqRetryStore retries;
     private final InterestedNodes interestedNodes;
     private final ArrivalExchange arrivals;
@@ -129,8 +131,8 @@ public final class DataServer implements AutoCloseable {
      * The metadata that the data server needs.
      *
      * @param routes must have the filters of all stored sessions before {@link #start}
-     * @param bookmarks names with {@code broker/}, {@code buckets/}, {@code feed/}, {@code queues/} and {@code topic} are
-     *     reserved
+     * @param bookmarks names with {@code broker/}, {@code buckets/}, {@code feed/}, {@code layout/}, {@code queues/} and
+     *     {@code topic} are reserved
      */
     public record Metadata(
             RouteTable routes,
@@ -277,6 +279,24 @@ public final class DataServer implements AutoCloseable {
                 arrivals,
                 tracer,
                 meters);
+        layout = new LayoutAgreement(
+                new LayoutAgreement.Settings(
+                        settings.brokerChoice(),
+                        settings.dispatchTopic(),
+                        settings.refreshInterval(),
+                        settings.sendTimeout()),
+                new LayoutAgreement.Parts(
+                        bookmarks,
+                        RouteCopy.of(routes),
+                        gateways.nodes(),
+                        gateways.peers()::isLinked,
+                        store.barrier(),
+                        arrivals::whenAllKnownToPeers,
+                        subscribedQueues),
+                cluster,
+                topics,
+                scheduler,
+                meters);
         retries = new LmqRetryStore(store, meters);
         dispatcher = new LightQueueDispatcher(
                 store::dispatch,
@@ -339,6 +359,8 @@ public final class DataServer implements AutoCloseable {
                             .map(this::findOrCreate)
                             .toList()),
                     START_TIMEOUT);
+            startProblem = "the metadata does not return the brokers in use";
+            host.await(layout.start(), START_TIMEOUT);
             startProblem = "the metadata does not return the number of light queues";
             host.await(cluster.watchLightQueues(routes, settings.dispatchTopic()), START_TIMEOUT);
             buckets.beginWhen(() -> cluster.lightQueueRoom() != LightQueueRoom.AMPLE);
@@ -581,6 +603,7 @@ public final class DataServer implements AutoCloseable {
         if (refreshing != null) {
             refreshing.stop();
         }
+        layout.close();
         buckets.close();
         earlierGateways.close();
         sweep.close();

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -374,6 +375,34 @@ public final class TopicDirectory {
                     LOG.debug("topic={} cannot be refreshed: {}", topic, fault.toString());
                     return null;
                 }));
+    }
+
+    /**
+     * Looks all topics up again, and creates those of gateways on a broker that joins. False while it lacks one of these: that
+     * topic would move later than the others.
+     */
+    public CompletionStage<Boolean> prepare(Broker joining) {
+        return cluster.createdTopics().load().thenCompose(created -> {
+            Set<String> all = new TreeSet<>(created);
+            all.addAll(topics.keySet());
+            CompletionStage<Boolean> hasAll = CompletableFuture.completedStage(true);
+            for (String topic : all) {
+                hasAll = hasAll.thenCompose(soFar -> cluster.routes()
+                        .queues(topic)
+                        .thenApply(
+                                found -> (found.isEmpty() || prepare(joining, topic, found.get(), created)) && soFar));
+            }
+            return hasAll;
+        });
+    }
+
+    private boolean prepare(Broker joining, String topic, TopicQueues queues, Set<String> created) {
+        topics.replace(topic, queues);
+        boolean isMissing = created.contains(topic) && queues.usedAt(joining, 0) == null && isAsCreated(queues);
+        if (isMissing) {
+            createOnNewBrokers(topic, queues);
+        }
+        return !isMissing;
     }
 
     /** Changes a topic only if its queues are still as gateways create them. The next refresh finds the new queues. */

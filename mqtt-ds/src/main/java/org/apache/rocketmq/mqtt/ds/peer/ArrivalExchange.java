@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -19,6 +20,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.internal.Offer;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -247,6 +249,14 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
             }
         }
         return all;
+    }
+
+    /** Like {@link #whenKnownToPeers}, for all queues. */
+    public CompletionStage<Void> whenAllKnownToPeers() {
+        return Stages.all(outboxes.values().stream()
+                .map(PeerOutbox::whenKnown)
+                .filter(Objects::nonNull)
+                .toList());
     }
 
     @Override

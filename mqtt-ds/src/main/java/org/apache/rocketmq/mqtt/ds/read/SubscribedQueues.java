@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.ds.read;
 
 import java.util.Collection;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -16,8 +17,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
+import org.apache.rocketmq.mqtt.common.internal.LogCuts;
 import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.internal.Offer;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -50,7 +53,7 @@ import org.apache.rocketmq.mqtt.ds.read.RecentArrivals.Arrival;
 import org.jspecify.annotations.Nullable;
 
 /** The light queues with subscribers on this node, read at a broker from the first message on. Thread-safe. */
-public final class SubscribedQueues implements LightQueues, BrokerListener, MemoryBudget.Owner {
+public final class SubscribedQueues implements LightQueues, BrokerListener, MemoryBudget.Owner, LogCuts {
 
     private static final int END_REQUESTS_PER_MINUTE = 600;
     private static final int EARLY_QUEUES = 1_024;
@@ -76,6 +79,7 @@ public final class SubscribedQueues implements LightQueues, BrokerListener, Memo
 
     private final Map<Source, Meters.Counter> arrivals = new EnumMap<>(Source.class);
     private final LongAdder fromOthers = new LongAdder();
+    private volatile List<StartPoint> cuts = List.of();
 
     /**
      * @param node the name of this gateway
@@ -323,6 +327,26 @@ public final class SubscribedQueues implements LightQueues, BrokerListener, Memo
         return broker.fillsQueuesInOrder()
                 ? CompletableFuture.completedStage(null)
                 : cluster.calls().markers().storeAndRead(broker);
+    }
+
+    @Override
+    public List<StartPoint> cuts() {
+        return cuts;
+    }
+
+    public void setCuts(List<StartPoint> all) {
+        cuts = List.copyOf(all);
+    }
+
+    /** Completes when the queues expect the messages before a cut, up to which the working brokers have indexed. */
+    public CompletionStage<Void> expectBefore(StartPoint cut) {
+        return Stages.all(cut.marks().entrySet().stream()
+                .filter(end -> !queues.isEmpty() && !hasFailed(end.getKey()))
+                .map(end -> cluster.brokerAt(end.getKey(), end.getValue())
+                        .thenCompose(broker -> broker.delivers()
+                                ? feedReaches(broker, end.getValue() - 1)
+                                : CompletableFuture.<Void>completedStage(null)))
+                .toList());
     }
 
     private CompletionStage<Void> feedReaches(Broker broker, long position) {

@@ -28,7 +28,7 @@ public record BrokerChoice(By by, int deviceLevel, Map<String, Integer> deviceLe
     private static final Pattern LEVEL = Pattern.compile("(?:([^/+#]{1,127}):)?([1-9][0-9]?)");
     private static final int USUAL_LEVEL = 2;
 
-    /** What the messages of one broker have in common. */
+    /** What the messages of one broker have in common. The metadata stores the names. */
     public enum By {
         FIRST_LEVEL,
         PUBLISHER,
@@ -54,6 +54,26 @@ public record BrokerChoice(By by, int deviceLevel, Map<String, Integer> deviceLe
         }
         int others = Objects.requireNonNullElse(byFirstLevel.remove(""), USUAL_LEVEL);
         return Optional.of(new BrokerChoice(By.DEVICE, others, byFirstLevel));
+    }
+
+    /** The inverse of {@link #text}. */
+    public static BrokerChoice ofText(String text) {
+        List<String> parts = List.of(text.split("/", -1));
+        By by = By.valueOf(parts.get(0));
+        return by == By.DEVICE
+                ? byDevice(parts.subList(1, parts.size())).orElseThrow()
+                : new BrokerChoice(by, 1, Map.of());
+    }
+
+    /** As the metadata stores it. */
+    public String text() {
+        StringBuilder text = new StringBuilder(by.name());
+        if (by == By.DEVICE) {
+            text.append('/').append(deviceLevel);
+            deviceLevels.forEach(
+                    (first, level) -> text.append('/').append(first).append(':').append(level));
+        }
+        return text.toString();
     }
 
     /** The hash that selects the broker; the same on every gateway. */

@@ -1,0 +1,368 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.layout;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.Backoff;
+import org.apache.rocketmq.mqtt.common.internal.RouteCopy;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.port.Bookmarks;
+import org.apache.rocketmq.mqtt.common.port.Meters;
+import org.apache.rocketmq.mqtt.common.port.Nodes;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.ds.broker.Cluster;
+import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
+import org.apache.rocketmq.mqtt.ds.layout.StoredLayout.Member;
+import org.apache.rocketmq.mqtt.ds.layout.StoredLayout.Phase;
+import org.apache.rocketmq.mqtt.ds.layout.StoredLayout.Write;
+import org.apache.rocketmq.mqtt.ds.read.SubscribedQueues;
+import org.apache.rocketmq.mqtt.ds.send.BrokerChoice;
+import org.apache.rocketmq.mqtt.ds.send.Layout;
+import org.apache.rocketmq.mqtt.ds.send.SendBarrier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes part in the changes of the {@link Layout}: see ADR 013. Each gateway stores what it wants and which step it has
+ * done. When all want the same or have done a step, any of them stores the next one.
+ *
+ * <p>No change begins unless this gateway wants it too, so it asks the metadata nothing while it has what it wants. Owned
+ * by the scheduler's thread.
+ */
+public final class LayoutAgreement implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LayoutAgreement.class);
+    private static final long IDLE_MILLIS = 1_000;
+    private static final long WANTING_MILLIS = 200;
+    private static final long HOLDING_MILLIS = 20;
+    private static final Backoff ATTEMPTS = new Backoff(5_000, 60_000);
+
+    private final Parts parts;
+    private final Settings settings;
+    private final Nodes nodes;
+    private final Scheduler scheduler;
+    private final LongSupplier nanos;
+    private final LayoutBrokers brokers;
+    private final Meters.Counter changes;
+    private final Meters.Counter aborts;
+    private final CompletableFuture<Void> started = new CompletableFuture<>();
+
+    /** Null until it is loaded. */
+    private @Nullable StoredLayout stored;
+
+    /** Null unless a change is under way. */
+    private @Nullable Attempt attempt;
+
+    private int failedAttempts;
+    private long nextAttemptNanos;
+    private volatile boolean closed;
+
+    /**
+     * @param ownTopic one that each broker needs
+     * @param longestHold after which an attempt ends without a change
+     */
+    public record Settings(BrokerChoice choice, String ownTopic, Duration refreshInterval, Duration longestHold) {}
+
+    /**
+     * @param runs null if the routes do not tell which runs have ended, as with a single gateway
+     * @param whenAnnounced completes when the other gateways know of the stored messages that are not in their feeds
+     */
+    public record Parts(
+            Bookmarks bookmarks,
+            @Nullable RouteCopy runs,
+            Nodes nodes,
+            Predicate<String> isLinked,
+            SendBarrier sends,
+            Supplier<CompletionStage<Void>> whenAnnounced,
+            SubscribedQueues queues) {}
+
+    /** This gateway's part in one attempt. */
+    private static final class Attempt {
+
+        final long number;
+        final Layout before;
+        final long sinceNanos;
+
+        /** The last step whose work is done, and the last whose work has begun. */
+        long done;
+
+        long begun;
+        boolean isCutting;
+
+        /** Messages are stored again, so this gateway must confirm no further step. */
+        boolean isGivenUp;
+
+        Attempt(long number, Layout before, long sinceNanos) {
+            this.number = number;
+            this.before = before;
+            this.sinceNanos = sinceNanos;
+            this.done = number;
+            this.begun = number;
+        }
+    }
+
+    public LayoutAgreement(
+            Settings settings,
+            Parts parts,
+            Cluster cluster,
+            TopicDirectory topics,
+            Scheduler scheduler,
+            Meters meters) {
+        this.settings = settings;
+        this.parts = parts;
+        this.nodes = parts.nodes;
+        this.scheduler = scheduler;
+        this.nanos = cluster.host()::nanos;
+        this.nextAttemptNanos = nanos.getAsLong();
+        this.brokers =
+                new LayoutBrokers(cluster, topics, settings.ownTopic, settings.refreshInterval.toMillis(), scheduler);
+        this.changes = meters.counter("mqtt_layout_changes", "result", "done");
+        this.aborts = meters.counter("mqtt_layout_changes", "result", "aborted");
+    }
+
+    /** Completes when messages may be stored: no change can pass this gateway by while it has its lease. */
+    public CompletionStage<Void> start() {
+        scheduler.after(0, this::poll);
+        return started;
+    }
+
+    private void poll() {
+        if (closed) {
+            return;
+        }
+        if (!nodes.allSupport(Feature.FLEETS) || isSettled()) {
+            started.complete(null);
+            scheduler.after(IDLE_MILLIS, this::poll);
+            return;
+        }
+        CompletionStage<Boolean> unused = Stages.start(() -> parts.bookmarks.load(StoredLayout.PREFIX), Runnable::run)
+                .thenComposeAsync(loaded -> onLoaded(new StoredLayout(new TreeMap<>(loaded))), this::execute)
+                .whenCompleteAsync(
+                        (hasWritten, fault) -> {
+                            if (fault != null) {
+                                LOG.debug("the layout is not known: {}", fault.toString());
+                            }
+                            long pause = attempt == null || attempt.isGivenUp ? WANTING_MILLIS : HOLDING_MILLIS;
+                            scheduler.after(fault == null && hasWritten ? 0 : pause, this::poll);
+                        },
+                        this::execute);
+    }
+
+    private void execute(Runnable task) {
+        scheduler.after(0, task);
+    }
+
+    /** Whether the metadata says that this run wants the layout as it is, and that is still true. */
+    private boolean isSettled() {
+        if (stored == null || attempt != null) {
+            return false;
+        }
+        Member own = stored.members().get(nodes.self());
+        Layout now = stored.now();
+        return own != null
+                && own.equals(Member.of(run(), own.step(), now))
+                && wanted(now).equals(now);
+    }
+
+    private long run() {
+        return parts.runs == null
+                ? nodes.find(nodes.self()).map(Nodes.Node::incarnation).orElse(0L)
+                : parts.runs.run();
+    }
+
+    private Layout wanted(Layout now) {
+        return brokers.isOnly(now.brokers()) ? now : new Layout(settings.choice, brokers.wanted(now.brokers()));
+    }
+
+    /** Returns whether it has tried to write. */
+    private CompletionStage<Boolean> onLoaded(StoredLayout loaded) {
+        if (closed) {
+            return CompletableFuture.completedStage(false);
+        }
+        if (!loaded.exists()) {
+            return write(loaded.create(new Layout(settings.choice, brokers.first())));
+        }
+        adopt(loaded);
+        long run = run();
+        if (run == RouteCopy.NO_RUN) {
+            started.complete(null); // like any gateway without a lease, it goes on with the layout that it knows
+            return CompletableFuture.completedStage(false);
+        }
+        Attempt own = attempt;
+        if (own != null && (own.isGivenUp || nanos.getAsLong() - own.sinceNanos > settings.longestHold.toNanos())) {
+            return write(loaded.abort());
+        }
+        Layout wanted = wanted(loaded.now());
+        Member self = Member.of(run, own == null ? loaded.step() : own.done, wanted);
+        if (!self.equals(loaded.members().get(nodes.self()))) {
+            return write(loaded.put(nodes.self(), self));
+        }
+        started.complete(null);
+        return removeEnded(loaded)
+                .thenComposeAsync(
+                        hasRemoved -> hasRemoved ? CompletableFuture.completedStage(true) : advance(loaded, wanted),
+                        this::execute);
+    }
+
+    private void adopt(StoredLayout loaded) {
+        Attempt ended = attempt;
+        if (ended != null && ended.number != loaded.attempt()) {
+            attempt = null;
+            report(ended, loaded.now());
+        }
+        stored = loaded;
+        Attempt own = attempt;
+        if (own == null) {
+            parts.queues.setCuts(loaded.cuts());
+            parts.sends.release(loaded.now());
+            if (loaded.phase() != Phase.STEADY) {
+                hold(new Attempt(loaded.attempt(), loaded.now(), nanos.getAsLong()));
+            }
+        } else if (loaded.phase() == Phase.CUT && own.done == loaded.step() - 1 && own.begun == own.done) {
+            StartPoint cut = loaded.nextCut();
+            List<StartPoint> cuts =
+                    Stream.concat(loaded.cuts().stream(), Stream.of(cut)).toList();
+            work(own, parts.queues.expectBefore(cut), () -> parts.queues.setCuts(cuts));
+        }
+    }
+
+    private void report(Attempt ended, Layout now) {
+        long millis = TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong() - ended.sinceNanos);
+        if (now.equals(ended.before)) {
+            aborts.increment();
+            nextAttemptNanos =
+                    nanos.getAsLong() + TimeUnit.MILLISECONDS.toNanos(ATTEMPTS.pauseMillis(failedAttempts++));
+            LOG.warn("the brokers in use stay for now: a gateway or broker was not ready after {} ms", millis);
+        } else {
+            changes.increment();
+            failedAttempts = 0;
+            LOG.info(
+                    "brokers={} by={} are in use, after a pause of {} ms",
+                    now.brokers(),
+                    now.choice().text(),
+                    millis);
+        }
+    }
+
+    private void hold(Attempt own) {
+        attempt = own;
+        work(own, parts.sends.hold().thenCompose(finished -> parts.whenAnnounced.get()), () -> {});
+        // Clients must continue without metadata. If the change has happened meanwhile, that costs their order.
+        scheduler.after(2 * settings.longestHold.toMillis(), () -> {
+            if (attempt == own) {
+                own.isGivenUp = true;
+                parts.sends.release(own.before);
+            }
+        });
+    }
+
+    /** Work that fails leaves its step undone, so that the attempt is aborted. */
+    private void work(Attempt own, CompletionStage<Void> work, Runnable then) {
+        own.begun++;
+        CompletionStage<Void> unused = work.whenCompleteAsync(
+                (done, fault) -> {
+                    if (fault != null) {
+                        LOG.debug("step={} of the layout is not done: {}", own.begun, fault.toString());
+                    } else if (attempt == own && !own.isGivenUp) {
+                        then.run();
+                        own.done++;
+                    }
+                },
+                this::execute);
+    }
+
+    /** Removes the gateways whose leases have ended. Returns whether there were any. */
+    private CompletionStage<Boolean> removeEnded(StoredLayout loaded) {
+        CompletionStage<Boolean> any = CompletableFuture.completedStage(false);
+        for (Map.Entry<String, Member> each : loaded.members().entrySet()) {
+            String name = each.getKey();
+            Member member = each.getValue();
+            RouteCopy runs = parts.runs;
+            if (name.equals(nodes.self()) || isLiving(name, member)) {
+                continue;
+            }
+            CompletionStage<Boolean> hasEnded =
+                    runs == null ? CompletableFuture.completedStage(true) : runs.hasEnded(name, member.run());
+            any = hasEnded.thenCompose(ended ->
+                            ended ? write(loaded.remove(name, member)) : CompletableFuture.completedStage(false))
+                    .thenCombine(any, Boolean::logicalOr);
+        }
+        return any;
+    }
+
+    private boolean isLiving(String name, @Nullable Member member) {
+        return member != null
+                && nodes.find(name)
+                        .filter(node -> node.incarnation() == member.run())
+                        .isPresent();
+    }
+
+    private CompletionStage<Boolean> advance(StoredLayout loaded, Layout wanted) {
+        Attempt own = attempt;
+        NavigableMap<String, Member> members = loaded.members();
+        if (own == null) {
+            Layout next = loaded.agreed(wanted);
+            return !next.equals(loaded.now()) && mayBegin(members)
+                    ? write(loaded.begin(next))
+                    : CompletableFuture.completedStage(false);
+        }
+        if (members.values().stream().allMatch(each -> each.step() == loaded.step())) {
+            if (loaded.phase() == Phase.CUT) {
+                return write(loaded.commit());
+            }
+            if (!own.isCutting && members.firstKey().equals(nodes.self())) {
+                own.isCutting = true;
+                cut(own, loaded);
+            }
+        }
+        return CompletableFuture.completedStage(false);
+    }
+
+    /** Only saves pauses that would be in vain. The order does not depend on it. */
+    private boolean mayBegin(Map<String, Member> members) {
+        return nanos.getAsLong() - nextAttemptNanos >= 0
+                && brokers.allAnswer()
+                && nodes.living().stream()
+                        .map(Nodes.Node::name)
+                        .allMatch(name -> name.equals(nodes.self())
+                                || (isLiving(name, members.get(name)) && parts.isLinked.test(name)));
+    }
+
+    /** Beside the polls, since a broker can take longer than the attempt may. */
+    private void cut(Attempt own, StoredLayout loaded) {
+        CompletionStage<Boolean> unused = brokers.ends()
+                .thenCompose(ends -> write(loaded.cutAt(ends)))
+                .whenCompleteAsync(
+                        (done, fault) -> {
+                            if (fault != null) {
+                                LOG.debug("the cut is not stored yet: {}", fault.toString());
+                                own.isCutting = false;
+                            }
+                        },
+                        this::execute);
+    }
+
+    private CompletionStage<Boolean> write(Write write) {
+        return Stages.start(() -> parts.bookmarks.saveIf(write.expected(), write.changes()), Runnable::run)
+                .thenApply(isAsExpected -> true);
+    }
+
+    /** Held messages stay unacknowledged. */
+    @Override
+    public void close() {
+        closed = true;
+    }
+}
