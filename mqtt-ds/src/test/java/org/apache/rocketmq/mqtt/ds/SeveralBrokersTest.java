@@ -11,11 +11,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.common.internal.LogCuts;
 import org.apache.rocketmq.mqtt.common.internal.ReplayPosition;
 import org.apache.rocketmq.mqtt.common.internal.Replays;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -37,6 +39,7 @@ import org.apache.rocketmq.mqtt.ds.replay.ReplaySettings;
 import org.apache.rocketmq.mqtt.ds.send.BrokerChoice;
 import org.apache.rocketmq.mqtt.embedded.EmbeddedProcess;
 import org.apache.rocketmq.mqtt.embedded.FreePorts;
+import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -181,6 +184,50 @@ final class SeveralBrokersTest {
         await().atMost(20, SECONDS)
                 .untilAsserted(() -> assertThat(all.payloads()).contains("behind", "elsewhere"));
         assertThat(all.payloads()).containsOnlyOnce("once").containsOnlyOnce("behind");
+    }
+
+    @Test
+    void cutsTheLogsWhenABrokerJoinsAndWhenItIsDrained() throws Exception {
+        EmbeddedProcess first = open.add(new EmbeddedProcess(folder.resolve("a")));
+        first.start();
+        DataServer server = server(first);
+        Subscriber all = open.add(Subscriber.to("t/#", routes, server));
+        publishOnEach(server, "0");
+
+        EmbeddedProcess second = open.add(first.joined(folder.resolve("b"), "broker-b"));
+        second.start();
+        awaitChanges(1);
+        publishOnEach(server, "1");
+        makeReadOnly(second);
+        awaitChanges(2);
+        publishOnEach(server, "2");
+
+        await().atMost(20, SECONDS).until(() -> all.arrived().size() == 3 * 16);
+        assertThat(all.arrived())
+                .filteredOn(each -> each.broker().equals("broker-b"))
+                .isNotEmpty()
+                .allMatch(each -> each.message().payload().utf8().equals("1"));
+        assertThat(((LogCuts) server.queues()).cuts())
+                .hasSize(2)
+                .allSatisfy(cut -> assertThat(cut.marks()).hasSize(2).containsKey("broker-b"));
+    }
+
+    private void awaitChanges(int count) {
+        await().atMost(60, SECONDS).until(() -> meters.count("mqtt_layout_changes", "result", "done") == count);
+    }
+
+    private static void makeReadOnly(EmbeddedProcess broker) throws Exception {
+        DefaultMQAdminExt admin = new DefaultMQAdminExt();
+        admin.setNamesrvAddr(broker.namesrvAddr());
+        admin.setInstanceName("drain");
+        admin.start();
+        try {
+            Properties properties = new Properties();
+            properties.setProperty("brokerPermission", "4");
+            admin.updateBrokerConfig(broker.brokerAddr(), properties);
+        } finally {
+            admin.shutdown();
+        }
     }
 
     @Test

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -89,6 +90,30 @@ final class TopicQueuesTest {
         Brokers.leaveOut(a);
         Brokers.leaveOut(b);
         assertThat(home(queues, 1).broker()).isSameAs(c);
+    }
+
+    @Test
+    void theAgreedBrokersKeepTheirTopicsWhileOneIsDrainedAndAnotherJoins() {
+        TopicQueues before = TopicQueues.of("parent", List.of(a, b), 4);
+        TopicQueues now = new TopicQueues(
+                queues.readable(), TopicQueues.of("parent", List.of(b, c), 4).writable(), List.of(a));
+        Set<String> agreed = Set.of("broker-a", "broker-b");
+        for (int hash = 0; hash < TOPICS; hash++) {
+            assertThat(now.home(hash, hash, agreed)).isEqualTo(before.home(hash));
+        }
+
+        Brokers.leaveOut(a);
+        Brokers.leaveOut(b);
+        assertThat(now.home(1, 1, agreed)).isEqualTo(queues.queueAt(c, 1));
+    }
+
+    @Test
+    void aTopicThatIsReadOnlyAtOneBrokerIsNotStoredThere() {
+        TopicQueues closed = new TopicQueues(
+                queues.readable(), TopicQueues.of("parent", List.of(b), 4).writable());
+        for (int hash = 0; hash < TOPICS; hash++) {
+            assertThat(closed.home(hash, hash, Set.of("broker-a", "broker-b"))).isEqualTo(closed.queueAt(b, hash));
+        }
     }
 
     private static QueueAddress home(TopicQueues queues, int topic) {
