@@ -24,6 +24,8 @@ public record Disturbance(Kind kind, int gateway, int other, long from, long to)
         META_CUT,
         PEER_CUT,
         BROKER_FAILED,
+        /** A broker is added or drained, or the gateways get another {@code brokerBy}. Alone, it excuses nothing. */
+        LAYOUT_CHANGED,
         INDEX_LAG,
         /** A broker answers held pulls late. Readers of light queues replace these. */
         MISSED_WAKE_UPS,

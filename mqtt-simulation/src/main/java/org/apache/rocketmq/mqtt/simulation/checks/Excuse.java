@@ -12,8 +12,10 @@ enum Excuse {
     BROKER_LOST_MESSAGE,
     /** A broker keeps a message, but loses the later entry that adds it to light queues. */
     BROKER_LOST_ENTRY,
-    /** A broker fails or is drained, or the gateway cannot reach RocketMQ. */
+    /** A broker fails, or the gateway cannot reach RocketMQ. */
     BROKER_AWAY,
+    /** A gateway lacks the metadata or its lease while the brokers in use change. */
+    LAYOUT_UNKNOWN,
     /** The order across topics holds if no broker fails, also while a session reads. */
     BROKER_UNREADABLE,
     /** A broker whose index stands still cannot deliver (existing-cluster.md). */

@@ -8,7 +8,7 @@ import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 /**
  * The settings on which the guarantees depend.
  *
- * @param isByDevice whether the second level of a topic chooses its broker, and not the first
+ * @param brokerBy the values that this key has during the run
  * @param features those that {@code compatibleWith} allows
  * @param keepsAcknowledged whether acknowledgements wait for a slave, and no broker loses power
  */
@@ -17,7 +17,7 @@ public record Limits(
         Duration commitInterval,
         Duration retryInterval,
         int brokers,
-        boolean isByDevice,
+        Set<String> brokerBy,
         int maxInflight,
         Set<Feature> features,
         boolean keepsAcknowledged) {}

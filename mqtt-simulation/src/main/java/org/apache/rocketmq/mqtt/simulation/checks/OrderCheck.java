@@ -72,9 +72,8 @@ record OrderCheck(History history, Excuses excuses, Verdict verdict) {
             return message.topic;
         }
         String[] levels = message.topic.split("/", -1);
-        if (limits.brokers() > 1 && limits.isByDevice()) {
-            return (isOfService ? levels[0] : "") + "/" + levels[message.isPrivate() ? 2 : 1];
-        }
-        return isOfService || limits.brokers() > 1 ? levels[0] : "";
+        Set<String> brokerBy = limits.brokers() > 1 ? limits.brokerBy() : Set.of();
+        return (isOfService || brokerBy.contains("firstLevel") ? levels[0] : "")
+                + (brokerBy.contains("device") ? "/" + levels[message.isPrivate() ? 2 : 1] : "");
     }
 }

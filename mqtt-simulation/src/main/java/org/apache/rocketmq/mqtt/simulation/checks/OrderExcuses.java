@@ -5,6 +5,7 @@ import static org.apache.rocketmq.mqtt.simulation.checks.Causes.storedBy;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.ANY;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.BROKER_FAILED;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_PAUSED;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.LAYOUT_CHANGED;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.META_CUT;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.NAME_SERVER_FAILED;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
@@ -42,10 +43,19 @@ record OrderExcuses(Limits limits, Disturbances faults, Causes causes) {
                 // Sessions merge their queues when they read, so the broker can also fail then.
                 .or(() -> Excuse.BROKER_UNREADABLE.when(!message.topic.equals(later.message.topic)
                         && faults.hit(later.connection.gateway, later.at, later.at, BROKER_FAILED)))
+                .or(() -> Excuse.LAYOUT_UNKNOWN.when(mayMissLayout(message.sent, later.at)))
                 .or(() -> Excuse.INDEX_STALLED.when(causes.hasStalledIndex(message.sent, to)))
                 .or(() -> Excuse.BROKER_LOST_ENTRY.when(message.entryDestroyed < overtaken.at))
                 .or(() -> Excuse.ROUTE_COPY.when(causes.mayBeCopy(overtaken)))
                 .or(() -> Excuse.GATEWAY_SUSPENDED.when(moved && message.qos == 0 && mayBeUnchecked(message, to)));
+    }
+
+    /** A gateway holds messages for six seconds without the metadata, and no change passes it by within its lease. */
+    private boolean mayMissLayout(long from, long to) {
+        long shortest = Math.min(limits.lease().toNanos(), 6 * SECOND) / 2;
+        return faults.during(ANY, from, to, META_CUT, GATEWAY_PAUSED)
+                .anyMatch(fault ->
+                        fault.to() - fault.from() > shortest && faults.hit(ANY, 0, fault.to(), LAYOUT_CHANGED));
     }
 
     /** A gateway checks a message that it reads after a suspension, if it has the metadata. */

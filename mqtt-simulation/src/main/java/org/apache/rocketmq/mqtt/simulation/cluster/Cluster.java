@@ -12,6 +12,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.ForwardTarget;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.cs.front.Front;
 import org.apache.rocketmq.mqtt.cs.front.FrontSettings;
 import org.apache.rocketmq.mqtt.launcher.BrokerNetwork;
@@ -25,6 +26,7 @@ import org.apache.rocketmq.mqtt.simulation.kernel.World;
 import org.apache.rocketmq.mqtt.simulation.meta.MetaGroup;
 import org.apache.rocketmq.mqtt.simulation.net.SimNetwork;
 import org.apache.rocketmq.mqtt.simulation.net.Sockets;
+import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerGroup;
 import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerSetup;
 import org.apache.rocketmq.mqtt.simulation.rocketmq.RocketMq;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +42,7 @@ public final class Cluster {
     private static final String RULES = "allow replay\nallow subscribe topic=$SYS/#\n";
 
     private final World world;
+    private final Variant variant;
     private final SimNetwork network;
     private final OptionalInt mostRoutes;
     private final Counts counts = new Counts();
@@ -56,6 +59,7 @@ public final class Cluster {
     public Cluster(World world, Variant variant) {
         this.world = world;
         mostRoutes = variant.mostRoutes();
+        this.variant = variant;
         ClusterKeys keys = new ClusterKeys(variant);
         network = new SimNetwork(world);
         clients = world.newMachine("clients", "10.0.0.1");
@@ -72,9 +76,10 @@ public final class Cluster {
         metadata = new MetaGroup(world, network, members, keys.ofMembers());
         List<Machine> machines = machines("gateway", 1, GATEWAYS);
         for (Machine machine : machines) {
-            Settings own = keys.ofGateway(machine, rocketMq.address(), metadata.addresses());
-            settings.add(own);
-            gateways.add(new Service<>(world, machine, process -> startGateway(process, own), GatewayParts::close));
+            int index = settings.size();
+            settings.add(keys.ofGateway(machine, rocketMq.address(), metadata.addresses()));
+            gateways.add(new Service<>(
+                    world, machine, process -> startGateway(process, settings.get(index)), GatewayParts::close));
         }
         FrontSettings ofFront = keys.ofFront(machines);
         front = new Service<>(
@@ -83,6 +88,31 @@ public final class Cluster {
 
     public static String brokerName(int index) {
         return "broker-" + (char) ('a' + index);
+    }
+
+    /** Starts a further broker, which has the topics of the services. */
+    public void addBroker() {
+        int index = rocketMq.brokers().size();
+        BrokerSetup setup = variant.brokers().get(0);
+        BrokerGroup added =
+                rocketMq.addBroker(brokerName(index), setup, machines(brokerName(index), 3 + index, setup.servers()));
+        added.createTopic("a", TOPIC_QUEUES);
+        added.createTopic("b", TOPIC_QUEUES);
+    }
+
+    /** Each gateway has the other value of {@code brokerBy} from its next start on. */
+    public void switchBrokerBy() {
+        ClusterKeys keys = new ClusterKeys(
+                variant.with("brokerBy", variant.brokerBy().equals("device") ? "firstLevel" : "device"));
+        for (int i = 0; i < GATEWAYS; i++) {
+            settings.set(i, keys.ofGateway(gateways.get(i).machine(), rocketMq.address(), metadata.addresses()));
+        }
+    }
+
+    /** Whether a further read-only broker is a planned change that keeps the order, and leaves a writable one. */
+    public boolean canDrainBroker() {
+        return variant.features().contains(Feature.FLEETS)
+                && rocketMq.brokers().stream().filter(BrokerGroup::isWritable).count() > 1;
     }
 
     private List<Machine> machines(String name, int subnet, int count) {

@@ -54,6 +54,8 @@ public record Variant(List<BrokerSetup> brokers, SortedMap<String, String> keys)
         }
         sometimes(random, 10, keys, "compatibleWith", "9dc8cae3", "9dc8cae3", "d44a9946");
         sometimes(random, 35, keys, MOST_ROUTES, "0", "2", "8"); // summaries, at once or during the run
+        sometimes(random, 50, keys, "brokerBy", "device");
+        sometimes(random, 30, keys, "refreshIntervalMs", "1000"); // changes of brokers take effect under the load
         return new Variant(brokers, keys);
     }
 
@@ -64,6 +66,16 @@ public record Variant(List<BrokerSetup> brokers, SortedMap<String, String> keys)
 
     public Duration lease() {
         return Duration.ofMillis(Long.parseLong(keys.getOrDefault("nodeLeaseMs", "10000")));
+    }
+
+    public String brokerBy() {
+        return keys.getOrDefault("brokerBy", "firstLevel");
+    }
+
+    Variant with(String key, String value) {
+        SortedMap<String, String> changed = new TreeMap<>(keys);
+        changed.put(key, value);
+        return new Variant(brokers, changed);
     }
 
     public Duration retryInterval() {

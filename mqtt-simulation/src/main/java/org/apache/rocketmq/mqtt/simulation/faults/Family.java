@@ -24,5 +24,7 @@ public enum Family {
     /** A gateway loses several kinds of links at once. */
     ISOLATION,
     /** A gateway loses its lease and goes on running, often while its broker is away too. */
-    LEASE
+    LEASE,
+    /** A broker is added or drained, or {@code brokerBy} changes. */
+    LAYOUT
 }

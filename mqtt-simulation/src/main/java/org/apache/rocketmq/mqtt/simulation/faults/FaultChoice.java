@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.simulation.cluster.Cluster;
 import org.apache.rocketmq.mqtt.simulation.cluster.Variant;
 import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerFault;
@@ -96,6 +97,7 @@ public final class FaultChoice {
                         oneOf(MemberFault.How.values()),
                         lasts));
             case BROKER -> List.of(new StorageFault(at, master, oneOf(BrokerFault.values()), lasts));
+            case LAYOUT -> layoutChange(at, master, lasts);
             case FAILOVER -> failover(at, master, lasts);
             case INDEX ->
                 List.of(new StorageFault(
@@ -176,6 +178,25 @@ public final class FaultChoice {
                 lead.plus(lasts).plusMillis(random.nextInt(500, 3_000))));
         faults.add(new NetworkFault(begin, gateway, others, how, lasts));
         return faults;
+    }
+
+    /** Gateways notice a change of the brokers within three refreshes. */
+    private List<Fault> layoutChange(Duration at, Target master, Duration lasts) {
+        Duration noticed = lasts.plusSeconds(variant.keys().containsKey("refreshIntervalMs") ? 4 : 16);
+        int kind = random.nextInt(4);
+        if (!variant.features().contains(Feature.FLEETS) || (variant.brokers().size() > 1 && kind < 2)) {
+            return List.of(new StorageFault(at, master, BrokerFault.READ_ONLY, noticed));
+        }
+        if (variant.brokers().size() == 1 || kind == 2) {
+            return List.of(new LayoutChange(at, LayoutChange.How.ADD_BROKER, noticed));
+        }
+        List<Fault> steps = new ArrayList<>();
+        steps.add(new LayoutChange(at, LayoutChange.How.SWITCH_BROKER_BY, Duration.ofSeconds(15)));
+        for (int i = 0; i < Cluster.GATEWAYS; i++) {
+            steps.add(new ServerFault(
+                    at.plusSeconds(1 + 4L * i), Target.gateway(i), ServerFault.How.STOP, Duration.ofMillis(200)));
+        }
+        return steps;
     }
 
     /** A master that only the controller cannot reach is replaced while it still takes messages. */

@@ -12,12 +12,13 @@ import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerFault;
 public record StorageFault(Duration at, Target master, BrokerFault how, Duration lasts) implements Fault {
     @Override
     public void inject(Cluster cluster, FaultLog log) {
-        master.broker(cluster).inject(how, lasts);
         Kind kind = switch (how) {
             case INDEX_LAG -> Kind.INDEX_LAG;
             case MISSED_WAKE_UPS -> Kind.MISSED_WAKE_UPS;
+            case READ_ONLY -> cluster.canDrainBroker() ? Kind.LAYOUT_CHANGED : Kind.BROKER_FAILED;
             default -> Kind.BROKER_FAILED;
         };
+        master.broker(cluster).inject(how, lasts);
         log.add(kind, Disturbance.ANY, Disturbance.ANY, lasts, cluster.rocketMq()::isHealthy);
     }
 

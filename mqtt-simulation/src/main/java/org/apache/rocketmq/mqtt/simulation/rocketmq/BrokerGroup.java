@@ -98,6 +98,16 @@ public final class BrokerGroup {
         return remaining(fault) > 0;
     }
 
+    public boolean isWritable() {
+        return !suffers(BrokerFault.READ_ONLY);
+    }
+
+    /** The name server knows it at once. */
+    public void createTopic(String topic, int queues) {
+        topics.put(topic, queues);
+        publishRoutes();
+    }
+
     int permission() {
         return suffers(BrokerFault.READ_ONLY) ? PermName.PERM_READ : PermName.PERM_READ | PermName.PERM_WRITE;
     }

@@ -69,10 +69,7 @@ public final class RocketMq {
 
     /** Creates a topic on all brokers. The name server knows it at once. */
     public void createTopic(String topic, int queues) {
-        for (BrokerGroup broker : brokers) {
-            broker.topics.put(topic, queues);
-            broker.publishRoutes();
-        }
+        brokers.forEach(broker -> broker.createTopic(topic, queues));
     }
 
     /** Afterwards it takes up to 30 seconds until all brokers have registered. */

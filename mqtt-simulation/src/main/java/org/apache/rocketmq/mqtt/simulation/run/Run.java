@@ -5,11 +5,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
 import org.apache.rocketmq.mqtt.simulation.checks.Checks;
 import org.apache.rocketmq.mqtt.simulation.checks.Finding;
@@ -21,6 +23,8 @@ import org.apache.rocketmq.mqtt.simulation.cluster.Cluster;
 import org.apache.rocketmq.mqtt.simulation.cluster.Variant;
 import org.apache.rocketmq.mqtt.simulation.faults.Fault;
 import org.apache.rocketmq.mqtt.simulation.faults.FaultLog;
+import org.apache.rocketmq.mqtt.simulation.faults.LayoutChange;
+import org.apache.rocketmq.mqtt.simulation.faults.LayoutChange.How;
 import org.apache.rocketmq.mqtt.simulation.faults.StorageFault;
 import org.apache.rocketmq.mqtt.simulation.history.History;
 import org.apache.rocketmq.mqtt.simulation.kernel.Failure;
@@ -141,14 +145,21 @@ public final class Run {
                 settings.metadata().own().timing().nodeLease(),
                 settings.connect().commitInterval(),
                 settings.connect().retryAfter(),
-                plan.variant().brokers().size(),
-                plan.variant().keys().containsKey("brokerBy"),
+                plan.variant().brokers().size()
+                        + (int) changes().filter(How.ADD_BROKER::equals).count(),
+                changes().anyMatch(How.SWITCH_BROKER_BY::equals)
+                        ? Set.of("firstLevel", "device")
+                        : Set.of(plan.variant().brokerBy()),
                 settings.connect().maxInflight(),
                 plan.variant().features(),
                 plan.variant().survivesFailover()
                         && plan.steps().stream()
                                 .noneMatch(step ->
                                         step instanceof StorageFault fault && fault.how() == BrokerFault.POWER_LOSS));
+    }
+
+    private Stream<How> changes() {
+        return plan.steps().stream().filter(LayoutChange.class::isInstance).map(step -> ((LayoutChange) step).how());
     }
 
     private Clients newClients() {

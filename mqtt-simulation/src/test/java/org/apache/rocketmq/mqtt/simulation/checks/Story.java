@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.Delivery;
@@ -30,7 +31,7 @@ final class Story {
                     Duration.ofSeconds(1),
                     Duration.ofSeconds(30),
                     1,
-                    false,
+                    Set.of("firstLevel"),
                     32,
                     Feature.compatibleWith("none"),
                     false),

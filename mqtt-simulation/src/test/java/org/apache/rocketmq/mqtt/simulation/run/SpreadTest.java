@@ -16,13 +16,20 @@ import org.apache.rocketmq.mqtt.simulation.clients.ClientStep;
 import org.apache.rocketmq.mqtt.simulation.clients.Content;
 import org.apache.rocketmq.mqtt.simulation.cluster.Cluster;
 import org.apache.rocketmq.mqtt.simulation.cluster.Variant;
+import org.apache.rocketmq.mqtt.simulation.faults.LayoutChange;
+import org.apache.rocketmq.mqtt.simulation.faults.ServerFault;
+import org.apache.rocketmq.mqtt.simulation.faults.StorageFault;
+import org.apache.rocketmq.mqtt.simulation.faults.Target;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.Profile;
 import org.apache.rocketmq.mqtt.simulation.kernel.Plan;
 import org.apache.rocketmq.mqtt.simulation.kernel.Step;
+import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerFault;
 import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerSetup;
 import org.apache.rocketmq.mqtt.simulation.rocketmq.Flavour;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Short stories about a fleet on several brokers. Times are in milliseconds. */
 final class SpreadTest {
@@ -30,8 +37,12 @@ final class SpreadTest {
     private static final Profile WRITER = client("writer", 0);
     private static final Profile READER = client("reader", 1);
 
+    /** The forward gets the first. */
+    private static final List<String> DEVICES = List.of("x", "y", "c", "d", "e", "f", "g", "h");
+
     private final List<Step> steps = new ArrayList<>();
     private final SortedMap<String, String> keys = new TreeMap<>(Map.of("brokerBy", "device"));
+    private Flavour flavour = Flavour.V5;
 
     @Test
     void theBusiestOfFourBrokersHasAtMostThirtyPercentOfAFleet() {
@@ -68,6 +79,93 @@ final class SpreadTest {
                 .hasSizeGreaterThan(2);
     }
 
+    @ParameterizedTest
+    @CsvSource({"V4_9, 0", "V5, 1"})
+    void theOrderOutlastsADrainAndItsEnd(Flavour version, int broker) {
+        flavour = version;
+        stream(18_000);
+        steps.add(new StorageFault(
+                Duration.ofSeconds(7), Target.master(broker), BrokerFault.READ_ONLY, Duration.ofSeconds(5)));
+
+        assertChanges(assertNoFindings(2), 2);
+    }
+
+    @Test
+    void theOrderOutlastsASecondBroker() {
+        stream(14_000);
+        steps.add(new LayoutChange(Duration.ofSeconds(7), LayoutChange.How.ADD_BROKER, Duration.ZERO));
+
+        Outcome outcome = assertNoFindings(1);
+
+        assertChanges(outcome, 1);
+        assertThat(storedAt(outcome, 1)).isGreaterThan(20);
+    }
+
+    @Test
+    void theOrderOutlastsASwitchOfBrokerBy() {
+        keys.remove("brokerBy");
+        stream(19_000);
+        steps.add(new LayoutChange(Duration.ofSeconds(7), LayoutChange.How.SWITCH_BROKER_BY, Duration.ZERO));
+        for (int i = 0; i < Cluster.GATEWAYS; i++) {
+            steps.add(new ServerFault(
+                    Duration.ofSeconds(8 + 3L * i), Target.gateway(i), ServerFault.How.STOP, Duration.ofMillis(200)));
+        }
+
+        // The change may begin as soon as the last gateway with the old value has stopped.
+        assertThat(assertNoFindings(2).counts().get("mqtt_layout_changes result done"))
+                .isBetween(2L, 3L);
+    }
+
+    @Test
+    void aChangeWaitsForAGatewayThatHangs() {
+        stream(20_000);
+        steps.add(new StorageFault(
+                Duration.ofSeconds(7), Target.master(0), BrokerFault.READ_ONLY, Duration.ofSeconds(13)));
+        steps.add(new ServerFault(
+                Duration.ofSeconds(7), Target.gateway(2), ServerFault.How.PAUSE, Duration.ofSeconds(4)));
+
+        Outcome outcome = assertNoFindings(2);
+
+        assertThat(outcome.counts().get("mqtt_layout_changes result done")).isGreaterThanOrEqualTo(3);
+        assertThat(outcome.counts().keySet())
+                .noneMatch(name -> name.contains("out-of-order") && name.contains("excused"));
+    }
+
+    /** A device and a service send to eight devices, for all kinds of subscribers. One is away all the time. */
+    private void stream(int untilMillis) {
+        keys.put("refreshIntervalMs", "500");
+        Profile absent = client("absent", 2);
+        Profile slow = new Profile("slow", Profile.Protocol.MQTT5, 2, Profile.LASTING, 60, 1, 0, 0);
+        at(5_000, new Action.Subscribe(READER, "#", 1, List.of()));
+        at(5_000, new Action.Subscribe(absent, "a/+/0", 1, List.of()));
+        at(5_000, new Action.Subscribe(absent, "a/+/1", 1, List.of()));
+        at(5_000, new Action.Subscribe(slow, "a/#", 1, List.of()));
+        Profile member = client("member", 1);
+        at(5_000, new Action.Subscribe(member, "$oshare/g/a/#", 1, List.of()));
+        at(6_000, new Action.Leave(member, Connection.End.DISCONNECTED, 6_000, 1));
+        steps.add(new AddForward(Duration.ofSeconds(5)));
+        at(6_000, new Action.Leave(absent, Connection.End.DISCONNECTED, untilMillis - 6_000, 1));
+        at(6_600, new Action.Stall(slow, Action.Stall.Way.DOES_NOT_ACKNOWLEDGE, 4_000));
+        for (int millis = 6_500, turn = 0; millis < untilMillis; millis += 200, turn++) {
+            int level = turn % 2;
+            int half = turn / 2 % 2;
+            List<String> topics = IntStream.range(0, 4)
+                    .mapToObj(device -> "a/" + DEVICES.get(device + 4 * half) + "/" + level)
+                    .toList();
+            at(millis, new Action.Publish(WRITER, content(topics, 1)));
+            if (turn % 3 == 0) {
+                at(millis, new Action.Send(content(topics, 1)));
+            }
+        }
+    }
+
+    /** Each gateway counts a change. */
+    private static void assertChanges(Outcome outcome, int changes) {
+        assertThat(outcome.counts())
+                .containsEntry("mqtt_layout_changes result done", (long) Cluster.GATEWAYS * changes)
+                .doesNotContainKey("mqtt_layout_changes result aborted");
+    }
+
     private static long storedAt(Outcome outcome, int broker) {
         return outcome.counts().getOrDefault("stored at " + Cluster.brokerName(broker), 0L);
     }
@@ -81,7 +179,7 @@ final class SpreadTest {
     }
 
     private Outcome assertNoFindings(int brokers) {
-        Variant variant = new Variant(Collections.nCopies(brokers, BrokerSetup.plain(Flavour.V5)), keys);
+        Variant variant = new Variant(Collections.nCopies(brokers, BrokerSetup.plain(flavour)), keys);
         Outcome outcome = Run.of(new Plan<>(1, variant, steps));
         assertThat(outcome.findings()).isEmpty();
         return outcome;

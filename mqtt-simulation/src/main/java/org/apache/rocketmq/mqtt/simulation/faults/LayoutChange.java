@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.faults;
+
+import java.time.Duration;
+import org.apache.rocketmq.mqtt.simulation.checks.Disturbance;
+import org.apache.rocketmq.mqtt.simulation.cluster.Cluster;
+
+/**
+ * A planned change of the brokers that messages go to. It stays.
+ *
+ * @param lasts for how long the clients are busy, so that the change meets messages
+ */
+public record LayoutChange(Duration at, How how, Duration lasts) implements Fault {
+
+    public enum How {
+        ADD_BROKER,
+        /** Takes effect when all gateways have restarted. */
+        SWITCH_BROKER_BY
+    }
+
+    @Override
+    public void inject(Cluster cluster, FaultLog log) {
+        if (how == How.ADD_BROKER) {
+            cluster.addBroker();
+        } else {
+            cluster.switchBrokerBy();
+        }
+        log.add(Disturbance.Kind.LAYOUT_CHANGED, Disturbance.ANY, Disturbance.ANY, lasts);
+    }
+
+    @Override
+    public Fault lasting(Duration time) {
+        return new LayoutChange(at, how, time);
+    }
+
+    @Override
+    public String toString() {
+        return how == How.ADD_BROKER ? "a broker is added" : "the files get the other brokerBy";
+    }
+}
