@@ -318,6 +318,11 @@ final class Outgoing {
         return mayBeStored || !unanswered.isEmpty() ? DroppedEntries.keyToFind(this) : null;
     }
 
+    /** Without a sure lease, the client's next gateway no longer waits for this one, and may have stored the message. */
+    void leaseInDoubt() {
+        mayBeStored |= key != null && !hasOwnKey && !wasSearchedFor;
+    }
+
     /** The brokers that may have the message, the likeliest first, with its queue if this gateway sent it there. */
     Map<Broker, Optional<QueueAddress>> possibleBrokers(Collection<Broker> all) {
         Map<Broker, Optional<QueueAddress>> brokers = new LinkedHashMap<>();

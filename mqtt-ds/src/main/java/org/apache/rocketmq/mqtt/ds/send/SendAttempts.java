@@ -121,7 +121,14 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
 
     /** Whether the message can be sent without a request before it. */
     boolean canFollow(Outgoing message, QueueAddress home) {
-        return message.canFollow(context.pauses()) && canLeave(message, home);
+        checkLease(message);
+ return message.canFollow(context.pauses()) && canLeave(message, home);
+    }
+
+    private void checkLease(Outgoing message) {
+        if (message.key != null && !context.isLeaseSure().getAsBoolean()) {
+            message.leaseInDoubt();
+        }
     }
 
     private boolean canLeave(Outgoing message, QueueAddress home) {
@@ -162,7 +169,8 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
         if (message.needsLightQueues() && context.placement().mustWait()) {
             return retry("topic " + key.parent() + ": the gateways are just beginning to use buckets");
         }
-        String sought = message.keyToFind(context.pauses());
+        checkLease(message);
+String sought = message.keyToFind(context.pauses());
         if (sought == null) {
             return sendAlone(message, home);
         }
@@ -281,8 +289,9 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
         if (message.isLate()) { // the requests before it took too long
             return CompletableFuture.failedStage(late());
         }
-        if (message.keyToFind(context.pauses()) != null) {
-            return retry("topic " + key.parent() + ": this gateway was paused during a duplicate check");
+        checkLease(message);
+if (message.keyToFind(context.pauses()) != null) {
+            return retry("topic " + key.parent() + ": this gateway was paused, or its lease is in doubt, since the last check");
         }
         if (!message.permit.getAsBoolean()) {
             return CompletableFuture.failedStage(new GatewayException(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
+import java.util.function.BooleanSupplier;
 import java.util.Collection;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -25,6 +26,7 @@ record SendContext(
         SendBarrier barrier,
         Scheduler scheduler,
         PauseDetector pauses,
+ BooleanSupplier isLeaseSure,
         long sendTimeoutMillis,
         QueuePlacement placement,
         PropertyRules rules,

@@ -126,6 +126,7 @@ final class OrderedSenderTest {
                 new SendBarrier(BrokerChoice.FIRST_LEVEL),
                 delayed,
                 new PauseDetector(),
+ () -> true,
                 1_000,
                 Buckets.inOwnQueues(),
                 new PropertyRules(topic -> false, calls::queueExists, System::nanoTime, meters),

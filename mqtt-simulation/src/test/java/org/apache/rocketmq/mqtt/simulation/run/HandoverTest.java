@@ -121,6 +121,26 @@ final class HandoverTest {
     }
 
     @Test
+    void aGatewayWithoutItsLeaseSearchesForAMessageThatItHasNotSentYet_MQTT_4_3_3_2() {
+        Profile device = Profile.of("device", Profile.Protocol.MQTT5, 0, Profile.LASTING);
+        Action publish = new Action.Publish(device, Content.of("a/x", 2));
+        List<Target> others = List.of(Target.MEMBERS, Target.gateway(1), Target.gateway(2));
+        Variant shortLease = new Variant(Variant.plain().brokers(), new TreeMap<>(Map.of("nodeLeaseMs", "4000")));
+
+        Outcome outcome = run(
+                shortLease,
+                WRITER,
+                new ClientStep(FAULT_AT.minusSeconds(1), publish),
+                new NetworkFault(FAULT_AT, Target.gateway(0), List.of(Target.master(0)), NetworkFault.How.MUTE, Duration.ofSeconds(8)),
+                new ClientStep(FAULT_AT.plusMillis(600), new Action.Together(List.of(publish, publish))),
+                new NetworkFault(FAULT_AT.plusMillis(700), Target.gateway(0), others, NetworkFault.How.PARTITION, Duration.ofSeconds(12)),
+                new ClientStep(FAULT_AT.plusSeconds(1), new Action.Leave(device, Connection.End.SILENT, 0, 1)));
+
+        assertThat(outcome.findings()).isEmpty();
+        assertThat(outcome.counts()).containsKey("mqtt_store_searches_found");
+    }
+
+    @Test
     void aConnectionWithAWillStoresItsProgressAfterTheEndOfTheLease() {
         Profile device = new Profile("device", Profile.Protocol.MQTT5, 0, Profile.LASTING, 10, 20, 1, 0);
         Duration cut = Duration.ofSeconds(12);
