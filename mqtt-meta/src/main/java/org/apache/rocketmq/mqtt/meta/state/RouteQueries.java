@@ -17,7 +17,7 @@ record RouteQueries(TableStore store) {
 
     /**
      * The next rows of a snapshot. It leaves out the groups that had a summary when it began; the reader learns of later
-     * summaries from the changes.
+     * summaries only from the changes, because earlier pages may lack their shapes.
      */
     List<RouteRow> page(byte[] from, long revision, int most) {
         Set<String> summarized = summarizedAt(revision);
@@ -30,7 +30,9 @@ record RouteQueries(TableStore store) {
                 if (group != null && summarized.contains(group)) {
                     rows.seek(Keys.afterTexts(Keys.group(row.owner(), group)));
                 } else {
-                    found.add(row);
+                    if (row.kind() != Kind.SUMMARY || summarized.contains(row.key())) {
+                        found.add(row);
+                    }
                     rows.next();
                 }
             }

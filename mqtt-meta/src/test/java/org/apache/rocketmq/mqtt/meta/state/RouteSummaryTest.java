@@ -84,6 +84,25 @@ final class RouteSummaryTest {
     }
 
     @Test
+    void aLaterPageHasNoSummaryWhoseShapesTheEarlierOnesLack() {
+        join("n1");
+        add("n1", "dev/1", "zone/1");
+        summarize("zone");
+        RouteReader reader = new RouteReader(state, "n1", 1);
+        reader.read();
+        assertThat(reader.rows).containsExactly("SHAPE /zone/0");
+
+        summarize("dev");
+        Answer.RouteDelta page = reader.read();
+        while (page.next() != null) {
+            page = reader.read();
+        }
+
+        assertThat(reader.rows).containsExactlyInAnyOrder("SHAPE /zone/0", "SUMMARY /zone", "FILTER n1/dev/1");
+        assertThat(reader.catchUp()).contains("SHAPE /dev/0", "SUMMARY /dev");
+    }
+
+    @Test
     void countsEachFilterOnceThatChangesBetweenTheSteps() {
         join("n1", "n2");
         String[] many = IntStream.range(0, RouteRows.FILTERS_PER_STEP)
