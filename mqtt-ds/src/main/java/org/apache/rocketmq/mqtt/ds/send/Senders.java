@@ -229,8 +229,10 @@ record Senders(
                         stored -> isOfOtherSender(send, stored) ? announceFound(send, stored) : answered);
     }
 
+    /** After the end of the permit, the search for an own send without an answer can find that of the next gateway. */
     private static boolean isOfOtherSender(Send send, Stored stored) {
-        return stored.wasFound() && send.outgoing().mayBeStored();
+        return stored.wasFound()
+                && (send.outgoing().mayBeStored() || !send.outgoing().permit.getAsBoolean());
     }
 
     /** It may be in other queues than it would be now, or in none. Readers would wait for an entry that never comes. */

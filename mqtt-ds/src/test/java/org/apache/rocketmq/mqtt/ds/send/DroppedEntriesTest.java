@@ -50,6 +50,7 @@ import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.format.OnceKeys;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
@@ -70,6 +71,7 @@ final class DroppedEntriesTest {
     private final List<MessageExt> log = new CopyOnWriteArrayList<>();
     private final Map<String, List<MessageExt>> queues = new ConcurrentHashMap<>();
     private final Set<String> withoutFile = ConcurrentHashMap.newKeySet();
+    private final Set<String> announcedWithPosition = ConcurrentHashMap.newKeySet();
     private final CountingMeters meters = new CountingMeters();
     private final ThreadScheduler scheduler = new ThreadScheduler("test-scheduler");
     private final InMemoryRoutes routes = new InMemoryRoutes();
@@ -88,7 +90,11 @@ final class DroppedEntriesTest {
                     gateways.join("here", EnumSet.complementOf(EnumSet.of(Feature.REFERENCES)))),
             scheduler,
             new PauseDetector(),
-            (queue, at, position, content, source) -> {},
+            (queue, at, position, content, source) -> {
+                if (position != ArrivalListener.UNKNOWN) {
+                    announcedWithPosition.add(queue.value());
+                }
+            },
             Tracer.NONE,
             meters);
 
@@ -206,6 +212,18 @@ final class DroppedEntriesTest {
 
         OnceKeys fromTheStart = new OnceKeys(0, List.of(MessageCodec.uniqueKeyOf(KEY)));
         assertThat(entriesOf(OLD)).map(OnceKeys::of).containsExactly(fromTheStart, fromTheStart);
+    }
+
+    @Test
+    void aLateGatewayAnnouncesOnlyTheQueuesThatTheNextOneHasChosen() throws Exception {
+        server.answers(RequestCode.SEND_MESSAGE_V2, request -> {
+            add("a", original(Map.of(MessageProperties.DISPATCH_LIST, OLD)));
+            return ScriptedServer.code(ResponseCode.SYSTEM_ERROR, "UNKNOWN_ERROR");
+        });
+
+        done(store.appendOnce(MESSAGE, KEY, false, log::isEmpty));
+
+        assertThat(announcedWithPosition).containsExactly(OLD);
     }
 
     private void repeat() throws Exception {
