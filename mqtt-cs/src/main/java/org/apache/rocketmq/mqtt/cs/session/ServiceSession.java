@@ -128,7 +128,10 @@ public final class ServiceSession {
                 || node.ports().peers().isLinked(gateway);
     }
 
-    /** False if it is certain that no queue or subscription gets messages of a topic. */
+    /**
+     * False if it is certain that no queue or subscription gets messages of a topic. Filters that begin with {@code $} have
+     * no summary, so for their topics no route is assumed.
+     */
     public boolean mayHaveReceivers(TopicName topic) {
         List<TopicFilter> found = new ArrayList<>(1);
         node.ports().routes().match(topic, found::add);

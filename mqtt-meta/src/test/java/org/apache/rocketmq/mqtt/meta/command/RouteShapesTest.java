@@ -23,7 +23,7 @@ final class RouteShapesTest {
         assertThat(RouteShapes.groupOf(Kind.FILTER, "dev/#")).isEqualTo("dev");
         assertThat(RouteShapes.groupOf(Kind.FILTER, "/a")).isEmpty();
         assertThat(RouteShapes.groupOf(Kind.PEER, "a/b")).isEqualTo(RouteShapes.CLIENTS);
-        assertThat(List.of("dev", "#", "+/a", "$SYS/a", "$share/g/a"))
+        assertThat(List.of("dev", "#", "+/a", "$SYS/a", "$share/g/a", "$amqp/exchange/key"))
                 .allSatisfy(filter ->
                         assertThat(RouteShapes.groupOf(Kind.FILTER, filter)).isNull());
     }
