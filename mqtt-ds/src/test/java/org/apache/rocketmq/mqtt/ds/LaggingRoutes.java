@@ -10,6 +10,7 @@ import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
+import org.jspecify.annotations.Nullable;
 
 /** Routes for which a test decides whether they are behind, and what the metadata answers. */
 public final class LaggingRoutes implements RouteTable, RouteCopy {
@@ -17,6 +18,9 @@ public final class LaggingRoutes implements RouteTable, RouteCopy {
     public volatile boolean hasAllFilters = true;
     public volatile long run = NO_RUN;
     public volatile boolean haveRunsEnded;
+    /** If not null, all other clients are assumed. */
+    public volatile @Nullable ClientId onlyListed;
+
     volatile Supplier<CompletionStage<Boolean>> catchUp = () -> CompletableFuture.completedStage(true);
 
     final CompletableFuture<Void> metadataReturns = new CompletableFuture<>();
@@ -52,6 +56,16 @@ public final class LaggingRoutes implements RouteTable, RouteCopy {
     }
 
     @Override
+    public boolean knows(ClientId client) {
+        return onlyListed == null;
+    }
+
+    @Override
+    public boolean lists(ClientId client) {
+        return client.equals(onlyListed);
+    }
+
+    @Override
     public long run() {
         return run;
     }
@@ -78,7 +92,7 @@ public final class LaggingRoutes implements RouteTable, RouteCopy {
 
     @Override
     public boolean hasPeer(ClientId client) {
-        return known.hasPeer(client);
+        return onlyListed != null || known.hasPeer(client);
     }
 
     @Override

@@ -51,6 +51,11 @@ public interface RouteLookup {
         return true;
     }
 
+    /** If so, the client exists, even if its nodes are not known. The clients of this node are listed. */
+    default boolean lists(ClientId client) {
+        return false;
+    }
+
     /**
      * Whether the table has got all changes up to this call, and the routes that it was asked for. Completes soon, and never
      * fails.

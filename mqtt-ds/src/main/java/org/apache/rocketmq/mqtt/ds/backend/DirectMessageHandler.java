@@ -72,8 +72,7 @@ record DirectMessageHandler(
                 || MessageCodec.queueNames(stored).stream()
                         .filter(MessageCodec::isDirectQueue)
                         .map(MessageCodec::queueName)
-                        .anyMatch(queue ->
-                                queue != null && !(queues.knows(null, List.of(queue)) && queues.isWanted(queue)));
+                        .anyMatch(queue -> queue != null && queues.lacksClientOf(queue));
     }
 
     @Override

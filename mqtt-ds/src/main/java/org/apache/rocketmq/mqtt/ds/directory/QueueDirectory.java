@@ -81,7 +81,17 @@ public record QueueDirectory(RouteTable routes, boolean hasPrivateP2p) {
     /** Whether a topic addresses a client that this node does not know. It may just have connected to another node. */
     public boolean lacksAddressee(TopicName topic) {
         ClientId client = topic.addressee();
-        return client != null && !(lookup().knows(client) && routes.hasPeer(client));
+        return client != null && !(knowsWhetherExists(client) && routes.hasPeer(client));
+    }
+
+    /** Like {@link #lacksAddressee}, for a direct queue that a message names. */
+    public boolean lacksClientOf(QueueName direct) {
+        ClientId client = LmqNames.clientOf(direct);
+        return (client != null && !knowsWhetherExists(client)) || !isWanted(direct);
+    }
+
+    private boolean knowsWhetherExists(ClientId client) {
+        return lookup().knows(client) || lookup().lists(client);
     }
 
     /** Completes when this node knows all clients that have connected until now. Fails with RETRY. */

@@ -8,6 +8,7 @@ import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
+import org.apache.rocketmq.mqtt.ds.LaggingRoutes;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -39,6 +40,20 @@ final class QueueDirectoryTest {
         assertThat(new QueueDirectory(routes, true).queuesFor(addressed)).isEmpty();
         assertThat(new QueueDirectory(routes, true).queuesFor(new TopicName("first/p2p")))
                 .containsExactly(LmqNames.of(all));
+    }
+
+    @Test
+    void needsNoMetadataForAClientOfThisGateway() {
+        LaggingRoutes routes = new LaggingRoutes(new InMemoryRoutes());
+        routes.onlyListed = new ClientId("own");
+        QueueDirectory queues = new QueueDirectory(routes);
+
+        assertThat(queues.lacksAddressee(new TopicName("a/p2p/own"))).isFalse();
+        assertThat(queues.lacksAddressee(new TopicName("a/p2p/other"))).isTrue();
+        assertThat(queues.lacksClientOf(LmqNames.ofDirectQueue(new ClientId("own"))))
+                .isFalse();
+        assertThat(queues.lacksClientOf(LmqNames.ofDirectQueue(new ClientId("other"))))
+                .isTrue();
     }
 
     private static @Nullable ClientId addressee(String topic) {
