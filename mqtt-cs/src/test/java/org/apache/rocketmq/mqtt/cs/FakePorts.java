@@ -22,6 +22,7 @@ import org.apache.rocketmq.mqtt.common.internal.ClaimBarrier;
 import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
 import org.apache.rocketmq.mqtt.common.internal.DrainedWills;
 import org.apache.rocketmq.mqtt.common.internal.FencedWills;
+import org.apache.rocketmq.mqtt.common.internal.LogCuts;
 import org.apache.rocketmq.mqtt.common.internal.LoginAttempt;
 import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
@@ -78,6 +79,9 @@ public final class FakePorts {
 
     /** To be replaced before a gateway is created. */
     public MemoryBudget memory = new MemoryBudget(128 << 20, meters);
+
+    public volatile List<StartPoint> cuts = List.of();
+    public volatile boolean brokersRefusePulls;
 
     public final InMemoryRoutes routes = new InMemoryRoutes();
     public final InMemoryMessageStore store;
@@ -432,7 +436,17 @@ public final class FakePorts {
         }
     }
 
-    private final class GatedQueues implements LightQueues, MemoryBudget.Owner {
+    private final class GatedQueues implements LightQueues, MemoryBudget.Owner, LogCuts {
+        @Override
+        public List<StartPoint> cuts() {
+            return cuts;
+        }
+
+        @Override
+        public boolean refusesPulls(String broker) {
+            return brokersRefusePulls;
+        }
+
         @Override
         public MemoryBudget memory() {
             return memory;

@@ -29,7 +29,10 @@ import org.slf4j.LoggerFactory;
  */
 final class QueueMerge extends MessageSource {
 
-    /** How long an unreadable queue of a failed broker delays the others. At any other broker they go on waiting. */
+    /**
+     * How long an unreadable queue delays the others if its broker has failed, or those behind a cut if its broker refuses
+     * pulls. Otherwise they go on waiting.
+     */
     static final Duration LONGEST_WAIT = Duration.ofSeconds(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(QueueMerge.class);
@@ -176,7 +179,7 @@ final class QueueMerge extends MessageSource {
             fetching.removeIf(queue -> !queue.isReading());
         }
         if (merges != null) {
-            merges.afterTurn();
+            merges.afterTurn(delivered > 0);
         }
         return delivered;
     }
@@ -230,7 +233,8 @@ final class QueueMerge extends MessageSource {
         return null;
     }
 
-    void continueAtCut() {
+    void continueAtCut(boolean hasAnyDelivered) {
+        hasAdvanced |= hasAnyDelivered && awaitedCut != null;
         if (awaitedCut != null && merges != null && merges.haveReachedElsewhere(broker, awaitedCut)) {
             awaitedCut = null;
             ready();
@@ -381,20 +385,26 @@ final class QueueMerge extends MessageSource {
 
     private void checkProgress() {
         timer = null;
-        if (isWaiting
-                && !hasAdvanced
-                && stopReason == StopReason.IDLE
-                && !context.output.isWaiting()
-                && context.loop.queues.hasFailed(broker)) {
-            for (QueueDelivery queue : queues) {
-                if (positionOf(queue) != Cursor.NONE && queue.giveUpWaiting()) {
-                    changed(queue);
-                    reportGivenUp(queue);
-                }
+        if (isWaiting && !hasAdvanced && stopReason == StopReason.IDLE && !context.output.isWaiting()) {
+            if (context.loop.queues.hasFailed(broker)) {
+                giveUpUnreadable();
+            }
+            if (awaitedCut != null && merges != null) {
+                merges.giveUpRefusedBefore(broker, awaitedCut);
             }
         }
         if (isWaiting) {
             ready();
+        }
+    }
+
+    void giveUpUnreadable() {
+        for (QueueDelivery queue : queues) {
+            if (positionOf(queue) != Cursor.NONE && queue.giveUpWaiting()) {
+                changed(queue);
+                reportGivenUp(queue);
+                ready();
+            }
         }
     }
 

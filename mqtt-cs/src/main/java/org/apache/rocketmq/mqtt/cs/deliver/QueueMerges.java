@@ -174,10 +174,20 @@ final class QueueMerges {
                         || haveReached(end.getKey(), end.getValue()));
     }
 
+    /** Stops waiting at a cut for the unreadable queues of the other brokers that refuse pulls. */
+    void giveUpRefusedBefore(String broker, StartPoint cut) {
+        cut.marks().forEach((other, mark) -> {
+            if (!other.equals(broker) && context.loop.cuts.refusesPulls(other) && !haveReached(other, mark)) {
+                subscriptions.forEach(each -> each.at(other)); // it may have no merge yet
+                merges.stream().filter(merge -> merge.broker.equals(other)).forEach(QueueMerge::giveUpUnreadable);
+            }
+        });
+    }
+
     /** A merge has had its turn, and others may have waited for it at a cut. */
-    void afterTurn() {
+    void afterTurn(boolean hasDelivered) {
         for (int i = 0; i < merges.size(); i++) {
-            merges.get(i).continueAtCut();
+            merges.get(i).continueAtCut(hasDelivered);
         }
     }
 

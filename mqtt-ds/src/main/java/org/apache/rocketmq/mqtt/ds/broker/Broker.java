@@ -313,6 +313,11 @@ public final class Broker {
         return hasMaster() && !outage.get().isSilent();
     }
 
+    /** Whether the master has refused the latest pull from a light queue, a short time ago. */
+    public boolean refusesPulls() {
+        return replicas.refuses(master());
+    }
+
     /** What the name server and the broker's own answers show to be wrong. */
     public List<BrokerProblem> problems() {
         return BrokerDiagnosis.of(this, host.nanos());

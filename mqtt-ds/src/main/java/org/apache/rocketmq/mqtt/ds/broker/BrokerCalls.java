@@ -212,6 +212,9 @@ public final class BrokerCalls {
         };
         PullMessageResponseHeader header = AsyncRemotingClient.header(response, PullMessageResponseHeader.class);
         if (server.isMaster()) {
+            if (MixAll.isLmq(queue.topic())) {
+                queue.broker().replicas.served(server);
+            }
             Long suggested = header.getSuggestWhichBrokerId();
             if (suggested != null && suggested != MixAll.MASTER_ID) {
                 queue.broker().replicas.suggest(suggested);
@@ -235,8 +238,10 @@ public final class BrokerCalls {
     }
 
     private static GatewayException pullRefusal(QueueAddress queue, Replica server, RemotingCommand response) {
-        // The answer of a slave of RocketMQ 5 with the default, slaveReadEnable=false.
-        if (!server.isMaster() && String.valueOf(response.getRemark()).startsWith("[REJECTREQUEST]")) {
+        // The remark is the answer of a slave of RocketMQ 5 with the default, slaveReadEnable=false.
+        if (server.isMaster()
+                ? MixAll.isLmq(queue.topic())
+                : String.valueOf(response.getRemark()).startsWith("[REJECTREQUEST]")) {
             queue.broker().replicas.refused(server);
         }
         if (String.valueOf(response.getRemark()).contains("does not support consumer to filter message by SQL92")) {

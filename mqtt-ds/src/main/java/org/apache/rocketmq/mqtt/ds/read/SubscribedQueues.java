@@ -334,6 +334,12 @@ public final class SubscribedQueues implements LightQueues, BrokerListener, Memo
         return cuts;
     }
 
+    @Override
+    public boolean refusesPulls(String name) {
+        Broker broker = cluster.broker(name);
+        return broker != null && broker.refusesPulls();
+    }
+
     public void setCuts(List<StartPoint> all) {
         cuts = List.copyOf(all);
     }

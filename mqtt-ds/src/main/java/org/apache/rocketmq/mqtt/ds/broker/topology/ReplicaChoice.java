@@ -8,7 +8,7 @@ import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.jspecify.annotations.Nullable;
 
-/** Which slaves of one broker get pulls: those that the master suggests, and not those that refuse. Thread-safe. */
+/** Which servers of one broker refuse pulls, and which slave the master suggests. Thread-safe. */
 public final class ReplicaChoice {
 
     /** How long a broker's suggestion to read from a slave is followed. */
@@ -19,7 +19,7 @@ public final class ReplicaChoice {
 
     private record Suggestion(long serverId, long atNanos) {}
 
-    private final Map<Long, Long> refusedAtNanos = new ConcurrentHashMap<>(); // by the id of the slave
+    private final Map<Long, Long> refusedAtNanos = new ConcurrentHashMap<>(); // by the id of the server
     private volatile Suggestion suggestion = new Suggestion(MixAll.MASTER_ID, 0);
 
     private final Host host;
@@ -42,16 +42,16 @@ public final class ReplicaChoice {
         return slave == null || refuses(slave) ? null : slave;
     }
 
-    public void refused(Replica slave) {
-        refusedAtNanos.put(slave.id(), host.nanos());
+    public void refused(Replica server) {
+        refusedAtNanos.put(server.id(), host.nanos());
     }
 
-    public void served(Replica slave) {
-        refusedAtNanos.remove(slave.id());
+    public void served(Replica server) {
+        refusedAtNanos.remove(server.id());
     }
 
-    public boolean refuses(Replica slave) {
-        Long at = refusedAtNanos.get(slave.id());
+    public boolean refuses(Replica server) {
+        Long at = refusedAtNanos.get(server.id());
         return at != null && host.nanos() - at < REFUSAL_NANOS;
     }
 
