@@ -5,10 +5,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -27,10 +30,9 @@ import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
 import org.apache.rocketmq.mqtt.ds.layout.StoredLayout.Member;
 import org.apache.rocketmq.mqtt.ds.layout.StoredLayout.Phase;
 import org.apache.rocketmq.mqtt.ds.layout.StoredLayout.Write;
-import org.apache.rocketmq.mqtt.ds.read.SubscribedQueues;
 import org.apache.rocketmq.mqtt.ds.send.BrokerChoice;
 import org.apache.rocketmq.mqtt.ds.send.Layout;
-import org.apache.rocketmq.mqtt.ds.send.SendBarrier;
+import org.apache.rocketmq.mqtt.ds.send.LayoutSwitch;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,12 +57,12 @@ public final class LayoutAgreement implements AutoCloseable {
     private final Nodes nodes;
     private final Scheduler scheduler;
     private final LongSupplier nanos;
-    private final LayoutBrokers brokers;
+    private final Brokers brokers;
     private final Meters.Counter changes;
     private final Meters.Counter aborts;
     private final CompletableFuture<Void> started = new CompletableFuture<>();
 
-    /** Null until it is loaded. */
+    /** Null until it is loaded, and after a write that may have changed what this gateway wants. */
     private @Nullable StoredLayout stored;
 
     /** Null unless a change is under way. */
@@ -70,24 +72,55 @@ public final class LayoutAgreement implements AutoCloseable {
     private long nextAttemptNanos;
     private volatile boolean closed;
 
-    /**
-     * @param ownTopic one that each broker needs
-     * @param longestHold after which an attempt ends without a change
-     */
-    public record Settings(BrokerChoice choice, String ownTopic, Duration refreshInterval, Duration longestHold) {}
+    /** @param ownTopic one that each broker needs */
+    public record Settings(
+            BrokerChoice choice,
+            String ownTopic,
+            Duration refreshInterval,
+            Duration sendTimeout,
+            Duration storeTimeout) {
+
+        /** An attempt without progress ends after this time. The other gateways need a poll to notice it at all. */
+        long longestStallNanos() {
+            return Math.max(sendTimeout.toNanos(), TimeUnit.MILLISECONDS.toNanos(5 * WANTING_MILLIS));
+        }
+
+        /** Any attempt ends after this time, so that the held messages can still be stored. */
+        long longestHoldNanos() {
+            return Math.max(longestStallNanos(), storeTimeout.toNanos() / 4 * 3);
+        }
+    }
+
+    /** The brokers, as this gateway sees them. */
+    interface Brokers {
+
+        Set<String> first();
+
+        /** Whether no topic can move: the layout has the only broker. */
+        boolean isOnly(Set<String> present);
+
+        Set<String> wanted(Set<String> present);
+
+        boolean allAnswer();
+
+        /** A point behind all stored messages. Brokers that work have indexed them. */
+        CompletionStage<StartPoint> ends();
+    }
 
     /**
      * @param runs null if the routes do not tell which runs have ended, as with a single gateway
      * @param whenAnnounced completes when the other gateways know of the stored messages that are not in their feeds
+     * @param expectBefore completes when the subscribed queues know of their messages before a cut
      */
     public record Parts(
             Bookmarks bookmarks,
             @Nullable RouteCopy runs,
             Nodes nodes,
             Predicate<String> isLinked,
-            SendBarrier sends,
+            LayoutSwitch sends,
             Supplier<CompletionStage<Void>> whenAnnounced,
-            SubscribedQueues queues) {}
+            Function<StartPoint, CompletionStage<Void>> expectBefore,
+            Consumer<List<StartPoint>> setCuts) {}
 
     /** This gateway's part in one attempt. */
     private static final class Attempt {
@@ -105,10 +138,23 @@ public final class LayoutAgreement implements AutoCloseable {
         /** Messages are stored again, so this gateway must confirm no further step. */
         boolean isGivenUp;
 
+        /** The messages that this gateway was storing when it last counted them, and how often they have become fewer. */
+        int running;
+
+        long countedNanos;
+        long progress;
+
+        /** The sum of the progress of all gateways, and when it last changed. */
+        long totalProgress;
+
+        long progressNanos;
+
         Attempt(long number, Layout before, long sinceNanos) {
             this.number = number;
             this.before = before;
             this.sinceNanos = sinceNanos;
+            this.countedNanos = sinceNanos;
+            this.progressNanos = sinceNanos;
             this.done = number;
             this.begun = number;
         }
@@ -121,14 +167,24 @@ public final class LayoutAgreement implements AutoCloseable {
             TopicDirectory topics,
             Scheduler scheduler,
             Meters meters) {
+        this(
+                settings,
+                parts,
+                new LayoutBrokers(cluster, topics, settings.ownTopic, settings.refreshInterval.toMillis(), scheduler),
+                cluster.host()::nanos,
+                scheduler,
+                meters);
+    }
+
+    LayoutAgreement(
+            Settings settings, Parts parts, Brokers brokers, LongSupplier nanos, Scheduler scheduler, Meters meters) {
         this.settings = settings;
         this.parts = parts;
         this.nodes = parts.nodes;
         this.scheduler = scheduler;
-        this.nanos = cluster.host()::nanos;
+        this.nanos = nanos;
         this.nextAttemptNanos = nanos.getAsLong();
-        this.brokers =
-                new LayoutBrokers(cluster, topics, settings.ownTopic, settings.refreshInterval.toMillis(), scheduler);
+        this.brokers = brokers;
         this.changes = meters.counter("mqtt_layout_changes", "result", "done");
         this.aborts = meters.counter("mqtt_layout_changes", "result", "aborted");
     }
@@ -202,12 +258,15 @@ public final class LayoutAgreement implements AutoCloseable {
             return CompletableFuture.completedStage(false);
         }
         Attempt own = attempt;
-        if (own != null && (own.isGivenUp || nanos.getAsLong() - own.sinceNanos > settings.longestHold.toNanos())) {
+        if (own != null && (own.isGivenUp || !mayContinue(own, loaded))) {
             return write(loaded.abort());
         }
         Layout wanted = wanted(loaded.now());
-        Member self = Member.of(run, own == null ? loaded.step() : own.done, wanted);
+        Member self = own == null
+                ? Member.of(run, loaded.step(), wanted)
+                : Member.of(run, own.done, wanted).withProgress(own.progress);
         if (!self.equals(loaded.members().get(nodes.self()))) {
+            stored = null;
             return write(loaded.put(nodes.self(), self));
         }
         started.complete(null);
@@ -215,6 +274,25 @@ public final class LayoutAgreement implements AutoCloseable {
                 .thenComposeAsync(
                         hasRemoved -> hasRemoved ? CompletableFuture.completedStage(true) : advance(loaded, wanted),
                         this::execute);
+    }
+
+    /** A backlog takes its time, so a gateway tells the others that its own is shrinking. */
+    private boolean mayContinue(Attempt own, StoredLayout loaded) {
+        long now = nanos.getAsLong();
+        if (now - own.countedNanos > settings.longestStallNanos() / 3) {
+            int running = parts.sends.running();
+            own.progress += running < own.running ? 1 : 0;
+            own.running = running;
+            own.countedNanos = now;
+        }
+        long total =
+                loaded.members().values().stream().mapToLong(Member::progress).sum();
+        if (total != own.totalProgress) {
+            own.totalProgress = total;
+            own.progressNanos = now;
+        }
+        return now - own.progressNanos <= settings.longestStallNanos()
+                && now - own.sinceNanos <= settings.longestHoldNanos();
     }
 
     private void adopt(StoredLayout loaded) {
@@ -226,7 +304,7 @@ public final class LayoutAgreement implements AutoCloseable {
         stored = loaded;
         Attempt own = attempt;
         if (own == null) {
-            parts.queues.setCuts(loaded.cuts());
+            parts.setCuts.accept(loaded.cuts());
             parts.sends.release(loaded.now());
             if (loaded.phase() != Phase.STEADY) {
                 hold(new Attempt(loaded.attempt(), loaded.now(), nanos.getAsLong()));
@@ -235,7 +313,7 @@ public final class LayoutAgreement implements AutoCloseable {
             StartPoint cut = loaded.nextCut();
             List<StartPoint> cuts =
                     Stream.concat(loaded.cuts().stream(), Stream.of(cut)).toList();
-            work(own, parts.queues.expectBefore(cut), () -> parts.queues.setCuts(cuts));
+            work(own, parts.expectBefore.apply(cut), () -> parts.setCuts.accept(cuts));
         }
     }
 
@@ -260,13 +338,21 @@ public final class LayoutAgreement implements AutoCloseable {
     private void hold(Attempt own) {
         attempt = own;
         work(own, parts.sends.hold().thenCompose(finished -> parts.whenAnnounced.get()), () -> {});
-        // Clients must continue without metadata. If the change has happened meanwhile, that costs their order.
-        scheduler.after(2 * settings.longestHold.toMillis(), () -> {
-            if (attempt == own) {
-                own.isGivenUp = true;
-                parts.sends.release(own.before);
-            }
-        });
+        giveUpIfStalled(own);
+    }
+
+    /** Clients must continue without metadata. If the change has happened meanwhile, that costs their order. */
+    private void giveUpIfStalled(Attempt own) {
+        if (attempt != own) {
+            return;
+        }
+        long leftNanos = own.progressNanos + 2 * settings.longestStallNanos() - nanos.getAsLong();
+        if (leftNanos > 0) {
+            scheduler.after(TimeUnit.NANOSECONDS.toMillis(leftNanos) + 1, () -> giveUpIfStalled(own));
+        } else {
+            own.isGivenUp = true;
+            parts.sends.release(own.before);
+        }
     }
 
     /** Work that fails leaves its step undone, so that the attempt is aborted. */

@@ -8,8 +8,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.BrokerProgress;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.Markers;
 import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
@@ -18,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Tells which brokers this gateway wants in the layout, and where their logs end. Owned by the scheduler's thread. */
-final class LayoutBrokers {
+final class LayoutBrokers implements LayoutAgreement.Brokers {
 
     private static final Logger LOG = LoggerFactory.getLogger(LayoutBrokers.class);
 
@@ -44,20 +47,22 @@ final class LayoutBrokers {
     }
 
     /** Those that the routes would choose, so that the first layout moves nothing. */
-    Set<String> first() {
+    @Override
+    public Set<String> first() {
         return cluster.possible().stream()
                 .filter(broker -> !isDrained(broker))
                 .map(Broker::name)
                 .collect(Collectors.toSet());
     }
 
-    /** Whether no topic can move: the layout has the only broker. */
-    boolean isOnly(Set<String> present) {
+    @Override
+    public boolean isOnly(Set<String> present) {
         return present.size() == 1 && cluster.possible().stream().allMatch(broker -> present.contains(broker.name()));
     }
 
     /** A broker that has failed stays, until it counts as removed. */
-    Set<String> wanted(Set<String> present) {
+    @Override
+    public Set<String> wanted(Set<String> present) {
         Set<String> wanted = new TreeSet<>();
         for (Broker broker : cluster.possible()) {
             if (present.contains(broker.name()) || isDrained(broker) || !broker.answers()) {
@@ -90,25 +95,56 @@ final class LayoutBrokers {
                 }));
     }
 
-    /** Messages that wait for a broker would make the gateways hold all others in vain. */
-    boolean allAnswer() {
-        return cluster.possible().stream().allMatch(Broker::answers);
+    /** Messages or feeds that wait for a broker would make the gateways hold all others in vain. */
+    @Override
+    public boolean allAnswer() {
+        return cluster.possible().stream().allMatch(broker -> broker.answers() && !broker.refusesPulls());
     }
 
-    /** A point behind all stored messages. Brokers that work have indexed them. */
-    CompletionStage<StartPoint> ends() {
+    @Override
+    public CompletionStage<StartPoint> ends() {
         CompletionStage<StartPoint> ends =
                 CompletableFuture.completedStage(cluster.commitLogs().knownMarks());
         for (Broker broker : cluster.masters()) {
-            if (broker.delivers()) {
+            if (broker.delivers() && broker.denial() == null) {
                 ends = ends.thenCombine(endOf(broker), (others, end) -> others.with(broker.name(), end));
             }
         }
         return ends;
     }
 
-    /** With RocksDB, only a second marker shows that all queues have the group of entries that the first is in. */
+    /** A gateway that has sent nothing to a broker learns only from the marker that it cannot store. */
     private CompletionStage<Long> endOf(Broker broker) {
+        if (broker.indexesAfterPlugIn()) {
+            return markerAt(broker); // it does not report how far it has indexed
+        }
+        return broker.takesMessages()
+                ? markerAt(broker).exceptionallyCompose(refused -> logEndOf(broker))
+                : logEndOf(broker);
+    }
+
+    /** Fails unless the broker has indexed its log, as far as its slaves let it: the feeds rely on that. */
+    private CompletionStage<Long> logEndOf(Broker broker) {
+        long sinceNanos = cluster.host().nanos();
+        CompletionStage<Long> confirmed = broker.capabilities().indexesAfterSlaves()
+                ? cluster.calls().admin().confirmedEnd(broker)
+                : CompletableFuture.completedStage(Long.MAX_VALUE);
+        return confirmed.thenCompose(confirmedEnd -> cluster.commitLogs()
+                .refreshProgress(broker, ownTopic)
+                .thenApply(asked -> {
+                    BrokerProgress progress = broker.progress();
+                    if (progress == null
+                            || progress.askedAtNanos() - sinceNanos < 0
+                            || progress.dispatchedTo() < progress.end()) {
+                        throw new GatewayException(
+                                Category.RETRY, broker + " has not shown that it has indexed its log");
+                    }
+                    return broker.positionOf(Math.min(progress.end(), confirmedEnd));
+                }));
+    }
+
+    /** With RocksDB, only a second marker shows that all queues have the group of entries that the first is in. */
+    private CompletionStage<Long> markerAt(Broker broker) {
         Markers markers = cluster.calls().markers();
         CompletionStage<Long> end = markers.storeAndRead(broker).thenApply(broker::positionOf);
         return broker.fillsQueuesInOrder()

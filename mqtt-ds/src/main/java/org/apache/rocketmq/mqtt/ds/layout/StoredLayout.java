@@ -21,7 +21,7 @@ import org.apache.rocketmq.mqtt.ds.send.Layout;
  *   <tr><td>{@code step}<td>counts three {@linkplain Phase phases} for each attempt to change the layout
  *   <tr><td>{@code now/by/CHOICE}, {@code now/on/BROKER}<td>the layout; {@code next/} has that of the attempt
  *   <tr><td>{@code cut/STEP/BROKER}<td>a log position
- *   <tr><td>{@code gateway/NAME/run}, {@code step}, {@code by}, {@code on}<td>a {@link Member}
+ *   <tr><td>{@code gateway/NAME/run}, {@code step}, {@code by}, {@code on}, {@code progress}<td>a {@link Member}
  * </table>
  */
 record StoredLayout(NavigableMap<String, Long> all) {
@@ -52,11 +52,16 @@ record StoredLayout(NavigableMap<String, Long> all) {
      * @param step the last one whose work it has done
      * @param choice hash of the choice that it wants
      * @param brokers hash of the brokers that it wants
+     * @param progress rises during a hold while it is storing a backlog
      */
-    record Member(long run, long step, long choice, long brokers) {
+    record Member(long run, long step, long choice, long brokers, long progress) {
 
         static Member of(long run, long step, Layout wanted) {
-            return new Member(run, step, hash(wanted.choice().text()), hash(String.join("/", wanted.brokers())));
+            return new Member(run, step, hash(wanted.choice().text()), hash(String.join("/", wanted.brokers())), 0);
+        }
+
+        Member withProgress(long now) {
+            return new Member(run, step, choice, brokers, now);
         }
 
         private static long hash(String text) {
@@ -120,7 +125,12 @@ record StoredLayout(NavigableMap<String, Long> all) {
                 ToLongFunction<String> field = own -> all.getOrDefault(GATEWAY + node + '/' + own, ABSENT);
                 members.put(
                         node,
-                        new Member(run, field.applyAsLong("step"), field.applyAsLong("by"), field.applyAsLong("on")));
+                        new Member(
+                                run,
+                                field.applyAsLong("step"),
+                                field.applyAsLong("by"),
+                                field.applyAsLong("on"),
+                                field.applyAsLong("progress")));
             }
         });
         return members;
@@ -145,6 +155,7 @@ record StoredLayout(NavigableMap<String, Long> all) {
         changes.put(GATEWAY + node + "/step", member.step);
         changes.put(GATEWAY + node + "/by", member.choice);
         changes.put(GATEWAY + node + "/on", member.brokers);
+        changes.put(GATEWAY + node + "/progress", member.progress);
         return new Write(Map.of(STEP, step()), changes);
     }
 

@@ -106,7 +106,7 @@ public final class LmqMessageStore implements MessageStore {
                         meters,
                         settings.storeTimeout().multipliedBy(3)),
                 cluster::possible,
-                new SendBarrier(settings.brokerChoice()),
+                new SendBarrier(settings.brokerChoice(), loops::ofCaller),
                 scheduler,
  pauses,
  directories.nodes()::isLeaseSure,
@@ -160,7 +160,7 @@ public final class LmqMessageStore implements MessageStore {
     }
 
     /** For changes of the layout. */
-    public SendBarrier barrier() {
+    public LayoutSwitch barrier() {
         return senders.context().barrier();
     }
 
@@ -388,10 +388,7 @@ public final class LmqMessageStore implements MessageStore {
                 : null;
         CompletionStage<Void> stored = withMemory(publication, () -> {
             senders.arrivals().onSend(publication.queues(), publication.done());
-            barrier().enter(() -> {
-                CompletionStage<Void> unused = publication
-                        .done()
-                        .whenComplete((done, fault) -> barrier().leave());
+            senders.context().barrier().enter(publication.message().publisher(), publication.done(), () -> {
                 if (!wills.offer(publication)) {
                     storeInOrder(publication);
                 }

@@ -150,15 +150,13 @@ final class ReferenceWriter implements ReferenceStore {
 
     @Override
     public CompletionStage<Boolean> store(Step step) {
-        SendBarrier barrier = senders.context().barrier();
         CompletableFuture<Void> entered = new CompletableFuture<>();
-        CompletionStage<Boolean> done = entered.thenCompose(now -> switch (step.form()) {
-                    case COPY -> send(step, copyOf(step));
-                    case REFERENCE -> send(step, referenceToOriginals(step));
-                    case BURST -> storeBurst(step);
-                })
-                .whenComplete((isStored, fault) -> barrier.leave());
-        barrier.enter(() -> entered.complete(null));
+        CompletableFuture<Boolean> done = entered.thenCompose(now -> switch (step.form()) {
+            case COPY -> send(step, copyOf(step));
+            case REFERENCE -> send(step, referenceToOriginals(step));
+            case BURST -> storeBurst(step);
+        });
+        senders.context().barrier().enter(null, done, () -> entered.complete(null));
         senders.arrivals()
                 .onSend(
                         step.entries().stream()

@@ -1,50 +1,107 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
-import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Has the {@link Layout}, and holds new messages while it changes, so that each message is stored and announced with one
  * layout. The held ones have reserved their memory. Thread-safe; one thread at a time holds and releases.
  */
-public final class SendBarrier {
+final class SendBarrier implements LayoutSwitch {
 
+    private final Supplier<SendLoop> loopOfCaller;
     private final AtomicInteger running = new AtomicInteger();
-    private final ArrayDeque<Runnable> held = new ArrayDeque<>(); // guarded by this
+    private final List<Lane> lanes = new CopyOnWriteArrayList<>(); // changed under this
     private volatile Layout layout;
 
-    /** Null unless messages are held. Set to null under this. */
+    /** Null unless messages are held. Changed under this. */
     private volatile @Nullable CompletableFuture<Void> finished;
 
+    private record Work(CompletableFuture<?> done, Runnable start) {}
+
+    /** The held work that one loop will start. It ends when it is empty. Guarded by the barrier. */
+    private static final class Lane {
+
+        final SendLoop loop;
+        final Set<@Nullable ClientId> publishers = new HashSet<>();
+        final List<Work> held = new ArrayList<>();
+
+        Lane(SendLoop loop) {
+            this.loop = loop;
+        }
+    }
+
     /** Until the first {@link #release}, the routes decide. */
-    public SendBarrier(BrokerChoice choice) {
+    SendBarrier(BrokerChoice choice, Supplier<SendLoop> loopOfCaller) {
         this.layout = new Layout(choice, Set.of());
+        this.loopOfCaller = loopOfCaller;
     }
 
     Layout layout() {
         return layout;
     }
 
-    /** Starts some work now, or after the hold in the order of the calls. {@link #leave} must follow its end. */
-    void enter(Runnable start) {
+    /**
+     * Starts some work now, or after the hold on the caller's loop. The work of one publisher keeps the order of the calls.
+     *
+     * @param done completes at the end of the work; fails if {@code start} throws
+     */
+    void enter(@Nullable ClientId publisher, CompletableFuture<?> done, Runnable start) {
         running.incrementAndGet(); // first, so that a hold that begins now waits for it
-        if (finished != null && addIfHeld(start)) {
+        if ((finished != null || !lanes.isEmpty()) && addIfHeld(publisher, new Work(done, start))) {
             leave();
         } else {
-            start.run();
+            run(done, start);
         }
     }
 
-    private synchronized boolean addIfHeld(Runnable start) {
-        return finished != null && held.add(start);
+    private synchronized boolean addIfHeld(@Nullable ClientId publisher, Work work) {
+        SendLoop loop = loopOfCaller.get();
+        Lane lane = laneOf(publisher, loop);
+        if (lane == null) {
+            if (finished == null) {
+                return false;
+            }
+            lane = new Lane(loop);
+            lanes.add(lane);
+        }
+        lane.publishers.add(publisher);
+        return lane.held.add(work);
     }
 
-    void leave() {
+    /** A publisher stays in its lane, even if it calls from another loop. */
+    private @Nullable Lane laneOf(@Nullable ClientId publisher, SendLoop loop) {
+        Lane ofLoop = null;
+        for (Lane lane : lanes) {
+            if (lane.publishers.contains(publisher)) {
+                return lane;
+            }
+            ofLoop = lane.loop == loop ? lane : ofLoop;
+        }
+        return ofLoop;
+    }
+
+    private void run(CompletableFuture<?> done, Runnable start) {
+        CompletionStage<?> unused = done.whenComplete((result, fault) -> leave());
+        try {
+            start.run();
+        } catch (RuntimeException fault) {
+            done.completeExceptionally(GatewayException.of(fault));
+        }
+    }
+
+    private void leave() {
         if (running.decrementAndGet() == 0) {
             signalIfIdle();
         }
@@ -57,27 +114,54 @@ public final class SendBarrier {
         }
     }
 
-    /** Holds new work. Completes when the earlier work has ended, unless {@link #release} is called before. */
+    @Override
+    public int running() {
+        return running.get();
+    }
+
+    @Override
     public CompletionStage<Void> hold() {
         CompletableFuture<Void> awaited = new CompletableFuture<>();
-        finished = awaited;
+        synchronized (this) {
+            finished = awaited;
+        }
         signalIfIdle();
         return awaited;
     }
 
-    /** Starts the held work, and all further work, with a layout. */
+    @Override
     public void release(Layout next) {
         layout = next;
-        for (Runnable start = nextHeld(); start != null; start = nextHeld()) {
-            running.incrementAndGet();
-            start.run();
-        }
-    }
-
-    private synchronized @Nullable Runnable nextHeld() {
-        if (held.isEmpty()) {
+        synchronized (this) {
             finished = null;
         }
-        return held.poll();
+        lanes.forEach(this::startLater);
+    }
+
+    private void startLater(Lane lane) {
+        lane.loop.post(() -> {
+            take(lane).forEach(work -> run(work.done, work.start));
+            if (hasMoreToStart(lane)) {
+                startLater(lane);
+            }
+        });
+    }
+
+    /** Takes nothing if the next hold has begun. */
+    private synchronized List<Work> take(Lane lane) {
+        if (finished != null) {
+            return List.of();
+        }
+        List<Work> due = List.copyOf(lane.held);
+        lane.held.clear();
+        running.addAndGet(due.size());
+        return due;
+    }
+
+    private synchronized boolean hasMoreToStart(Lane lane) {
+        if (lane.held.isEmpty()) {
+            lanes.remove(lane);
+        }
+        return finished == null && !lane.held.isEmpty();
     }
 }

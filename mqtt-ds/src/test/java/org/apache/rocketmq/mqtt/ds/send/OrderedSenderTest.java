@@ -123,7 +123,7 @@ final class OrderedSenderTest {
                         meters,
                         Duration.ofSeconds(3)),
                 List::of,
-                new SendBarrier(BrokerChoice.FIRST_LEVEL),
+                new SendBarrier(BrokerChoice.FIRST_LEVEL, loops::ofCaller),
                 delayed,
                 new PauseDetector(),
  () -> true,

@@ -90,6 +90,19 @@ final class SpreadTest {
         assertChanges(assertNoFindings(2), 2);
     }
 
+    @ParameterizedTest
+    @CsvSource({"V4_9, 0", "V5, 1"})
+    void aBrokerWithAFullDiskCanBeDrained(Flavour version, int broker) {
+        flavour = version;
+        stream(10_000);
+        steps.add(new StorageFault(
+                Duration.ofSeconds(7), Target.master(broker), BrokerFault.DISK_FULL, Duration.ofSeconds(10)));
+        steps.add(new StorageFault(
+                Duration.ofSeconds(8), Target.master(broker), BrokerFault.READ_ONLY, Duration.ofSeconds(5)));
+
+        assertChanges(assertNoFindings(2), 2);
+    }
+
     @Test
     void theOrderOutlastsASecondBroker() {
         stream(14_000);
