@@ -43,7 +43,6 @@ final class MetaRouteTable implements RouteTable, RouteCopy {
     private final RouteSender sender;
     private final NodeLease lease;
     private final MetaNodes nodes;
-    private final RouteQuestions questions;
     private final RouteCatchUp catchUp;
     private final long graceMillis;
     private final GraceTimer grace;
@@ -81,13 +80,19 @@ final class MetaRouteTable implements RouteTable, RouteCopy {
         this.replica = replica;
         this.lease = lease;
         this.nodes = nodes;
-        this.questions = new RouteQuestions(meta, replica, nodes);
+        RouteQuestions questions = new RouteQuestions(meta, replica, nodes, this::ownFilters);
         this.catchUp = new RouteCatchUp(questions::askAll, meta::isClosed, scheduler);
         this.sender = new RouteSender(meta, nodes.self());
         this.graceMillis = graceMillis;
         this.grace = new GraceTimer(graceMillis, scheduler, meta.host()::nanos);
         this.scheduler = scheduler;
         replica.onChanges(questions::summarizeIfCrowded, catchUp::request);
+    }
+
+    private int ownFilters() {
+        synchronized (routes) {
+            return routes.size();
+        }
     }
 
     @Override
@@ -318,7 +323,7 @@ final class MetaRouteTable implements RouteTable, RouteCopy {
 
     @Override
     public CompletionStage<Void> requireLatest() {
-        return catchUp().thenCompose(hasAll -> hasAll ? CompletableFuture.completedStage(null) : questions.askAll());
+        return catchUp.require();
     }
 
     @Override
@@ -398,6 +403,11 @@ final class MetaRouteTable implements RouteTable, RouteCopy {
     @Override
     public boolean knows(ClientId client) {
         return replica.knows(Kind.PEER, client.value());
+    }
+
+    @Override
+    public boolean lists(ClientId client) {
+        return replica.lists(client);
     }
 
     @Override

@@ -121,7 +121,7 @@ final class RouteCache {
         if (questions.remove(question)) {
             question.owners = with(owners, question.changes == null ? Map.of() : question.changes);
             question.changes = null;
-            question.isUsed = false;
+            question.isUsed = true;
             answered.add(question);
             weightOfQuestions -= question.weight();
             weightOfAnswers += question.weight();
@@ -139,9 +139,12 @@ final class RouteCache {
         return List.copyOf(changed);
     }
 
-    /** Forgets the oldest answers. One that was used since its last turn gets another. */
+    /**
+     * Forgets the oldest answers. One that has come or was used since its last turn gets another, because its caller may wait
+     * for the next query. Such answers may exceed the limit by {@link #MOST_QUESTIONS}.
+     */
     synchronized void shrinkTo(long most) {
-        for (int turns = answered.size(); weightOfAnswers > most; turns--) {
+        for (int turns = answered.size(); weightOfAnswers > (turns > 0 ? most : most + MOST_QUESTIONS); turns--) {
             Entry oldest = answered.remove();
             if (oldest.isUsed && turns > 0) {
                 oldest.isUsed = false;

@@ -27,6 +27,9 @@ final class RouteCatchUp {
 
     // guarded by this
     private @Nullable CompletableFuture<Boolean> waiting;
+    /** The end of the next attempt, however late. It makes that attempt necessary, also if no caller waits. */
+    private @Nullable CompletableFuture<Void> nextEnd;
+
     private boolean isRunning;
     private boolean isSilent;
 
@@ -41,6 +44,7 @@ final class RouteCatchUp {
     CompletionStage<Boolean> request() {
         synchronized (this) {
             if (isSilent) {
+                CompletionStage<Void> unused = nextEnd(); // the running attempt may lack the caller's questions
                 return CompletableFuture.completedStage(false);
             }
             if (isRunning) {
@@ -54,16 +58,41 @@ final class RouteCatchUp {
         return result;
     }
 
+    /** Waits for an attempt that begins after the call, also if it is slow, and fails with it. */
+    CompletionStage<Void> require() {
+        CompletionStage<Void> end = nextEnd();
+        CompletionStage<Boolean> unused = request();
+        return end;
+    }
+
+    private synchronized CompletableFuture<Void> nextEnd() {
+        nextEnd = nextEnd == null ? new CompletableFuture<>() : nextEnd;
+        return nextEnd;
+    }
+
     private void run(CompletableFuture<Boolean> result) {
+        CompletableFuture<Void> end;
+        synchronized (this) {
+            end = nextEnd();
+            nextEnd = null;
+        }
         scheduler.after(PATIENCE_MILLIS, () -> giveUp(result));
         CompletionStage<Void> unused = attempt.get().whenComplete((done, fault) -> {
-            if (fault == null && result.complete(true)) {
-                next();
-                return;
+            if (fault == null) {
+                boolean isInTime = result.complete(true);
+                end.complete(null);
+                if (isInTime) {
+                    next();
+                    return;
+                }
+            } else {
+                giveUp(result);
+                end.completeExceptionally(fault);
             }
             LOG.debug("the latest routes have not come in time", fault);
-            giveUp(result);
-            if (!isClosed.getAsBoolean()) {
+            if (isClosed.getAsBoolean()) {
+                next(); // no timer runs any more, and each attempt fails at once
+            } else {
                 scheduler.after(RoutePoller.RETRY_MILLIS, () -> run(new CompletableFuture<>()));
             }
         });
@@ -72,7 +101,7 @@ final class RouteCatchUp {
     private void next() {
         CompletableFuture<Boolean> following;
         synchronized (this) {
-            following = waiting;
+            following = waiting == null && nextEnd != null ? new CompletableFuture<>() : waiting;
             waiting = null;
             isSilent = false;
             isRunning = following != null;

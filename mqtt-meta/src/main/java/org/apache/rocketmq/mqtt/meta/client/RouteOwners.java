@@ -33,6 +33,8 @@ final class RouteOwners {
     /** The number of rows of other nodes. If it is 0, {@link #others} returns at once. */
     private volatile int otherRows;
 
+    private volatile int ownRows;
+
     RouteOwners(RouteRow.Kind kind, String self, SipHash hash) {
         this(kind, self, new PackedTexts(hash));
     }
@@ -47,6 +49,7 @@ final class RouteOwners {
         RouteOwners copy = new RouteOwners(kind, self, new PackedTexts(stored));
         copy.owners.putAll(owners);
         copy.otherRows = otherRows;
+        copy.ownRows = ownRows;
         return copy;
     }
 
@@ -106,7 +109,14 @@ final class RouteOwners {
     private void count(String owner, int more) {
         if (isOther(owner)) {
             otherRows += more;
+        } else if (owner.equals(self)) {
+            ownRows += more;
         }
+    }
+
+    /** The number of keys of this node. */
+    int ownRows() {
+        return ownRows;
     }
 
     /** Whether the owner is another node. */

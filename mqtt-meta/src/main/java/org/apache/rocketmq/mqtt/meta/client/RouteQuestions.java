@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntSupplier;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
@@ -26,12 +27,14 @@ final class RouteQuestions {
     private final MetaOperations meta;
     private final RouteReplica replica;
     private final MetaNodes nodes;
+    private final IntSupplier ownFilters;
     private final AtomicBoolean isSummarizing = new AtomicBoolean();
 
-    RouteQuestions(MetaOperations meta, RouteReplica replica, MetaNodes nodes) {
+    RouteQuestions(MetaOperations meta, RouteReplica replica, MetaNodes nodes, IntSupplier ownFilters) {
         this.meta = meta;
         this.replica = replica;
         this.nodes = nodes;
+        this.ownFilters = ownFilters;
     }
 
     /** Completes when the replica has the changes up to now, and the answers to its present questions. */
@@ -40,7 +43,7 @@ final class RouteQuestions {
         if (all.isEmpty()) {
             return meta.knownUpToNow(nodes.self());
         }
-        replica.makeRoom();
+        replica.makeRoom(ownFilters.getAsInt());
         List<CompletionStage<Void>> answers = new ArrayList<>();
         int from = 0;
         int characters = 0;

@@ -7,7 +7,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -54,9 +53,6 @@ final class RouteReplica {
     private final RouteOwners filters;
     private final RouteOwners clients;
     private final RouteSummaries summaries = new RouteSummaries();
-
-    /** Since the last snapshot. */
-    private final AtomicInteger ownRoutes = new AtomicInteger();
 
     // guarded by this
     private final List<RouteListener> listeners = new ArrayList<>();
@@ -203,13 +199,17 @@ final class RouteReplica {
         return !summaries.covers(kind, key) || cache.knows(kind, key);
     }
 
+    boolean lists(ClientId client) {
+        return clients.has(client.value());
+    }
+
     List<RouteCache.Entry> questions() {
         return cache.questions();
     }
 
     /** Not done with an answer, because the callers that wait for it must still find it. */
-    void makeRoom() {
-        cache.shrinkTo((long) mostRoutes + ownRoutes.get());
+    void makeRoom(int ownFilters) {
+        cache.shrinkTo((long) mostRoutes + ownFilters + clients.ownRows());
     }
 
     /** To be called when the changes have reached the revision of the rows. */
@@ -299,15 +299,11 @@ final class RouteReplica {
         former.filters().forEachRemoval(this::set);
         former.clients().forEachRemoval(this::set);
         dropSummarized();
-        ownRoutes.set(0);
     }
 
     private void follow(RouteRow row) {
         keepIfNeeded(row);
         cache.change(row);
-        if (row.owner().equals(self)) {
-            ownRoutes.set(Math.max(0, ownRoutes.get() + (row.isPresent() ? 1 : -1)));
-        }
         listOrReport(row);
     }
 

@@ -65,4 +65,36 @@ final class RouteCatchUpTest {
         attempts.get(2).complete(null);
         assertThat(later).isCompletedWithValue(true);
     }
+
+    @Test
+    void callersThatNeedSlowMetadataShareItsAttempts() {
+        CompletionStage<Void> first = catchUp.require();
+        timers.remove(0).run();
+        List<CompletionStage<Void>> later = List.of(catchUp.require(), catchUp.require());
+        assertThat(attempts).hasSize(1);
+
+        attempts.get(0).complete(null);
+        assertThat(first).isCompleted();
+        assertThat(later).allSatisfy(each -> assertThat(each).isNotDone());
+
+        timers.remove(0).run();
+        attempts.get(1).completeExceptionally(new IllegalStateException("on purpose"));
+        assertThat(later).allSatisfy(each -> assertThat(each).isCompletedExceptionally());
+        assertThat(attempts).hasSize(2);
+    }
+
+    @Test
+    void aCallDuringTheAttemptThatEndsASilenceGetsAnotherOne() {
+        assertThat(catchUp.request()).isNotDone();
+        timers.remove(0).run();
+        attempts.get(0).complete(null);
+        timers.remove(0).run();
+
+        assertThat(catchUp.request()).isCompletedWithValue(false);
+        attempts.get(1).complete(null);
+        assertThat(attempts).hasSize(3);
+
+        attempts.get(2).complete(null);
+        assertThat(attempts).hasSize(3);
+    }
 }

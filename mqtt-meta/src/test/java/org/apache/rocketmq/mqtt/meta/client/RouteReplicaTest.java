@@ -192,11 +192,54 @@ final class RouteReplicaTest {
                 Stream.of("dev/1", "dev/2", "dev/3").map(TopicName::new).toList();
         assertThat(topics).noneMatch(replica::knows);
         replica.answer(replica.questions(), List.of());
+        replica.makeRoom(0);
         assertThat(matches("dev/1")).isEmpty();
 
-        replica.makeRoom();
+        replica.makeRoom(0);
 
         assertThat(topics.stream().map(replica::knows)).containsExactly(true, false, true);
+    }
+
+    @Test
+    void aFullCacheKeepsAnAnswerWhileItsCallerWaitsForTheNextQuery() {
+        replica.limit(0);
+        snapshot(summary(RouteShapes.CLIENTS));
+        assertThat(replica.knows(Kind.PEER, "unknown")).isFalse();
+        replica.answer(replica.questions(), List.of());
+
+        for (int query = 0; query < 2; query++) {
+            replica.makeRoom(0);
+            assertThat(replica.hasPeer(new ClientId("unknown"))).isFalse();
+        }
+    }
+
+    @Test
+    void keepsRoomForItsOwnRoutesAfterMissedChanges() {
+        replica.limit(0);
+        snapshot(summary(RouteShapes.CLIENTS));
+        changes(peer("own", "self"));
+
+        snapshot(summary(RouteShapes.CLIENTS));
+        assertThat(replica.knows(Kind.PEER, "other")).isFalse();
+        replica.answer(replica.questions(), List.of(peer("own", "self")));
+
+        replica.makeRoom(1);
+        replica.makeRoom(1);
+        assertThat(List.of("own", "other")).allMatch(client -> replica.knows(Kind.PEER, client));
+        replica.makeRoom(0);
+        replica.makeRoom(0);
+        assertThat(Stream.of("own", "other").filter(client -> replica.knows(Kind.PEER, client)))
+                .hasSize(1);
+    }
+
+    @Test
+    void listsItsOwnClientsButAsksForTheirOtherNodes() {
+        snapshot(summary(RouteShapes.CLIENTS));
+        changes(peer("own", "self"), peer("other", "n2"));
+
+        assertThat(replica.lists(new ClientId("own"))).isTrue();
+        assertThat(replica.lists(new ClientId("other"))).isFalse();
+        assertThat(replica.knows(Kind.PEER, "own")).isFalse();
     }
 
     @Test
