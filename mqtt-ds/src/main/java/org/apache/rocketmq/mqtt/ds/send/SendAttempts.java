@@ -122,7 +122,7 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
     /** Whether the message can be sent without a request before it. */
     boolean canFollow(Outgoing message, QueueAddress home) {
         checkLease(message);
- return message.canFollow(context.pauses()) && canLeave(message, home);
+        return message.canFollow(context.pauses()) && canLeave(message, home);
     }
 
     private void checkLease(Outgoing message) {
@@ -170,7 +170,7 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
             return retry("topic " + key.parent() + ": the gateways are just beginning to use buckets");
         }
         checkLease(message);
-String sought = message.keyToFind(context.pauses());
+        String sought = message.keyToFind(context.pauses());
         if (sought == null) {
             return sendAlone(message, home);
         }
@@ -290,8 +290,9 @@ String sought = message.keyToFind(context.pauses());
             return CompletableFuture.failedStage(late());
         }
         checkLease(message);
-if (message.keyToFind(context.pauses()) != null) {
-            return retry("topic " + key.parent() + ": this gateway was paused, or its lease is in doubt, since the last check");
+        if (message.keyToFind(context.pauses()) != null) {
+            return retry("topic " + key.parent()
+                    + ": this gateway was paused, or its lease is in doubt, since the last check");
         }
         if (!message.permit.getAsBoolean()) {
             return CompletableFuture.failedStage(new GatewayException(

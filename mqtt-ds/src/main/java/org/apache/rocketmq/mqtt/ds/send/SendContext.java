@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
-import java.util.function.BooleanSupplier;
 import java.util.Collection;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
@@ -26,7 +26,7 @@ record SendContext(
         SendBarrier barrier,
         Scheduler scheduler,
         PauseDetector pauses,
- BooleanSupplier isLeaseSure,
+        BooleanSupplier isLeaseSure,
         long sendTimeoutMillis,
         QueuePlacement placement,
         PropertyRules rules,

@@ -126,7 +126,7 @@ final class OrderedSenderTest {
                 new SendBarrier(BrokerChoice.FIRST_LEVEL, loops::ofCaller),
                 delayed,
                 new PauseDetector(),
- () -> true,
+                () -> true,
                 1_000,
                 Buckets.inOwnQueues(),
                 new PropertyRules(topic -> false, calls::queueExists, System::nanoTime, meters),

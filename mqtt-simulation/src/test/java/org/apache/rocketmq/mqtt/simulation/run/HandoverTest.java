@@ -131,9 +131,19 @@ final class HandoverTest {
                 shortLease,
                 WRITER,
                 new ClientStep(FAULT_AT.minusSeconds(1), publish),
-                new NetworkFault(FAULT_AT, Target.gateway(0), List.of(Target.master(0)), NetworkFault.How.MUTE, Duration.ofSeconds(8)),
+                new NetworkFault(
+                        FAULT_AT,
+                        Target.gateway(0),
+                        List.of(Target.master(0)),
+                        NetworkFault.How.MUTE,
+                        Duration.ofSeconds(8)),
                 new ClientStep(FAULT_AT.plusMillis(600), new Action.Together(List.of(publish, publish))),
-                new NetworkFault(FAULT_AT.plusMillis(700), Target.gateway(0), others, NetworkFault.How.PARTITION, Duration.ofSeconds(12)),
+                new NetworkFault(
+                        FAULT_AT.plusMillis(700),
+                        Target.gateway(0),
+                        others,
+                        NetworkFault.How.PARTITION,
+                        Duration.ofSeconds(12)),
                 new ClientStep(FAULT_AT.plusSeconds(1), new Action.Leave(device, Connection.End.SILENT, 0, 1)));
 
         assertThat(outcome.findings()).isEmpty();
