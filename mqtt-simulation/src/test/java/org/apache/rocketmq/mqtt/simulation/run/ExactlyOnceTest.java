@@ -61,6 +61,8 @@ final class ExactlyOnceTest {
                         new ClientStep(FAULT_AT.minusSeconds(3), publish),
                         new ClientStep(FAULT_AT.minusSeconds(2), publish),
                         new ClientStep(FAULT_AT.minusSeconds(1), publish),
+                        // The feed pauses now, so it cannot be faster than the notification.
+                        new ClientStep(FAULT_AT.minusMillis(980), publish),
                         new NetworkFault(
                                 FAULT_AT, first, List.of(Target.master(0)), NetworkFault.How.LATE_REQUESTS, late),
                         new NetworkFault(FAULT_AT, Target.gateway(1), List.of(first), NetworkFault.How.PARTITION, late),
