@@ -89,6 +89,11 @@ public final class LayoutAgreement implements AutoCloseable {
         long longestHoldNanos() {
             return Math.max(longestStallNanos(), storeTimeout.toNanos() / 4 * 3);
         }
+
+        /** The same if the metadata does not confirm the end. */
+        long latestReleaseNanos() {
+            return longestHoldNanos() + storeTimeout.toNanos() / 8;
+        }
     }
 
     /** The brokers, as this gateway sees them. */
@@ -346,7 +351,10 @@ public final class LayoutAgreement implements AutoCloseable {
         if (attempt != own) {
             return;
         }
-        long leftNanos = own.progressNanos + 2 * settings.longestStallNanos() - nanos.getAsLong();
+        long now = nanos.getAsLong();
+        long leftNanos = Math.min(
+                own.progressNanos + 2 * settings.longestStallNanos() - now,
+                own.sinceNanos + settings.latestReleaseNanos() - now);
         if (leftNanos > 0) {
             scheduler.after(TimeUnit.NANOSECONDS.toMillis(leftNanos) + 1, () -> giveUpIfStalled(own));
         } else {

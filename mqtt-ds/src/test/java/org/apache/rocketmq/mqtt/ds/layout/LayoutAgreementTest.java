@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.ds.layout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.reflect.Reflection;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
@@ -36,6 +38,7 @@ final class LayoutAgreementTest {
     private final ManualScheduler clock = new ManualScheduler();
     private final Gateway one = new Gateway("one");
     private final Gateway two = new Gateway("two");
+    private boolean isMetadataAway;
 
     @Test
     void aWishThatEndsAtOnceBeginsNoAttempt() {
@@ -92,6 +95,18 @@ final class LayoutAgreementTest {
         assertThat(one.inUse).isEqualTo(BOTH);
     }
 
+    @Test
+    void aPauseEndsInTimeIfTheMetadataFailsLate() {
+        start(3_000);
+        two.backlog = 1_000;
+        clock.after(7_000, () -> isMetadataAway = true);
+
+        drain();
+        clock.pass(5_000);
+
+        assertThat(two.heldMillis).isBetween(8_750L, 9_000L);
+    }
+
     /** The polls of the two gateways are 50 ms apart. */
     private void start(long sendTimeoutMillis) {
         one.start(sendTimeoutMillis);
@@ -104,6 +119,13 @@ final class LayoutAgreementTest {
         one.wanted = DRAINED;
         two.wanted = DRAINED;
         clock.pass(9_000);
+    }
+
+    private Bookmarks bookmarks() {
+        return Reflection.newProxy(
+                Bookmarks.class,
+                (proxy, method, arguments) ->
+                        isMetadataAway ? new CompletableFuture<>() : method.invoke(metadata, arguments));
     }
 
     private void assertChanged() {
@@ -145,7 +167,7 @@ final class LayoutAgreementTest {
                                     Duration.ofMillis(sendTimeoutMillis),
                                     Duration.ofSeconds(10)),
                             new LayoutAgreement.Parts(
-                                    metadata, null, this, peer -> true, this, () -> done, cut -> done, cuts -> {}),
+                                    bookmarks(), null, this, peer -> true, this, () -> done, cut -> done, cuts -> {}),
                             this,
                             () -> TimeUnit.MILLISECONDS.toNanos(clock.now),
                             clock,
