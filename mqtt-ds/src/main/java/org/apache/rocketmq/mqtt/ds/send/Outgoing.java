@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.Host;
@@ -24,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /** One RocketMQ message that waits for a broker. {@code stored} completes with its position. */
 final class Outgoing {
+
+    /** A client's next gateway waits longer for this one, even if its lease has ended. */
+    private static final long NEW_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** For a message that must not be stored twice. The permit to store it is asked for before each send. */
     record Once(String key, boolean mayBeStored, BooleanSupplier permit) {
@@ -318,9 +322,12 @@ final class Outgoing {
         return mayBeStored || !unanswered.isEmpty() ? DroppedEntries.keyToFind(this) : null;
     }
 
-    /** Without a sure lease, the client's next gateway no longer waits for this one, and may have stored the message. */
-    void leaseInDoubt() {
-        mayBeStored |= key != null && !hasOwnKey && !wasSearchedFor;
+    /**
+     * Without a sure lease, the client's next gateway no longer waits for this one, and may have stored a message that has
+     * waited here. New messages need no search, so that they do not depend on all brokers while the metadata is away.
+     */
+    void leaseInDoubt(PauseDetector pauses) {
+        mayBeStored |= key != null && !hasOwnKey && !wasSearchedFor && pauses.now() - notStoredAt > NEW_NANOS;
     }
 
     /** The brokers that may have the message, the likeliest first, with its queue if this gateway sent it there. */

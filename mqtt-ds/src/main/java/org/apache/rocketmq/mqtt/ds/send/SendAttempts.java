@@ -127,7 +127,7 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
 
     private void checkLease(Outgoing message) {
         if (message.key != null && !context.isLeaseSure().getAsBoolean()) {
-            message.leaseInDoubt();
+            message.leaseInDoubt(context.pauses());
         }
     }
 

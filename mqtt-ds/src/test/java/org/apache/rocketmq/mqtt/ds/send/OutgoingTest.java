@@ -53,6 +53,19 @@ final class OutgoingTest {
     }
 
     @Test
+    void withoutASureLeaseOnlyAMessageThatHasWaitedNeedsASearch() {
+        pauses.tick();
+        Outgoing message = pending(deduplication(false));
+        message.leaseInDoubt(pauses);
+        assertThat(message.keyToFind(pauses)).isNull();
+
+        tickFor(60);
+        message.leaseInDoubt(pauses);
+
+        assertThat(message.keyToFind(pauses)).isEqualTo("key");
+    }
+
+    @Test
     void aMessageNeedsASearchAfterAPauseOfTheProcess() {
         pauses.tick();
         Outgoing message = pending(deduplication(false));
