@@ -244,8 +244,11 @@ public final class LayoutAgreement implements AutoCloseable {
                 : parts.runs.run();
     }
 
+    /** A gateway that lacks a broker could not finish an attempt, and would pause the publishers of all others in vain. */
     private Layout wanted(Layout now) {
-        return brokers.isOnly(now.brokers()) ? now : new Layout(settings.choice, brokers.wanted(now.brokers()));
+        return brokers.isOnly(now.brokers()) || (attempt == null && !brokers.allAnswer())
+                ? now
+                : new Layout(settings.choice, brokers.wanted(now.brokers()));
     }
 
     /** Returns whether it has tried to write. */
@@ -428,7 +431,6 @@ public final class LayoutAgreement implements AutoCloseable {
     /** Only saves pauses that would be in vain. The order does not depend on it. */
     private boolean mayBegin(Map<String, Member> members) {
         return nanos.getAsLong() - nextAttemptNanos >= 0
-                && brokers.allAnswer()
                 && nodes.living().stream()
                         .map(Nodes.Node::name)
                         .allMatch(name -> name.equals(nodes.self())

@@ -54,6 +54,20 @@ final class LayoutAgreementTest {
     }
 
     @Test
+    void noAttemptBeginsWhileOneGatewayLacksABroker() {
+        start(3_000);
+        two.lacksBroker = true;
+
+        drain();
+        assertThat(one.holdsSince).isNegative();
+        assertThat(one.inUse).isEqualTo(BOTH);
+
+        two.lacksBroker = false;
+        drain();
+        assertChanged();
+    }
+
+    @Test
     void theShortestSendTimeoutLeavesTimeForAPoll() {
         start(100);
 
@@ -147,6 +161,7 @@ final class LayoutAgreementTest {
         int backlog;
 
         boolean isStuck;
+        boolean lacksBroker;
 
         /** The length of its first hold. */
         long heldMillis;
@@ -222,7 +237,7 @@ final class LayoutAgreementTest {
 
         @Override
         public boolean allAnswer() {
-            return true;
+            return !lacksBroker;
         }
 
         @Override
