@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.common.internal;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -22,10 +23,11 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.port.WillStore;
 import org.jspecify.annotations.Nullable;
 
-/** Metadata for the warm-up of a gateway. Accepts all changes and stores none. Assigns no duties. Safe for any thread. */
+/** Metadata for the warm-up of a gateway. Accepts all changes, and keeps only bookmarks. Assigns no duties. Safe for any thread. */
 public final class MemoryMetadata implements SessionStore, WillStore, RetainedStore, Bookmarks, Duties {
 
     private final AtomicLong epochs = new AtomicLong();
+    private final Map<String, Long> marks = new TreeMap<>(); // guarded by this
 
     @Override
     public CompletionStage<Claimed> claim(ClientId client, boolean clean, @Nullable Will will) {
@@ -70,18 +72,31 @@ public final class MemoryMetadata implements SessionStore, WillStore, RetainedSt
     }
 
     @Override
-    public CompletionStage<Map<String, Long>> load(String prefix) {
-        return CompletableFuture.completedStage(Map.of());
+    public synchronized CompletionStage<Map<String, Long>> load(String prefix) {
+        Map<String, Long> found = new TreeMap<>(marks);
+        found.keySet().removeIf(name -> !name.startsWith(prefix));
+        return CompletableFuture.completedStage(found);
     }
 
     @Override
-    public CompletionStage<Void> save(String duty, Map<String, Long> bookmarks) {
+    public synchronized CompletionStage<Void> save(String duty, Map<String, Long> bookmarks) {
+        set(bookmarks);
         return CompletableFuture.completedStage(null);
     }
 
     @Override
-    public CompletionStage<Boolean> saveIf(Map<String, Long> expected, Map<String, Long> bookmarks) {
-        return CompletableFuture.completedStage(true);
+    public synchronized CompletionStage<Boolean> saveIf(Map<String, Long> expected, Map<String, Long> bookmarks) {
+        boolean isAsExpected = expected.entrySet().stream()
+                .allMatch(each -> marks.getOrDefault(each.getKey(), -1L) == Math.max(-1, each.getValue()));
+        if (isAsExpected) {
+            set(bookmarks);
+        }
+        return CompletableFuture.completedStage(isAsExpected);
+    }
+
+    private void set(Map<String, Long> bookmarks) {
+        marks.putAll(bookmarks);
+        marks.values().removeIf(value -> value < 0);
     }
 
     @Override
