@@ -30,7 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Client IDs, reply topics, first levels, shared groups and AMQP queues are used once, in two rounds. */
+/** Client IDs, reply topics, first levels, shared groups and AMQP queues are used once, in three rounds. */
 final class OneTimeNamesTest {
     /** Of each kind, in a round. */
     private static final int NAMES = 30;
@@ -71,8 +71,9 @@ final class OneTimeNamesTest {
         start(usesBuckets);
 
         useNames(100);
+        useNames(200); // by now each gateway has met the few topics that exist
         Map<String, Integer> before = sizes(usesBuckets);
-        useNames(200);
+        useNames(300);
         Map<String, Integer> growth = sizes(usesBuckets);
 
         growth.replaceAll((name, size) -> size - before.getOrDefault(name, 0));
