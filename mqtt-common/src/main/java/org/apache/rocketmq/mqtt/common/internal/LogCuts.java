@@ -5,9 +5,8 @@ import java.util.List;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 
 /**
- * The light queues of a store whose topics can move between brokers in a planned change. A <em>cut</em> has a log position
- * for each broker: what was stored before the change is before it, and what was stored afterwards is behind it. See ADR
- * 013. Safe for any thread.
+ * Tells where planned changes of brokers divide the logs. A <em>cut</em> has one log position for each broker. Messages
+ * from before the change lie before it, and all others behind it. See ADR 013. Safe for any thread.
  */
 public interface LogCuts {
 

@@ -53,7 +53,7 @@ public final class MessageProperties {
     /** When the message expires, in Unix milliseconds. */
     public static final String EXPIRES_AT = "mqttExpireAt";
 
-    /** Set by gateways on a copy whose {@link #EXPIRES_AT} is the end of its maximum age: the sender's value; 0: none. */
+    /** The expiry that the sender chose, or 0. A copy has it if a maximum age has replaced {@link #EXPIRES_AT}. */
     static final String OWN_EXPIRES_AT = "mqttOwnExpireAt";
 
     /** Set by backend services: seconds after which the message expires, from the broker's store time on. */

@@ -134,7 +134,7 @@ public final class LayoutAgreement implements AutoCloseable {
         final Layout before;
         final long sinceNanos;
 
-        /** The last step whose work is done, and the last whose work has begun. */
+        /** The last step that this gateway has finished, and the last that it has begun. */
         long done;
 
         long begun;
@@ -381,7 +381,7 @@ public final class LayoutAgreement implements AutoCloseable {
                 this::execute);
     }
 
-    /** Removes the gateways whose leases have ended. Returns whether there were any. */
+    /** Removes the gateways that have lost their lease. Returns whether there were any. */
     private CompletionStage<Boolean> removeEnded(StoredLayout loaded) {
         CompletionStage<Boolean> any = CompletableFuture.completedStage(false);
         for (Map.Entry<String, Member> each : loaded.members().entrySet()) {

@@ -49,7 +49,7 @@ record StoredLayout(NavigableMap<String, Long> all) {
     /**
      * What a gateway has stored about itself.
      *
-     * @param step the last one whose work it has done
+     * @param step the last step that it has finished
      * @param choice hash of the choice that it wants
      * @param brokers hash of the brokers that it wants
      * @param progress rises during a hold while it is storing a backlog

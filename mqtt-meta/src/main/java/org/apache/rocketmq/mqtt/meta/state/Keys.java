@@ -35,7 +35,7 @@ final class Keys {
     /** The single key of the next topic that lacks its key {@link #BY_MAX_AGE}. */
     static final byte[] MAX_AGE_PROGRESS = {18};
 
-    /** In {@link Table#REMOVED}: a group of routes to the first key of {@link Table#ROUTES} whose shape is not counted. */
+    /** In {@link Table#REMOVED}: for each group, the key of {@link Table#ROUTES} at which its summary continues. */
     static final byte[] SUMMARY_PROGRESS = {24};
 
     /** The {@link AccessRows} in {@link Table#REMOVED}, their log, and the single key of their revision. */
