@@ -48,6 +48,9 @@ final class GatewayLink extends LinkHandler {
     private Availability availability = Availability.NOT_READY;
     private long avoidedUntil;
     private long stopsSince;
+/** 0 for a gateway that does not tell how long its stop may take. */
+private long stopNanos;
+
     private int streamsAtStop;
     private int lastStream;
     private boolean frontStops;
@@ -71,7 +74,7 @@ final class GatewayLink extends LinkHandler {
         if (client != null) {
             read(stream, client, frame);
         } else if (frame instanceof LinkFrame.State state) {
-            change(state.availability());
+            change(state.availability(), state.stopMillis());
         }
     }
 
@@ -106,13 +109,14 @@ final class GatewayLink extends LinkHandler {
         }
     }
 
-    private void change(Availability next) {
+    private void change(Availability next, int stopMillis) {
         if (next.isDraining() && !availability.isDraining() && !frontStops) {
             chooseCandidates();
             router.drainBegins();
         }
         if (next.isStopping() && !availability.isStopping()) {
             stopsSince = router.loop.now();
+stopNanos = Duration.ofMillis(stopMillis).toNanos();
             streamsAtStop = candidates.size();
         }
         availability = next;
@@ -170,9 +174,11 @@ final class GatewayLink extends LinkHandler {
 
     /** How many further sessions of this draining gateway may move, while so many move or wait. */
     int dueMoves(MovePace pace, int moving) {
-        return availability.isStopping()
-                ? pace.duringStop(streamsAtStop, router.loop.now() - stopsSince, candidates.size(), moving)
-                : pace.moves() - moving;
+        if (!availability.isStopping() || stopNanos <= 0) {
+return pace.moves() - moving;
+}
+double timeLeft = 1 - (double) (router.loop.now() - stopsSince) / stopNanos;
+return pace.duringStop(streamsAtStop, timeLeft, candidates.size(), moving);
     }
 
     /** Asks sessions to move. Each is asked once before any is asked again, and only once in a drain. */

@@ -18,8 +18,6 @@ final class MovePace {
 
     private static final double DECREASE = 0.5;
 
-    /** Ends before a stopping gateway loses its patience, and hands all remaining clients over at once. */
-    private static final long STOP_NANOS = Duration.ofSeconds(25).toNanos();
 
     private final int most;
     private double moves = FEWEST;
@@ -35,11 +33,12 @@ final class MovePace {
     /**
      * How many further clients of a stopping gateway to ask. If moves are slow, they are spread evenly over the stop.
      *
-     * @param all clients when the stop began, so many nanoseconds ago
+     * @param all clients when the stop began
+     * @param timeLeft the share of the time for the stop that has not passed
      * @param moving clients that move or wait for a gateway
      */
-    int duringStop(int all, long nanos, int unasked, int moving) {
-        long overdue = unasked - all * Math.max(0, STOP_NANOS - nanos) / STOP_NANOS;
+    int duringStop(int all, double timeLeft, int unasked, int moving) {
+long overdue = unasked - Math.round(all * Math.max(0, timeLeft));
         return (int) Math.max(moves() - moving, Math.min(overdue, most - moving));
     }
 

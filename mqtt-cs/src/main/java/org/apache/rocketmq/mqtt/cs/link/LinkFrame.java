@@ -36,7 +36,7 @@ public sealed interface LinkFrame {
         return switch (type) {
             case Hello.TYPE -> new Hello(in.readInt(), readPayload(in));
             case Proof.TYPE -> new Proof(readPayload(in));
-            case State.TYPE -> new State(Availability.of(in.readUnsignedByte()));
+            case State.TYPE -> new State(Availability.of(in.readUnsignedByte()), in.isReadable(Integer.BYTES) ? in.readInt() : 0);
             case Open.TYPE ->
                 new Open(
                         Source.read(in),
@@ -70,12 +70,16 @@ public sealed interface LinkFrame {
         }
     }
 
-    record State(Availability availability) implements LinkFrame {
+    /** @param stopMillis how long the moves of a stop may take; left out if it is 0 */
+    record State(Availability availability, int stopMillis) implements LinkFrame {
         static final int TYPE = 3;
 
         @Override
         public void write(ByteBuf out) {
             out.writeByte(TYPE).writeByte(availability.code);
+if (stopMillis != 0) {
+out.writeInt(stopMillis);
+}
         }
     }
 

@@ -71,6 +71,11 @@ final class EchoGateway implements StreamAcceptor, Closeable {
     }
 
     @Override
+public Duration timeToStop() {
+return Duration.ofHours(1);
+}
+
+@Override
     public void acceptNew(Channel stream) {
         streams.add(stream);
         stream.closeFuture().addListener(closed -> streams.remove(stream));

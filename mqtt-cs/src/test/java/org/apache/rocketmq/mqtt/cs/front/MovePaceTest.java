@@ -20,7 +20,7 @@ final class MovePaceTest {
         assertThat(pace.moves()).isBetween(fewest, most);
     }
 
-    /** Each move takes a second. */
+    /** Each move takes a second, and the stop may take 25. */
     @ParameterizedTest
     @CsvSource({"80, 10, 8", "2500, 26, 100", "12800, 101, 128"})
     void spreadsSlowMovesOverTheStop(int all, int expectedSeconds, int expectedAtATime) {
@@ -29,7 +29,7 @@ final class MovePaceTest {
         int mostAtATime = 0;
 
         for (int unasked = all; unasked > 0; seconds++) {
-            int asked = Math.min(unasked, pace.duringStop(all, TimeUnit.SECONDS.toNanos(seconds), unasked, 0));
+            int asked = Math.min(unasked, pace.duringStop(all, 1 - seconds / 25.0, unasked, 0));
             unasked -= asked;
             mostAtATime = Math.max(mostAtATime, asked);
             pace.moved(TimeUnit.SECONDS.toNanos(1));

@@ -34,12 +34,13 @@ final class LinkFormatTest {
         return Stream.of(
                 Arguments.of(new LinkFrame.Hello(1, Payload.ofUtf8("N")), "01 00000001 000000014e"),
                 Arguments.of(new LinkFrame.Proof(Payload.ofUtf8("P")), "02 0000000150"),
-                Arguments.of(new LinkFrame.State(Availability.NOT_READY), "03 00"),
-                Arguments.of(new LinkFrame.State(Availability.READY), "03 01"),
-                Arguments.of(new LinkFrame.State(Availability.BUSY), "03 02"),
-                Arguments.of(new LinkFrame.State(Availability.DRAINING), "03 03"),
-                Arguments.of(new LinkFrame.State(Availability.STOPPING), "03 04"),
-                Arguments.of(new LinkFrame.State(Availability.STOPPING_NOW), "03 05"),
+                Arguments.of(new LinkFrame.State(Availability.NOT_READY, 0), "03 00"),
+                Arguments.of(new LinkFrame.State(Availability.READY, 0), "03 01"),
+                Arguments.of(new LinkFrame.State(Availability.BUSY, 0), "03 02"),
+                Arguments.of(new LinkFrame.State(Availability.DRAINING, 0), "03 03"),
+                Arguments.of(new LinkFrame.State(Availability.STOPPING, 0), "03 04"),
+Arguments.of(new LinkFrame.State(Availability.STOPPING, 24_000), "03 04 00005dc0"),
+                Arguments.of(new LinkFrame.State(Availability.STOPPING_NOW, 0), "03 05"),
                 Arguments.of(
                         new LinkFrame.Open(source, TICKET, LinkFrame.WINDOW, true, bytes("e000"), 0),
                         "04 0000075b 000000033a3a31 0000000143 0000000154 000000000000ea60 00010000 01 00000002e000"),
@@ -71,7 +72,7 @@ final class LinkFormatTest {
 
     @Test
     void anUnknownStateIsNotReady() {
-        assertThat(LinkFrame.read(bytes("03 7f"))).isEqualTo(new LinkFrame.State(Availability.NOT_READY));
+        assertThat(LinkFrame.read(bytes("03 7f"))).isEqualTo(new LinkFrame.State(Availability.NOT_READY, 0));
     }
 
     @Test
