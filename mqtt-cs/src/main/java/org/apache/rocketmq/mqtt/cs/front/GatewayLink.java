@@ -48,8 +48,8 @@ final class GatewayLink extends LinkHandler {
     private Availability availability = Availability.NOT_READY;
     private long avoidedUntil;
     private long stopsSince;
-/** 0 for a gateway that does not tell how long its stop may take. */
-private long stopNanos;
+    /** 0 for a gateway that does not tell how long its stop may take. */
+    private long stopNanos;
 
     private int streamsAtStop;
     private int lastStream;
@@ -116,7 +116,7 @@ private long stopNanos;
         }
         if (next.isStopping() && !availability.isStopping()) {
             stopsSince = router.loop.now();
-stopNanos = Duration.ofMillis(stopMillis).toNanos();
+            stopNanos = Duration.ofMillis(stopMillis).toNanos();
             streamsAtStop = candidates.size();
         }
         availability = next;
@@ -175,10 +175,10 @@ stopNanos = Duration.ofMillis(stopMillis).toNanos();
     /** How many further sessions of this draining gateway may move, while so many move or wait. */
     int dueMoves(MovePace pace, int moving) {
         if (!availability.isStopping() || stopNanos <= 0) {
-return pace.moves() - moving;
-}
-double timeLeft = 1 - (double) (router.loop.now() - stopsSince) / stopNanos;
-return pace.duringStop(streamsAtStop, timeLeft, candidates.size(), moving);
+            return pace.moves() - moving;
+        }
+        double timeLeft = 1 - (double) (router.loop.now() - stopsSince) / stopNanos;
+        return pace.duringStop(streamsAtStop, timeLeft, candidates.size(), moving);
     }
 
     /** Asks sessions to move. Each is asked once before any is asked again, and only once in a drain. */

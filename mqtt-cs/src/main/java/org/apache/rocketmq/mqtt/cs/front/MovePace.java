@@ -18,7 +18,6 @@ final class MovePace {
 
     private static final double DECREASE = 0.5;
 
-
     private final int most;
     private double moves = FEWEST;
 
@@ -38,7 +37,7 @@ final class MovePace {
      * @param moving clients that move or wait for a gateway
      */
     int duringStop(int all, double timeLeft, int unasked, int moving) {
-long overdue = unasked - Math.round(all * Math.max(0, timeLeft));
+        long overdue = unasked - Math.round(all * Math.max(0, timeLeft));
         return (int) Math.max(moves() - moving, Math.min(overdue, most - moving));
     }
 

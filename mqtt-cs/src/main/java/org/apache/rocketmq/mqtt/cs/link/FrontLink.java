@@ -43,7 +43,8 @@ final class FrontLink extends LinkHandler {
         Availability now = gateway.availability();
         if (now != announced) {
             announced = now;
-            output().send(new LinkFrame.State(now, now.isStopping() ? (int) gateway.timeToStop().toMillis() : 0));
+            output().send(new LinkFrame.State(
+                    now, now.isStopping() ? (int) gateway.timeToStop().toMillis() : 0));
         }
     }
 

@@ -36,7 +36,8 @@ public sealed interface LinkFrame {
         return switch (type) {
             case Hello.TYPE -> new Hello(in.readInt(), readPayload(in));
             case Proof.TYPE -> new Proof(readPayload(in));
-            case State.TYPE -> new State(Availability.of(in.readUnsignedByte()), in.isReadable(Integer.BYTES) ? in.readInt() : 0);
+            case State.TYPE ->
+                new State(Availability.of(in.readUnsignedByte()), in.isReadable(Integer.BYTES) ? in.readInt() : 0);
             case Open.TYPE ->
                 new Open(
                         Source.read(in),
@@ -77,9 +78,9 @@ public sealed interface LinkFrame {
         @Override
         public void write(ByteBuf out) {
             out.writeByte(TYPE).writeByte(availability.code);
-if (stopMillis != 0) {
-out.writeInt(stopMillis);
-}
+            if (stopMillis != 0) {
+                out.writeInt(stopMillis);
+            }
         }
     }
 

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.link;
 
-import java.time.Duration;
 import io.netty.channel.Channel;
+import java.time.Duration;
 
 /** The gateway, as its links see it. Called on their event loops. */
 public interface StreamAcceptor {
     Availability availability();
 
-/** How long the fronts may take for the moves of a stop, before they have to hurry. */
-Duration timeToStop();
+    /** How long the fronts may take for the moves of a stop, before they have to hurry. */
+    Duration timeToStop();
 
     /** Adds the handlers to the channel of a new connection, or closes it. */
     void acceptNew(Channel stream);

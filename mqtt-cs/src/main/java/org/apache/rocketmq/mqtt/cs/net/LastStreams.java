@@ -26,7 +26,7 @@ final class LastStreams {
     /** Fronts that finish within this time after the close time-out need not hurry. */
     static final Duration UNHURRIED = Duration.ofMillis((ROUNDS - LATE_ROUNDS - SPARE_ROUNDS) * ROUND_MILLIS);
 
-/** For the delay of a will and the last acknowledgements. */
+    /** For the delay of a will and the last acknowledgements. */
     private static final long CLOSE_MILLIS = 3_000;
 
     private LastStreams() {}

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.net;
 
-import java.time.Duration;
 import io.netty.channel.Channel;
 import io.netty.channel.WriteBufferWaterMark;
+import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
@@ -60,11 +60,11 @@ final class StreamPipeline implements StreamAcceptor {
     }
 
     @Override
-public Duration timeToStop() {
-return node.settings().closeTimeout().plus(LastStreams.UNHURRIED);
-}
+    public Duration timeToStop() {
+        return node.settings().closeTimeout().plus(LastStreams.UNHURRIED);
+    }
 
-@Override
+    @Override
     public void acceptNew(Channel stream) {
         if (limiter.acceptConnection(stream)
                 && limiter.acceptAddress(stream, ConnectionOrigin.of(stream).address())) {

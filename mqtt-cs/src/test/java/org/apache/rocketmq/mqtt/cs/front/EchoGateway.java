@@ -71,11 +71,11 @@ final class EchoGateway implements StreamAcceptor, Closeable {
     }
 
     @Override
-public Duration timeToStop() {
-return Duration.ofHours(1);
-}
+    public Duration timeToStop() {
+        return Duration.ofHours(1);
+    }
 
-@Override
+    @Override
     public void acceptNew(Channel stream) {
         streams.add(stream);
         stream.closeFuture().addListener(closed -> streams.remove(stream));

@@ -39,7 +39,7 @@ final class LinkFormatTest {
                 Arguments.of(new LinkFrame.State(Availability.BUSY, 0), "03 02"),
                 Arguments.of(new LinkFrame.State(Availability.DRAINING, 0), "03 03"),
                 Arguments.of(new LinkFrame.State(Availability.STOPPING, 0), "03 04"),
-Arguments.of(new LinkFrame.State(Availability.STOPPING, 24_000), "03 04 00005dc0"),
+                Arguments.of(new LinkFrame.State(Availability.STOPPING, 24_000), "03 04 00005dc0"),
                 Arguments.of(new LinkFrame.State(Availability.STOPPING_NOW, 0), "03 05"),
                 Arguments.of(
                         new LinkFrame.Open(source, TICKET, LinkFrame.WINDOW, true, bytes("e000"), 0),

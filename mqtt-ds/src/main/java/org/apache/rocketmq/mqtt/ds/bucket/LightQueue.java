@@ -25,6 +25,7 @@ import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch;
 import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch.Found;
 import org.apache.rocketmq.mqtt.ds.bucket.Splits.Split;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
+import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -143,10 +144,27 @@ public final class LightQueue {
 
     /** Begins to collect the feed's entries from an offset on. */
     public UnconfirmedEntries unconfirmedFrom(long offset) {
-        View known = view;
-        Split split = known != null && known.source.equals(broker().readSource()) ? known.merged.splitAt(offset) : null;
+        Split split = splitAt(offset);
         // Most queues that were not pulled yet do not exist. For the others, the confirmation fails.
         return new UnconfirmedEntries(this, split == null ? new Split(0, offset) : split);
+    }
+
+    /** How many of the entries before an offset are in the own queue; -1 unless it was read or located recently. */
+    public long ownEntriesBefore(long offset) {
+        Split split = splitAt(offset);
+        return split == null ? -1 : split.own();
+    }
+
+    /** Takes over what another reader of this log generation has {@linkplain #ownEntriesBefore known}. */
+    public void rememberOwnEntries(long offset, long ownEntries) {
+        if (ownEntries >= 0) {
+            viewOf(broker().readSource()).remember(new Split(ownEntries, offset - ownEntries));
+        }
+    }
+
+    private @Nullable Split splitAt(long offset) {
+        View known = view;
+        return known != null && known.source.equals(broker().readSource()) ? known.merged.splitAt(offset) : null;
     }
 
     /** Whether the ends of the two parts pass their tests. A part without a test is not asked. */
@@ -189,25 +207,30 @@ public final class LightQueue {
 
     private <T> CompletionStage<T> askBoth(Function<MergedQueue, CompletionStage<T>> request) {
         ReadSource source = broker().readSource();
-        View known = view;
-        if (known == null || !known.source.equals(source)) {
-            known = new View(source, new MergedQueue(new Stored(own), new Stored(bucket()), this::has));
-            view = known;
-        }
+        MergedQueue merged = viewOf(source);
         long alone = endAlone;
         if (alone != 0 && source.serverId() == MixAll.MASTER_ID) { // a slave may lack entries
             endAlone = 0;
             if (alone == broker().counted(Broker.uncounted(alone))) { // of this log generation
-                known.merged.ownHasReached(Broker.uncounted(alone));
+                merged.ownHasReached(Broker.uncounted(alone));
             }
         }
-        return request.apply(known.merged).thenApply(answer -> {
+        return request.apply(merged).thenApply(answer -> {
             if (!broker().readSource().equals(source)) {
                 view = null;
                 throw new GatewayException(Category.RETRY, this + ": another server or log answers now");
             }
             return answer;
         });
+    }
+
+    private MergedQueue viewOf(ReadSource source) {
+        View known = view;
+        if (known == null || !known.source.equals(source)) {
+            known = new View(source, new MergedQueue(new Stored(own), new Stored(bucket()), this::has));
+            view = known;
+        }
+        return known.merged;
     }
 
     private CompletionStage<PullResponse> report(QueueAddress queue, long offset, CompletionStage<PullResponse> pull) {
@@ -235,28 +258,33 @@ public final class LightQueue {
             return report(queue, offset, calls.pullLatest(queue, offset, max, 0));
         }
 
+        /** A session is usually some dozen entries behind the end, and one look at the index saves ten pulls. */
         @Override
         public CompletionStage<Found> locate(long position) {
-            QueueOffsetSearch search = new QueueOffsetSearch(calls, queue, position);
-            return end().thenCompose(end -> bound(position, end)
-                    .thenCompose(search::runBefore)
-                    .thenApply(found -> new Found(found.offset(), end, found.from())));
+            return end().thenCompose(end -> {
+                long first = Math.max(0, end - SEARCHED_IN_INDEX);
+                return end <= 1
+                        ? search(position, end, end)
+                        : calls.logPositions(queue, first, (int) (end - first))
+                                .thenCompose(index -> locateIn(index.positions(), first, position, end));
+            });
         }
 
-        /**
-         * The lowest known offset from which on no entry is before a log position. A session is usually some dozen entries
-         * behind the end, and one look at the index saves ten pulls.
-         */
-        private CompletionStage<Long> bound(long position, long end) {
-            if (end <= 2) {
-                return CompletableFuture.completedStage(end);
-            }
-            long first = Math.max(0, end - SEARCHED_IN_INDEX);
-            return calls.logPositions(queue, first, SEARCHED_IN_INDEX).thenApply(index -> {
-                long before =
-                        index.positions().stream().filter(at -> at < position).count();
-                return before < index.positions().size() ? Math.min(end, first + before) : end;
-            });
+        /** @param places the log positions of the entries from {@code first} to the end; none if they are not known */
+        private CompletionStage<Found> locateIn(List<Long> places, long first, long position, long end) {
+            int before = (int) places.stream().filter(at -> at < position).count();
+            // A reference takes several positions, and only a pull tells how many.
+            long behind = before == 0 ? Broker.NOWHERE : places.get(before - 1) + Reference.MOST;
+            return behind <= position
+                    ? CompletableFuture.completedStage(new Found(first + before, end, behind))
+                    : search(position, places.isEmpty() ? end : first + before, end);
+        }
+
+        /** @param bound from this offset on, no entry is before the log position */
+        private CompletionStage<Found> search(long position, long bound, long end) {
+            return new QueueOffsetSearch(calls, queue, position)
+                    .runBefore(bound)
+                    .thenApply(found -> new Found(found.offset(), end, found.from()));
         }
 
         @Override

@@ -136,19 +136,32 @@ final class MergedQueue implements OffsetQueue {
         return own.end().thenCombine(bucket.end(), Long::sum);
     }
 
+    /** Remembers how the parts divide the offset, unless the bucket has grown meanwhile. */
     @Override
     public CompletionStage<Found> locate(long position) {
-        return own.queue.locate(position).thenCombine(bucket.queue.locate(position), (inOwn, inBucket) -> {
-            splits.reached(inOwn.end(), inBucket.end());
-            bucket.backlogEnd = inBucket.end();
-            if (inOwn.end() == 0) { // the first pull would ask for both ends again
-                remember(new Split(0, inBucket.offset()));
-            }
-            return new Found(
-                    inOwn.offset() + inBucket.offset(),
-                    inOwn.end() + inBucket.end(),
-                    Math.max(inOwn.from(), inBucket.from()));
-        });
+        return bucket.queue
+                .locate(position)
+                .thenCompose(inBucket -> own.queue
+                        .locate(position)
+                        .thenCompose(inOwn -> lacksNothingBefore(inOwn, inBucket)
+                                .thenApply(isExact -> {
+                                    splits.reached(inOwn.end(), inBucket.end());
+                                    bucket.backlogEnd = inBucket.end();
+                                    if (isExact) {
+                                        remember(new Split(inOwn.offset(), inBucket.offset()));
+                                    }
+                                    return new Found(
+                                            inOwn.offset() + inBucket.offset(),
+                                            inOwn.end() + inBucket.end(),
+                                            Math.max(inOwn.from(), inBucket.from()));
+                                })));
+    }
+
+    /** The bucket has answered first, so it may have got an entry before one that the own queue has counted. */
+    private CompletionStage<Boolean> lacksNothingBefore(Found inOwn, Found inBucket) {
+        return inOwn.offset() == 0 || !inBucket.isAtEnd()
+                ? CompletableFuture.completedStage(true)
+                : bucket.end().thenApply(end -> end == inBucket.end());
     }
 
     /** Readers may have offsets up to this end, from the time when the own queue was read alone. */

@@ -146,7 +146,7 @@ final class FedEntries {
 
     /** Where a new reader starts if the entry is confirmed; null if it has to search. */
     private @Nullable Start presumedStart(FeedEntry first, long logGeneration) {
-        Start rest = view.queue.restAt(broker);
+        Start rest = view.knownStart();
         Sighting sighting = first.sighting();
         return rest != null
                         || sighting == null
@@ -255,7 +255,7 @@ final class FedEntries {
 
     /** The start of the reader, if it is at this entry and all later messages are announced; otherwise null. */
     private @Nullable Start knownStart(FeedEntry first, long logGeneration) {
-        Start rest = view.queue.restAt(broker);
+        Start rest = view.knownStart();
         if (rest != null) {
             return rest.offset() == first.offset() && rest.logGeneration() == logGeneration ? rest : null;
         }

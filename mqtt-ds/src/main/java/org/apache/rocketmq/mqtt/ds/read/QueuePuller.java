@@ -94,8 +94,21 @@ final class QueuePuller {
         }
         if (view.isStartValid()) {
             pull();
+        } else if (window.start() == null) {
+            view.queue.afterSearchAt(broker, this::startWithoutSearchIfKnown);
         } else {
             findStart();
+        }
+    }
+
+    private void startWithoutSearchIfKnown() {
+        Start known = view.knownStart();
+        if (known == null || known.position() > view.earliest) {
+            findStart();
+        } else {
+            begin(known);
+            isChecking = true;
+            pull();
         }
     }
 

@@ -112,6 +112,17 @@ final class QueueView implements SharedQueue {
                 : inOneGeneration(() -> reader.locate(from)).thenApply(Found::offset);
     }
 
+    /** Where a reader can start without a search; null if that is not known. */
+    @Nullable
+    Start knownStart() {
+        Start rest = queue.restAt(reader.queue().broker());
+        if (rest == null || rest.logGeneration() != reader.logGeneration()) {
+            return null;
+        }
+        reader.queue().rememberOwnEntries(rest.offset(), rest.ownEntries());
+        return rest;
+    }
+
     /** The log position at which subscribers start that have none at this broker. */
     long defaultStart() {
         return queue.defaultStart(reader.queue().broker(), earliest);

@@ -63,8 +63,16 @@ final class QueueWindow {
 
     private volatile @Nullable Passed passed;
 
-    /** Where reading started, in this log generation. Messages from the log position on are at or after the offset. */
-    record Start(long offset, long position, long logGeneration) {}
+    /**
+     * Where reading started, in this log generation. Messages from the log position on are at or after the offset.
+     *
+     * @param ownEntries before the offset, without those of the bucket; -1 if that is not known
+     */
+    record Start(long offset, long position, long logGeneration, long ownEntries) {
+        Start(long offset, long position, long logGeneration) {
+            this(offset, position, logGeneration, -1);
+        }
+    }
 
     QueueWindow(Memory memory) {
         this.unread = new UnreadMessages(memory.clock);

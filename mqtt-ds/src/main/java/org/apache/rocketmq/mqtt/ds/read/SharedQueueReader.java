@@ -123,15 +123,7 @@ final class SharedQueueReader {
 
     /** Reads messages that were not announced, or those of a new log. A pull that was sent before is followed by another. */
     void check() {
-        checkFrom(null);
-    }
-
-    /** @param found where the messages start; null if that is not known */
-    void checkFrom(@Nullable Start found) {
         if (demand.check()) {
-            if (found != null && window.start() == null) {
-                puller.begin(found);
-            }
             puller.step();
         }
     }
@@ -162,9 +154,15 @@ final class SharedQueueReader {
     @Nullable
     Start rest() {
         Start start = window.start();
-        return start == null || !window.hasReadMessages()
-                ? start
-                : new Start(window.end(), demand.readTo() + 1, start.logGeneration());
+        if (start == null || !window.hasReadMessages()) {
+            return start;
+        }
+        long end = window.end();
+        return new Start(
+                end,
+                demand.readTo() + 1,
+                start.logGeneration(),
+                view.reader.queue().ownEntriesBefore(end));
     }
 
     boolean isClosed() {

@@ -39,7 +39,7 @@ final class SubscribedQueue {
     /** The brokers that are being asked whether a resumed subscriber has missed messages. Changed under this. */
     private volatile List<Search> searches = List.of();
 
-    /** Where the queue ended at the last broker that had no messages for its subscribers, and so has no reader. */
+    /** Where the next reader starts at the broker that was searched last, or whose reader was closed last. */
     private volatile @Nullable Rest rest;
 
     private boolean closed; // guarded by this
@@ -157,10 +157,20 @@ final class SubscribedQueue {
         return known != null && known.broker.equals(broker) ? known.start : null;
     }
 
-    /** False if there is no subscriber, so that nothing reads the message. See {@link SharedQueueReader#onArrival}. */
+    /** False if no subscriber needs the message, so that nothing reads it. See {@link SharedQueueReader#onArrival}. */
     boolean onArrival(Broker broker, long position, @Nullable Content content, @Nullable Feed feed) {
-        SharedQueueReader reader = readerAt(broker, position);
+        SharedQueueReader reader = readers.get(broker);
+        if ((reader == null || position < reader.view.earliest) && isBeforeAllSubscribers(broker, position)) {
+            return false; // senders repeat their last notices for a session that has moved
+        }
+        reader = reader == null ? openReader(broker, position) : reader;
         return reader != null && reader.onArrival(position, content, feed);
+    }
+
+    private boolean isBeforeAllSubscribers(Broker broker, long position) {
+        return position != ArrivalListener.UNKNOWN
+                && !broker.isOfEarlierGeneration(position)
+                && position < earliestStart(broker, position);
     }
 
     /** False if the subscribers get the message only from its entry. */
@@ -233,6 +243,16 @@ final class SubscribedQueue {
         return search == null ? null : search.end;
     }
 
+    /** Runs a task now, or when the running search at a broker has ended in any way. */
+    void afterSearchAt(Broker broker, Runnable task) {
+        Search search = searchAt(broker.name());
+        if (search == null) {
+            task.run();
+        } else {
+            CompletionStage<?> unused = search.end.whenComplete((end, fault) -> task.run());
+        }
+    }
+
     /** Completes when the running searches have ended. */
     CompletionStage<Void> searched() {
         return Stages.all(searches.stream().map(Search::end).toList());
@@ -283,15 +303,10 @@ final class SubscribedQueue {
 
     /** Reads messages that were not announced. Does nothing before the end of the broker's commit log is known. */
     void check(Broker broker) {
-        checkFrom(broker, null);
-    }
-
-    /** @param found where the messages start; null if that is not known */
-    private void checkFrom(Broker broker, @Nullable Start found) {
         SharedQueueReader reader = broker.isKnown() ? readerAt(broker, ArrivalListener.UNKNOWN) : null;
         if (reader != null) {
             signalChange();
-            reader.checkFrom(found);
+            reader.check();
             if (reader.isClosed()) {
                 check(broker);
             }
@@ -316,12 +331,14 @@ final class SubscribedQueue {
         signalChange();
         CompletionStage<Found> unused = reader.locate(earliestStart(broker, ArrivalListener.UNKNOWN))
                 .whenComplete((found, fault) -> {
-                    if (fault != null || reader.logGeneration() != generation) {
-                        check(broker); // the reader repeats the search
-                    } else if (!found.isAtEnd()) {
-                        checkFrom(broker, new Start(found.offset(), found.from(), generation));
-                    } else if (found.offset() > 0 && broker.answers()) { // a slave may lack entries
-                        rest = new Rest(broker, new Start(found.offset(), found.from(), generation));
+                    boolean isValid = fault == null && reader.logGeneration() == generation;
+                    // A slave may lack entries behind its end.
+                    if (isValid && (!found.isAtEnd() || (found.offset() > 0 && broker.answers()))) {
+                        long own = reader.queue().ownEntriesBefore(found.offset());
+                        rest = new Rest(broker, new Start(found.offset(), found.from(), generation, own));
+                    }
+                    if (!isValid || !found.isAtEnd()) {
+                        check(broker); // after a failure, the reader repeats the search
                     }
                     setRunning(search, false);
                     signalNothingNew();

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse.Outcome;
@@ -111,6 +112,37 @@ final class MergedQueueTest {
             assertThat(found.offset()).isEqualTo(offset);
             assertThat(readAll(merged(), offset)).isEqualTo(log.subList(offset, log.size()));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"bo", "ob", "obo", "bob"})
+    void readsFromALocatedOffsetIfEntriesBeforeThePositionWereIndexedDuringTheSearch(String late) {
+        for (int answers = 0; answers < 3; answers++) {
+            log.clear();
+            own.entries.clear();
+            bucket.entries.clear();
+            store("b");
+            AtomicInteger left = new AtomicInteger(answers);
+            beforeEachAnswer = () -> store(left.getAndDecrement() == 0 ? late : "");
+            MergedQueue queue = merged();
+
+            int offset = (int) locate(queue, 100 * MESSAGE_BYTES);
+            beforeEachAnswer = () -> {};
+            store("ob");
+
+            assertThat(readAll(queue, offset)).isEqualTo(log.subList(offset, log.size()));
+        }
+    }
+
+    @Test
+    void readsFromALocatedOffsetWithOnePullOfEachPart() {
+        store("obbooobbbbobo");
+        MergedQueue queue = merged();
+
+        PullResponse pulled = pull(queue, locate(queue, 8 * MESSAGE_BYTES), 32);
+
+        assertThat(pulled.messages()).startsWith(log.get(8));
+        assertThat(List.of(own.pulls, bucket.pulls)).containsExactly(1, 1);
     }
 
     @Test

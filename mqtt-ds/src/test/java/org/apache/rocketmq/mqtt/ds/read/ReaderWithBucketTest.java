@@ -112,7 +112,8 @@ final class ReaderWithBucketTest {
                 new RecentBursts(),
                 new LateCopies());
         subscribed = new SubscribedQueue(QUEUE, (queue, at, start) -> reader);
-        subscribed.add(new SubscribedQueue.Subscriber(StartPoint.EARLIEST, false, new Session(), Runnable::run));
+        subscribed.add(new SubscribedQueue.Subscriber(
+                StartPoint.EARLIEST.with(broker.name(), 0), false, new Session(), Runnable::run));
         reader = new SharedQueueReader(subscribed, calls, 0, context);
         feed = new Feed(
                 cluster.calls(), QueueAddress.ofLightQueue(broker, "%LMQ%feed"), () -> 0, new Unread(), context);

@@ -111,7 +111,8 @@ final class SharedQueueReaderTest {
         }
         queue = List.of(100L);
 
-        reader.checkFrom(new QueueWindow.Start(0, 0, calls.logGeneration()));
+        reader.check();
+        await().atMost(20, SECONDS).until(() -> reader.window.start() != null);
         assertThat(meters.count("mqtt_pulls", "kind", "tail")).isZero();
 
         others.complete(null);
@@ -262,10 +263,19 @@ final class SharedQueueReaderTest {
     @Test
     void readsWhatAReturningSubscriberMissed() {
         queue = List.of(99_000L, 99_100L, 99_200L);
-        subscribed.add(returning(99_100));
-        subscribed.readMissed(broker, calls);
-        await().atMost(20, SECONDS).until(() -> reader.view.window().end() == 3);
-        assertThat(reader.view.window().first()).isEqualTo(1);
+        SubscribedQueue resumed =
+                new SubscribedQueue(QUEUE, (of, at, start) -> new SharedQueueReader(of, calls, start, context));
+        resumed.add(returning(99_100));
+
+        resumed.readMissed(broker, calls);
+        resumed.onArrival(broker, 99_200, null, null);
+
+        QueueWindow window = Objects.requireNonNull(resumed.readers().get(broker)).window;
+        await().atMost(20, SECONDS).until(() -> window.end() == 3);
+        assertThat(window.messages().first()).isEqualTo(1);
+        assertThat(meters.count("mqtt_queue_searches"))
+                .as("the reader joins the search")
+                .isOne();
     }
 
     @Test

@@ -81,7 +81,8 @@ final class SubscribedQueueTest {
     @Test
     void aReaderDoesNotWaitForAMessageBeforeItsStart() {
         queue.add(subscriber(new StartPoint(Map.of(broker.name(), 900L)), false));
-        assertThat(queue.onArrival(broker, 850, null, null)).isTrue();
+        assertThat(queue.onArrival(broker, 850, null, null)).isFalse();
+        assertThat(queue.readers()).isEmpty();
         assertThat(readerAfterAnArrival().latestArrival()).isEqualTo(ArrivalListener.UNKNOWN);
     }
 

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.simulation.clients.Action;
+import org.apache.rocketmq.mqtt.simulation.clients.ClientStep;
+import org.apache.rocketmq.mqtt.simulation.clients.Content;
+import org.apache.rocketmq.mqtt.simulation.cluster.Variant;
+import org.apache.rocketmq.mqtt.simulation.history.Connection;
+import org.apache.rocketmq.mqtt.simulation.history.Profile;
+import org.apache.rocketmq.mqtt.simulation.kernel.Plan;
+import org.apache.rocketmq.mqtt.simulation.kernel.Step;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Counts the requests to brokers for a session that goes on at another gateway. Times are in milliseconds. */
+final class ResumeCostTest {
+    private static final Profile WRITER = Profile.of("writer", Profile.Protocol.MQTT5, 2, Profile.LASTING);
+    private static final int DEVICES = 20;
+    private static final List<String> TOPICS =
+            IntStream.range(0, DEVICES).mapToObj(i -> "a/x/" + i).toList();
+
+    /** With room for few light queues, buckets are used from the start, or from when most filters have a queue. */
+    @ParameterizedTest
+    @CsvSource({"10000, 6", "4, 13", "6115, 15"})
+    void aResumeAndTheNextMessageCostFewRequests(int maxLightQueues, double most) {
+        long requests = requests(maxLightQueues, true) - requests(maxLightQueues, false);
+
+        assertThat((double) requests / DEVICES).isBetween(1.0, most);
+    }
+
+    private static long requests(int maxLightQueues, boolean moves) {
+        List<Step> steps = new ArrayList<>();
+        for (int i = 0; i < DEVICES; i++) {
+            Profile device = Profile.of("device" + i, Profile.Protocol.MQTT5, 0, Profile.LASTING);
+            steps.add(new ClientStep(Plans.BEGIN, new Action.Subscribe(device, TOPICS.get(i), 1, List.of())));
+            if (moves) {
+                steps.add(at(18_000 + 10L * i, new Action.Leave(device, Connection.End.DISCONNECTED, 10, 1)));
+            }
+        }
+        for (long millis : new long[] {7_000, 12_000, 13_000, 14_000, 15_000, 16_000, 20_000}) {
+            for (int i = 0; i < DEVICES; i++) {
+                Content command = new Content(List.of(TOPICS.get(i)), 1, Content.Option.NONE, 0);
+                steps.add(at(millis + 20L * i, new Action.Publish(WRITER, command)));
+            }
+        }
+        Map<String, String> settings = Map.of("maxFileLightQueues", String.valueOf(maxLightQueues));
+        Outcome outcome = Run.of(new Plan<>(1, new Variant(Variant.plain().brokers(), new TreeMap<>(settings)), steps));
+        assertThat(outcome.findings()).isEmpty();
+        return outcome.counts().get("mqtt_broker_requests kind pull")
+                + outcome.counts().get("mqtt_broker_requests kind other");
+    }
+
+    private static Step at(long millis, Action action) {
+        return new ClientStep(Duration.ofMillis(millis), action);
+    }
+}
