@@ -22,6 +22,7 @@ import org.apache.rocketmq.mqtt.common.internal.ClaimBarrier;
 import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
 import org.apache.rocketmq.mqtt.common.internal.DrainedWills;
 import org.apache.rocketmq.mqtt.common.internal.FencedWills;
+import org.apache.rocketmq.mqtt.common.internal.HeldSends;
 import org.apache.rocketmq.mqtt.common.internal.LogCuts;
 import org.apache.rocketmq.mqtt.common.internal.LoginAttempt;
 import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
@@ -136,6 +137,7 @@ public final class FakePorts {
     public boolean canPark = true;
 
     public boolean isAnnouncing;
+    public volatile CompletableFuture<Void> hold = CompletableFuture.completedFuture(null);
     public StartPoint firstPoint = StartPoint.EARLIEST;
     public boolean watchesThrow;
     /** Delays the ends of the logs. */
@@ -365,7 +367,12 @@ public final class FakePorts {
         }
     }
 
-    private final class GatedStore implements MessageStore {
+    private final class GatedStore implements MessageStore, HeldSends {
+        @Override
+        public CompletionStage<Void> afterHold() {
+            return hold;
+        }
+
         @Override
         public boolean isAnnouncing(ClientId publisher) {
             return isAnnouncing;

@@ -8,9 +8,11 @@ import static org.apache.rocketmq.mqtt.common.internal.PeerCodecs.QOS;
 import static org.apache.rocketmq.mqtt.common.internal.PeerCodecs.TEXT;
 import static org.apache.rocketmq.mqtt.common.internal.PeerCodecs.listOf;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.internal.Codec;
+import org.apache.rocketmq.mqtt.common.internal.HeldSends;
 import org.apache.rocketmq.mqtt.common.internal.PeerCodecs;
 import org.apache.rocketmq.mqtt.common.internal.UnfinishedSends;
 import org.apache.rocketmq.mqtt.common.internal.Union;
@@ -21,6 +23,7 @@ import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The changes of a session that were not written when a claim ended, and their format in the answer to a takeover.
@@ -40,6 +43,12 @@ record LastChanges(long epoch, List<SessionChange> changes, long disconnected) {
 
     /** Also the empty answer of a gateway of an earlier release. */
     static final LastChanges NONE = new LastChanges(0, List.of());
+
+    /**
+     * An answer in place of the changes: the old connection waits for {@link HeldSends}. Earlier releases never get it,
+     * because no messages are held while one of them runs.
+     */
+    static final Payload ASK_AGAIN = Payload.of(new byte[] {0});
 
     private static final Codec<QueueName> QUEUE = TEXT.as(QueueName::new, QueueName::value);
 
@@ -105,6 +114,10 @@ record LastChanges(long epoch, List<SessionChange> changes, long disconnected) {
 
     Payload encode() {
         return changes.isEmpty() && disconnected == 0 ? Payload.EMPTY : Payload.of(CODEC.encode(this));
+    }
+
+    static boolean asksAgain(@Nullable Payload answer) {
+        return answer != null && Arrays.equals(answer.bytes(), ASK_AGAIN.bytes());
     }
 
     /** @throws IllegalArgumentException if the answer is invalid, or has a later version */

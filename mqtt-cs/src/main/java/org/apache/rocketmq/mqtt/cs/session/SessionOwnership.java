@@ -482,10 +482,15 @@ public final class SessionOwnership {
         }
         if (!hasWill() || !accepted || reason.discardsWill() || claimEnd != null) {
             // without the will [MQTT-3.1.2-10] [MQTT-3.14.4-3]
-            endClaim("claim of " + client, held, () -> release(held, last));
+            Supplier<CompletionStage<Void>> release = () -> release(held, last);
+            endClaim("claim of " + client, held, registered.permit.hasMessages() ? afterHold(release) : release);
             return;
         }
-        endClaim("will and claim of " + client, held, () -> endWithWill(held, last));
+        endClaim("will and claim of " + client, held, afterHold(() -> endWithWill(held, last)));
+    }
+
+    private Supplier<CompletionStage<Void>> afterHold(Supplier<CompletionStage<Void>> end) {
+        return () -> node.takeovers().afterHold(slot(), loop, end);
     }
 
     private CompletionStage<Void> endWithWill(Claim held, List<SessionChange> last) {

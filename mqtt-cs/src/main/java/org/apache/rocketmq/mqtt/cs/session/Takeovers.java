@@ -17,6 +17,7 @@ import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.ClaimBarrier;
 import org.apache.rocketmq.mqtt.common.internal.Codec;
+import org.apache.rocketmq.mqtt.common.internal.HeldSends;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.LateEnds;
 import org.apache.rocketmq.mqtt.common.internal.PeerService;
@@ -86,6 +87,7 @@ public final class Takeovers implements RouteListener {
     private final Host host;
     private final Duration patience;
     private final SessionStore sessions;
+    private final HeldSends held;
     private final Peers peers;
     private final Nodes nodes;
     private final ConnectionRegistry registry;
@@ -109,6 +111,7 @@ public final class Takeovers implements RouteListener {
         this.later = new LaterConnections(host, ports, registry);
         this.patience = patience;
         this.sessions = ports.sessions();
+        this.held = HeldSends.of(ports.store());
         this.peers = ports.peers();
         this.nodes = ports.nodes();
         this.registry = registry;
@@ -127,32 +130,67 @@ public final class Takeovers implements RouteListener {
     private CompletionStage<Payload> answer(Claim asked, String node) {
         boolean endsAll = asked.epoch() == LEASE_ENDED && !nodes.isLeaseSure(); // it may have a new lease
         Claim claim = endsAll ? new Claim(asked.client(), Long.MAX_VALUE) : asked;
-        return registry.afterArrival(claim.client())
-                .thenCompose(arrived -> registry.disconnectOlder(claim, node))
-                .thenCompose(closed -> whenStored(registry.lastMessagesOf(claim.client())))
-                .thenCombine(unwritten.before(claim), (closed, kept) -> {
-                    LastChanges last = endsAll || sessions.storesSentAhead() ? kept : ofFenced(claim, kept, false);
-                    long disconnected = wills.discardedEpoch(claim.client());
-                    Payload answer = new LastChanges(last.epoch(), last.changes(), disconnected).encode();
-                    if (answer.size() <= MAX_ANSWER_BYTES) {
-                        return answer;
-                    }
-                    changesLost.increment();
-                    // Without the changes of subscriptions, which the client has no answer to, the others may fit.
-                    List<SessionChange> progress = last.changes().stream()
-                            .filter(each -> !(each instanceof SessionChange.Subscribed
-                                    || each instanceof SessionChange.Unsubscribed))
-                            .toList();
-                    answer = new LastChanges(last.epoch(), progress, disconnected).encode();
-                    return answer.size() <= MAX_ANSWER_BYTES
-                            ? answer
-                            : new LastChanges(0, List.of(), disconnected).encode();
-                });
+        CompletionStage<Void> closed =
+                registry.afterArrival(claim.client()).thenCompose(arrived -> registry.disconnectOlder(claim, node));
+        CompletionStage<LastChanges> kept = unwritten.before(claim);
+        return isHeldUp(closed, asked)
+                .thenCompose(isHeld -> isHeld
+                        ? CompletableFuture.completedStage(true)
+                        : closed.thenCompose(done -> isHeldUp(registry.lastMessagesOf(claim.client()), asked)))
+                .thenCompose(isHeld -> isHeld
+                        ? CompletableFuture.completedStage(LastChanges.ASK_AGAIN)
+                        : kept.thenApply(last -> answerWith(
+                                endsAll || sessions.storesSentAhead() ? last : ofFenced(claim, last, false), claim)));
     }
 
-    /** Lets messages precede those of the client's next connection, but a slow broker must not keep the client out. */
-    CompletionStage<Void> whenStored(CompletionStage<Void> messages) {
-        return host.within(patience, messages).exceptionally(late -> null);
+    /**
+     * Waits for a step of the old connection, but not for long: a slow broker must not keep the client out.
+     *
+     * @return whether the step is unfinished after a time in which messages were held. The other node then asks again,
+     *     unless it no longer waits for this one's lease
+     */
+    private CompletionStage<Boolean> isHeldUp(CompletionStage<Void> step, Claim asked) {
+        boolean wasHolding = held.isHolding();
+        return host.within(patience, step)
+                .handle((done, late) -> late != null
+                        && (wasHolding || held.isHolding())
+                        && asked.epoch() != LEASE_ENDED
+                        && nodes.isLeaseSure());
+    }
+
+    private Payload answerWith(LastChanges last, Claim claim) {
+        long disconnected = wills.discardedEpoch(claim.client());
+        Payload answer = new LastChanges(last.epoch(), last.changes(), disconnected).encode();
+        if (answer.size() <= MAX_ANSWER_BYTES) {
+            return answer;
+        }
+        changesLost.increment();
+        // Without the changes of subscriptions, which the client has no answer to, the others may fit.
+        List<SessionChange> progress = last.changes().stream()
+                .filter(each ->
+                        !(each instanceof SessionChange.Subscribed || each instanceof SessionChange.Unsubscribed))
+                .toList();
+        answer = new LastChanges(last.epoch(), progress, disconnected).encode();
+        return answer.size() <= MAX_ANSWER_BYTES ? answer : new LastChanges(0, List.of(), disconnected).encode();
+    }
+
+    /** Lets a will precede the messages of the client's next connection, but a slow broker must not keep the client out. */
+    CompletionStage<Void> whenStored(CompletionStage<Void> will) {
+        return host.within(patience, will).exceptionally(late -> null);
+    }
+
+    /**
+     * Ends the claim of a connection that leaves messages or a will. While these would be held, the claim goes on, so that
+     * the client's next connection takes it over and waits for them.
+     *
+     * @param end is called on the event loop
+     */
+    CompletionStage<Void> afterHold(ConnectionSlot slot, EventExecutor loop, Supplier<CompletionStage<Void>> end) {
+        return held.isHolding()
+                ? held.afterHold()
+                        .thenCompose(released -> slot.permit.lastMessages())
+                        .thenComposeAsync(stored -> end.get(), loop)
+                : end.get();
     }
 
     /**
@@ -252,6 +290,21 @@ public final class Takeovers implements RouteListener {
         requested.increment();
         CompletableFuture<LastChanges> withoutAnswer = new CompletableFuture<>();
         waiting.put(claimed.claim(), new Waiting(claimed, withoutAnswer));
+        return awaitRelease(node, claimed, loop).thenCompose(answer -> {
+            LastChanges told = changesIn(answer);
+            CompletionStage<LastChanges> found = answer == null
+                    ? host.within(patience, findLateEnd(claimed)).exceptionally(unknown -> told)
+                    : CompletableFuture.completedStage(told);
+            return found.thenCompose(last -> {
+                waiting.remove(claimed.claim());
+                withoutAnswer.complete(last);
+                return answer == null ? withoutAnswer : found;
+            });
+        });
+    }
+
+    /** Completes with the answer of the node; with null if this one goes on without it. */
+    private CompletionStage<@Nullable Payload> awaitRelease(String node, Claimed claimed, EventExecutor loop) {
         Optional<Node> run = nodes.find(node);
         CompletableFuture<@Nullable Payload> done = new CompletableFuture<>();
         Retry retry = Retry.on(loop, PAUSES)
@@ -277,17 +330,7 @@ public final class Takeovers implements RouteListener {
                             }
                         }))
                 .whenComplete((answer, fault) -> done.complete(answer));
-        return done.thenCompose(answer -> {
-            LastChanges told = changesIn(answer);
-            CompletionStage<LastChanges> found = answer == null
-                    ? host.within(patience, findLateEnd(claimed)).exceptionally(unknown -> told)
-                    : CompletableFuture.completedStage(told);
-            return found.thenCompose(last -> {
-                waiting.remove(claimed.claim());
-                withoutAnswer.complete(last);
-                return answer == null ? withoutAnswer : found;
-            });
-        });
+        return done.thenCompose(answer -> LastChanges.asksAgain(answer) ? awaitRelease(node, claimed, loop) : done);
     }
 
     /** Whether a connection that is taken over by another node should end its claim, although that is fenced. */

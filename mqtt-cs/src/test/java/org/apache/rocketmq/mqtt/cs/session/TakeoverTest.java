@@ -591,6 +591,35 @@ final class TakeoverTest {
         second.close();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void waitsForHeldMessagesUntilTheyAreStoredOrHaveFailed(boolean fails) {
+        try (TestGateway second = new TestGateway(fakes, fakes.ports(there), ConnectSettings.builder())) {
+            TestClient old = here.connect("c");
+            fakes.hold = new CompletableFuture<>();
+            fakes.appends.shut();
+            old.send(publish("a", "held", 0, 0));
+            fakes.metadata.claimedElsewhere(C, "here");
+            TestClient young = second.open();
+            young.send(connect("c"));
+            for (int i = 0; i < 6; i++) { // longer than the wait for a silent link
+                here.run();
+                here.pass(PATIENCE);
+                second.pass(PATIENCE);
+            }
+            assertThat(young.received()).isEmpty();
+
+            if (fails) {
+                fakes.appends.fail(0);
+            }
+            fakes.appends.open();
+            here.run();
+            second.run();
+
+            assertThat(young.received()).containsExactly("CONNACK 0");
+        }
+    }
+
     private TestClient repeatASlowSendAt(TestGateway second) {
         TestClient old = here.connect(connect("MQTT", 4, 0, 0, text("c")));
         fakes.appendAnswers.shut();

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
+import org.apache.rocketmq.mqtt.common.internal.HeldSends;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
@@ -52,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  * Stores each message once, under its parent topic; the broker indexes it in the light queues of all matching filters.
  * The messages of each publisher keep their order; those of different publishers are sent in parallel. Any thread.
  */
-public final class LmqMessageStore implements MessageStore {
+public final class LmqMessageStore implements MessageStore, HeldSends {
 
     private final Host host;
     private final SendSettings settings;
@@ -162,6 +163,11 @@ public final class LmqMessageStore implements MessageStore {
     /** For changes of the layout. */
     public LayoutSwitch barrier() {
         return senders.context().barrier();
+    }
+
+    @Override
+    public CompletionStage<Void> afterHold() {
+        return senders.context().barrier().afterHold();
     }
 
     /** The number of messages that were published at this gateway. */

@@ -10,6 +10,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.internal.HeldSends;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,9 @@ final class SendBarrier implements LayoutSwitch {
 
     /** Null unless messages are held. Changed under this. */
     private volatile @Nullable CompletableFuture<Void> finished;
+
+    /** See {@link HeldSends#afterHold}. Changed under this. */
+    private volatile CompletableFuture<Void> afterHold = CompletableFuture.completedFuture(null);
 
     private record Work(CompletableFuture<?> done, Runnable start) {}
 
@@ -50,6 +55,10 @@ final class SendBarrier implements LayoutSwitch {
 
     Layout layout() {
         return layout;
+    }
+
+    CompletionStage<Void> afterHold() {
+        return afterHold;
     }
 
     /**
@@ -123,6 +132,7 @@ final class SendBarrier implements LayoutSwitch {
     public CompletionStage<Void> hold() {
         CompletableFuture<Void> awaited = new CompletableFuture<>();
         synchronized (this) {
+            afterHold = new CompletableFuture<>();
             finished = awaited;
         }
         signalIfIdle();
@@ -132,10 +142,20 @@ final class SendBarrier implements LayoutSwitch {
     @Override
     public void release(Layout next) {
         layout = next;
-        synchronized (this) {
-            finished = null;
+        if (finished != null) {
+            CompletableFuture<Void> ended = afterHold;
+            CompletionStage<Void> unused = endHold().whenComplete((done, faultOfWork) -> ended.complete(null));
+            lanes.forEach(this::startLater);
         }
-        lanes.forEach(this::startLater);
+    }
+
+    /** Completes at the end of the work that was held. */
+    private synchronized CompletionStage<Void> endHold() {
+        finished = null;
+        return Stages.all(lanes.stream()
+                .flatMap(lane -> lane.held.stream())
+                .map(Work::done)
+                .toList());
     }
 
     private void startLater(Lane lane) {

@@ -82,6 +82,21 @@ final class SendBarrierTest {
     }
 
     @Test
+    void aHoldLastsUntilItsWorkHasEndedInAnyWay() {
+        assertThat(barrier.afterHold().toCompletableFuture()).isDone();
+        hold();
+        CompletableFuture<Void> held = enter(PUMP, "held");
+        barrier.release(NEXT);
+        one.runPendingTasks();
+        barrier.release(NEXT);
+        assertThat(barrier.afterHold().toCompletableFuture()).isNotDone();
+
+        held.completeExceptionally(new IllegalStateException("not stored"));
+
+        assertThat(barrier.afterHold().toCompletableFuture()).isCompleted();
+    }
+
+    @Test
     void theNextHoldKeepsWorkThatHasNotStarted() {
         hold();
         send(PUMP, "held");

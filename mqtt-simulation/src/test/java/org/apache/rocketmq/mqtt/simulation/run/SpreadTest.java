@@ -144,6 +144,30 @@ final class SpreadTest {
                 .noneMatch(name -> name.contains("out-of-order") && name.contains("excused"));
     }
 
+    /** The cut waits for an index that lags, so the pause is long. The pings show that the old messages were read. */
+    @ParameterizedTest
+    @CsvSource({"REPLACED, 0", "DISCONNECTED, 0", "CLOSED, 1"})
+    void aPublisherThatChangesItsGatewayInALongPauseKeepsItsOrder(Connection.End end, int willQos) {
+        keys.put("refreshIntervalMs", "500");
+        at(5_000, new Action.Subscribe(READER, "#", 0, List.of()));
+        steps.add(new StorageFault(
+                Duration.ofSeconds(7), Target.master(0), BrokerFault.READ_ONLY, Duration.ofSeconds(8)));
+        steps.add(new StorageFault(
+                Duration.ofMillis(7_500), Target.master(1), BrokerFault.INDEX_LAG, Duration.ofMillis(3_900)));
+        for (int home = 0; home < Cluster.GATEWAYS; home++) {
+            Profile mover = new Profile("mover" + home, Profile.Protocol.MQTT5, home, 0, 1, 20, willQos, 0);
+            for (int millis = 6_500; millis < 12_000; millis += 250) {
+                at(millis, new Action.Publish(mover, content(List.of("a/x/" + home), 0)));
+            }
+            at(9_400, new Action.Leave(mover, end, 10, 1));
+        }
+
+        Outcome outcome = assertNoFindings(2);
+
+        assertThat(outcome.counts().keySet())
+                .noneMatch(name -> name.contains("out-of-order") && name.contains("excused"));
+    }
+
     /** A device and a service send to eight devices, for all kinds of subscribers. One is away all the time. */
     private void stream(int untilMillis) {
         keys.put("refreshIntervalMs", "500");
