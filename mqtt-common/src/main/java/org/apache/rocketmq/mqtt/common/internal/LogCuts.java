@@ -15,7 +15,7 @@ public interface LogCuts {
     /** The oldest first. Each subscribed queue expects its messages before them. Cheap. */
     List<StartPoint> cuts();
 
-    /** Whether the master of a broker answers, but has refused the latest pull from a light queue. */
+    /** Whether the master of a broker answers, but has lately refused a pull from any light queue. */
     default boolean refusesPulls(String broker) {
         return false;
     }

@@ -318,6 +318,11 @@ public final class Broker {
         return replicas.refuses(master());
     }
 
+    /** Like {@link #refusesPulls}, but also if the master has served other queues since. */
+    public boolean refusesSomePulls() {
+        return replicas.hasMasterRefusedAny();
+    }
+
     /** What the name server and the broker's own answers show to be wrong. */
     public List<BrokerProblem> problems() {
         return BrokerDiagnosis.of(this, host.nanos());

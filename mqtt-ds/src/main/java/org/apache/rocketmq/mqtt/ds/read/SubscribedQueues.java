@@ -337,7 +337,7 @@ public final class SubscribedQueues implements LightQueues, BrokerListener, Memo
     @Override
     public boolean refusesPulls(String name) {
         Broker broker = cluster.broker(name);
-        return broker != null && broker.refusesPulls();
+        return broker != null && broker.refusesSomePulls();
     }
 
     public void setCuts(List<StartPoint> all) {

@@ -184,6 +184,19 @@ final class LightQueueCallsTest {
     }
 
     @Test
+    void remembersARefusedQueueWhileTheBrokerServesOthers() throws Exception {
+        master.answers(RequestCode.PULL_MESSAGE, request -> ScriptedServer.code(ResponseCode.NO_PERMISSION, "denied"));
+        assertThatThrownBy(() -> done(calls.pullLatest(QueueAddress.ofLightQueue(broker, QUEUE), 0, 1, 0)))
+                .hasMessageContaining("denied");
+
+        master.hasEmptyQueues();
+        done(calls.pullLatest(QueueAddress.ofLightQueue(broker, "%LMQ%other"), 0, 1, 0));
+
+        assertThat(broker.refusesPulls()).as("delays a change of brokers").isFalse();
+        assertThat(broker.refusesSomePulls()).as("ends the wait at a cut").isTrue();
+    }
+
+    @Test
     void noticesThatAQueueWasDeletedSinceItWasReadWithoutItsBucket() throws Exception {
         master.hasEmptyQueues().queuesEndAt(2);
         LightQueue queue = lightQueue();

@@ -20,6 +20,7 @@ public final class ReplicaChoice {
     private record Suggestion(long serverId, long atNanos) {}
 
     private final Map<Long, Long> refusedAtNanos = new ConcurrentHashMap<>(); // by the id of the server
+    private volatile @Nullable Long masterRefusedAtNanos; // also if it has served other queues since
     private volatile Suggestion suggestion = new Suggestion(MixAll.MASTER_ID, 0);
 
     private final Host host;
@@ -43,7 +44,11 @@ public final class ReplicaChoice {
     }
 
     public void refused(Replica server) {
-        refusedAtNanos.put(server.id(), host.nanos());
+        long now = host.nanos();
+        refusedAtNanos.put(server.id(), now);
+        if (server.isMaster()) {
+            masterRefusedAtNanos = now;
+        }
     }
 
     public void served(Replica server) {
@@ -51,8 +56,15 @@ public final class ReplicaChoice {
     }
 
     public boolean refuses(Replica server) {
-        Long at = refusedAtNanos.get(server.id());
-        return at != null && host.nanos() - at < REFUSAL_NANOS;
+        return isRecent(refusedAtNanos.get(server.id()));
+    }
+
+    public boolean hasMasterRefusedAny() {
+        return isRecent(masterRefusedAtNanos);
+    }
+
+    private boolean isRecent(@Nullable Long atNanos) {
+        return atNanos != null && host.nanos() - atNanos < REFUSAL_NANOS;
     }
 
     /** The first slave that has not refused recently; null if there is none. */
