@@ -110,7 +110,7 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
                 new SendBarrier(settings.brokerChoice(), loops::ofCaller),
                 scheduler,
                 pauses,
-                directories.nodes()::isLeaseSure,
+                directories.nodes(),
                 settings.sendTimeout().toMillis(),
                 directories.placement(),
                 new PropertyRules(directories.topics()::isCompacted, cluster.calls()::queueExists, host::nanos, meters),
@@ -123,8 +123,7 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
                 settings,
                 cluster,
                 arrivals,
-                new Offers(settings, arrivals, cluster, directories.nodes()),
-                directories.nodes());
+                new Offers(settings, arrivals, cluster, directories.nodes()));
         BurstWriter bursts = new BurstWriter(senders, directories.bursts(), meters);
         SharedBursts shared = new SharedBursts(senders, bursts, meters);
         this.sequences = new Owners<>((key, all) -> new PublisherSequence(key, senders, bursts, shared, all));

@@ -15,6 +15,7 @@ import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
@@ -296,9 +297,9 @@ final class Outgoing {
     }
 
     /** Whether the message can be sent without a search for it, together with others. */
-    boolean canFollow(PauseDetector pauses) {
+    boolean canFollow(PauseDetector pauses, Nodes nodes) {
         boolean isNew = !isRefusedInBatch && storedEarly == null && !(isAtMostOnce && isUnanswered());
-        return isNew && !isLate() && keyToFind(pauses) == null && permit.getAsBoolean();
+        return isNew && !isLate() && keyToFind(pauses, nodes) == null && permit.getAsBoolean();
     }
 
     boolean canBeInBatch() {
@@ -313,21 +314,19 @@ final class Outgoing {
      * The key to search for before the next send; null if none is needed. While this process was paused, the client may
      * have moved to another gateway, which may have stored the message. A short pause does not void a search, or a
      * saturated host would never finish one.
+     *
+     * <p>Without a sure lease, the next gateway does not wait for this one either. New messages need no search then, so that
+     * they do not depend on all brokers while the metadata is away.
      */
     @Nullable
-    String keyToFind(PauseDetector pauses) {
-        mayBeStored |= key != null
-                && !hasOwnKey
-                && (wasSearchedFor ? pauses.suspendedSince(notStoredAt) : pauses.pausedSince(notStoredAt));
+    String keyToFind(PauseDetector pauses, Nodes nodes) {
+        if (key != null && !hasOwnKey) {
+            mayBeStored |= wasSearchedFor
+                    ? pauses.suspendedSince(notStoredAt)
+                    : pauses.pausedSince(notStoredAt)
+                            || (!nodes.isLeaseSure() && pauses.now() - notStoredAt > NEW_NANOS);
+        }
         return mayBeStored || !unanswered.isEmpty() ? DroppedEntries.keyToFind(this) : null;
-    }
-
-    /**
-     * Without a sure lease, the client's next gateway no longer waits for this one, and may have stored a message that has
-     * waited here. New messages need no search, so that they do not depend on all brokers while the metadata is away.
-     */
-    void leaseInDoubt(PauseDetector pauses) {
-        mayBeStored |= key != null && !hasOwnKey && !wasSearchedFor && pauses.now() - notStoredAt > NEW_NANOS;
     }
 
     /** The brokers that may have the message, the likeliest first, with its queue if this gateway sent it there. */

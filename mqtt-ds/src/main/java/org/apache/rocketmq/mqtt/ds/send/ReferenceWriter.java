@@ -98,7 +98,7 @@ final class ReferenceWriter implements ReferenceStore {
 
     @Override
     public Layout layout() {
-        return senders.context().barrier().layout();
+        return senders.context().layout();
     }
 
     @Override
@@ -108,7 +108,7 @@ final class ReferenceWriter implements ReferenceStore {
 
     @Override
     public boolean canSpanQueues() {
-        return senders.nodes().allSupport(Feature.FLEETS);
+        return senders.context().nodes().allSupport(Feature.FLEETS);
     }
 
     @Override

@@ -54,9 +54,9 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
                             && !preferred.hasReachedQuota()
                     ? queues.queueAt(preferred, hash())
                     : null;
-            return there == null ? context.barrier().layout().home(queues, key.topic(), key.publisher()) : there;
+            return there == null ? context.layout().home(queues, key.topic(), key.publisher()) : there;
         }
-        QueueAddress queue = only.takesMessages() ? context.barrier().layout().queueAt(queues, only, hash()) : null;
+        QueueAddress queue = only.takesMessages() ? context.layout().queueAt(queues, only, hash()) : null;
         if (queue == null) {
             throw new GatewayException(Category.REFUSED, only + " takes no messages of topic " + key.parent());
         }
@@ -121,14 +121,7 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
 
     /** Whether the message can be sent without a request before it. */
     boolean canFollow(Outgoing message, QueueAddress home) {
-        checkLease(message);
-        return message.canFollow(context.pauses()) && canLeave(message, home);
-    }
-
-    private void checkLease(Outgoing message) {
-        if (message.key != null && !context.isLeaseSure().getAsBoolean()) {
-            message.leaseInDoubt(context.pauses());
-        }
+        return message.canFollow(context.pauses(), context.nodes()) && canLeave(message, home);
     }
 
     private boolean canLeave(Outgoing message, QueueAddress home) {
@@ -169,8 +162,7 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
         if (message.needsLightQueues() && context.placement().mustWait()) {
             return retry("topic " + key.parent() + ": the gateways are just beginning to use buckets");
         }
-        checkLease(message);
-        String sought = message.keyToFind(context.pauses());
+        String sought = message.keyToFind(context.pauses(), context.nodes());
         if (sought == null) {
             return sendAlone(message, home);
         }
@@ -265,7 +257,7 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
     }
 
     private int brokerHash() {
-        return context.barrier().layout().choice().hashOf(key.topic(), key.publisher());
+        return context.layout().choice().hashOf(key.topic(), key.publisher());
     }
 
     private int hash() {
@@ -289,8 +281,7 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
         if (message.isLate()) { // the requests before it took too long
             return CompletableFuture.failedStage(late());
         }
-        checkLease(message);
-        if (message.keyToFind(context.pauses()) != null) {
+        if (message.keyToFind(context.pauses(), context.nodes()) != null) {
             return retry("topic " + key.parent()
                     + ": this gateway was paused, or its lease is in doubt, since the last check");
         }

@@ -3,9 +3,9 @@ package org.apache.rocketmq.mqtt.ds.send;
 
 import java.util.Collection;
 import java.util.function.BiFunction;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
@@ -26,10 +26,15 @@ record SendContext(
         SendBarrier barrier,
         Scheduler scheduler,
         PauseDetector pauses,
-        BooleanSupplier isLeaseSure,
+        Nodes nodes,
         long sendTimeoutMillis,
         QueuePlacement placement,
         PropertyRules rules,
         BiFunction<Collection<QueueName>, Broker, Recipients> recipients,
         SendResultLog log,
-        @Nullable ReplicationWaiter replication) {}
+        @Nullable ReplicationWaiter replication) {
+
+    Layout layout() {
+        return barrier.layout();
+    }
+}

@@ -13,7 +13,6 @@ import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Part;
-import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.PublishHistory;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -39,8 +38,7 @@ record Senders(
         SendSettings settings,
         Cluster cluster,
         ArrivalListener arrivals,
-        Offers offers,
-        Nodes nodes) {
+        Offers offers) {
 
     private static final Logger LOG = LoggerFactory.getLogger(Senders.class);
 
@@ -86,7 +84,7 @@ record Senders(
     Send prepareCopyOfBurst(Publication publication, @Nullable Once deduplication) {
         Message message = publication.message();
         List<QueueName> queues = publication.original().queues();
-        return deduplication != null && nodes.allSupport(Feature.FLEETS)
+        return deduplication != null && context.nodes().allSupport(Feature.FLEETS)
                 ? prepare(
                         senderOfCopies(message),
                         encode(message),
@@ -134,7 +132,7 @@ record Senders(
 
     /** Whether all gateways can read a reference in a light queue. */
     boolean allReadReferences() {
-        return nodes.allSupport(Feature.REFERENCES);
+        return context.nodes().allSupport(Feature.REFERENCES);
     }
 
     CompletionStage<Stored> submit(Reference reference, Outgoing outgoing) {

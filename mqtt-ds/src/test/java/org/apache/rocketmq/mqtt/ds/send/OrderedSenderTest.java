@@ -19,6 +19,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
+import org.apache.rocketmq.mqtt.common.port.SingleNode;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.ds.DelayedTasks;
 import org.apache.rocketmq.mqtt.ds.TestSettings;
@@ -126,7 +127,7 @@ final class OrderedSenderTest {
                 new SendBarrier(BrokerChoice.FIRST_LEVEL, loops::ofCaller),
                 delayed,
                 new PauseDetector(),
-                () -> true,
+                new SingleNode("alone"),
                 1_000,
                 Buckets.inOwnQueues(),
                 new PropertyRules(topic -> false, calls::queueExists, System::nanoTime, meters),

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Brokers;
@@ -24,6 +25,7 @@ final class OutgoingTest {
     private final Broker broker = Brokers.knownTo(500);
     private final AtomicLong clock = new AtomicLong();
     private final PauseDetector pauses = new PauseDetector(clock::get);
+    private final InMemoryCluster.Member nodes = new InMemoryCluster().join("here");
 
     private Outgoing pending(@Nullable Once deduplication) {
         return new Outgoing(Map.of(), new byte[0], deduplication, false, pauses.now(), Long.MAX_VALUE, Host.system());
@@ -49,20 +51,19 @@ final class OutgoingTest {
         pauses.tick();
         Outgoing message = pending(deduplication(false));
         tickFor(60);
-        assertThat(message.keyToFind(pauses)).isNull();
+        assertThat(message.keyToFind(pauses, nodes)).isNull();
     }
 
     @Test
     void withoutASureLeaseOnlyAMessageThatHasWaitedNeedsASearch() {
         pauses.tick();
+        nodes.leaseIsSure(false);
         Outgoing message = pending(deduplication(false));
-        message.leaseInDoubt(pauses);
-        assertThat(message.keyToFind(pauses)).isNull();
+        assertThat(message.keyToFind(pauses, nodes)).isNull();
 
         tickFor(60);
-        message.leaseInDoubt(pauses);
 
-        assertThat(message.keyToFind(pauses)).isEqualTo("key");
+        assertThat(message.keyToFind(pauses, nodes)).isEqualTo("key");
     }
 
     @Test
@@ -71,23 +72,23 @@ final class OutgoingTest {
         Outgoing message = pending(deduplication(false));
         tickFor(1);
         pause();
-        assertThat(message.keyToFind(pauses)).isEqualTo("key");
+        assertThat(message.keyToFind(pauses, nodes)).isEqualTo("key");
         tickFor(1);
         long searchedAt = pauses.now();
-        assertThat(message.keyToFind(pauses)).isEqualTo("key");
+        assertThat(message.keyToFind(pauses, nodes)).isEqualTo("key");
         message.notFound(searchedAt);
-        assertThat(message.keyToFind(pauses)).isNull();
+        assertThat(message.keyToFind(pauses, nodes)).isNull();
         pause();
-        assertThat(message.keyToFind(pauses)).isEqualTo("key");
+        assertThat(message.keyToFind(pauses, nodes)).isEqualTo("key");
     }
 
     @Test
     void aMessageThatMayBeStoredNeedsASearchIfItHasAKey() {
-        assertThat(pending(deduplication(true)).keyToFind(pauses)).isEqualTo("key");
+        assertThat(pending(deduplication(true)).keyToFind(pauses, nodes)).isEqualTo("key");
         pauses.tick();
         Outgoing withoutKey = pending(null);
         pause();
-        assertThat(withoutKey.keyToFind(pauses)).isNull();
+        assertThat(withoutKey.keyToFind(pauses, nodes)).isNull();
     }
 
     @Test
@@ -96,7 +97,7 @@ final class OutgoingTest {
         Outgoing message = pending(deduplication(true));
         message.notFound(pauses.now());
         clock.addAndGet(Duration.ofSeconds(1).toNanos());
-        assertThat(message.keyToFind(pauses)).isNull();
+        assertThat(message.keyToFind(pauses, nodes)).isNull();
     }
 
     @Test
