@@ -3,9 +3,11 @@ package org.apache.rocketmq.mqtt.common.internal;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +33,25 @@ public final class RouteCheck {
 
     /** Whether the queues of a message may be chosen at once. */
     public boolean passes(Message message) {
-        return lookup.knows(message.topic()) && hasRoutes(message.topic()) && !held.isWaiting(message);
+        return lookup.knows(message.topic()) && mayGoOn(message);
+    }
+
+    /**
+     * The same in one search with the choice of the queues.
+     *
+     * @param found gets the matching filters, which count only if the message passes
+     */
+    public boolean passes(Message message, Consumer<TopicFilter> found) {
+        TopicName topic = message.topic();
+        ClientId addressee = topic.addressee();
+        if ((addressee != null && !lookup.knows(addressee)) || !mayGoOn(message)) {
+            return false;
+        }
+        if (lookup.hasSummaries()) {
+            return lookup.matchIfKnown(topic, found);
+        }
+        routes.match(topic, found);
+        return true;
     }
 
     /** @param store is told whether this node has all routes for the message. It may assume more than exist */
@@ -46,6 +66,10 @@ public final class RouteCheck {
                         ? CompletableFuture.completedStage(true)
                         : lookup.catchUp().thenApply(isLatest -> isLatest || hasAll),
                 store);
+    }
+
+    private boolean mayGoOn(Message message) {
+        return hasRoutes(message.topic()) && !held.isWaiting(message);
     }
 
     private boolean hasRoutes(TopicName topic) {

@@ -43,6 +43,14 @@ public interface RouteLookup {
         return true;
     }
 
+    /**
+     * Like {@link RouteTable#match}, for a table with summaries. Returns false instead if the filters are not known; the
+     * caller then ignores those that were found.
+     */
+    default boolean matchIfKnown(TopicName topic, Consumer<TopicFilter> found) {
+        return false;
+    }
+
     default boolean knows(TopicFilter filter) {
         return true;
     }

@@ -6,10 +6,13 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
+import org.apache.rocketmq.mqtt.common.internal.RouteCheck;
 import org.apache.rocketmq.mqtt.common.internal.RouteCopy;
 import org.apache.rocketmq.mqtt.common.internal.RouteLookup;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
@@ -47,7 +50,22 @@ public record QueueDirectory(RouteTable routes, boolean hasPrivateP2p) {
 
     /** The queues of all matching subscribed filters, and the direct queue of the client in the topic, if any. */
     public Set<QueueName> queuesFor(TopicName topic) {
-        Set<QueueName> queues = routedTo(topic);
+        return withDirectQueue(topic, routedTo(topic));
+    }
+
+    /** The same, if a message passes a check; otherwise null. */
+    public @Nullable Set<QueueName> queuesIfPasses(RouteCheck check, Message message) {
+        Set<QueueName> queues = new LinkedHashSet<>();
+        Consumer<TopicFilter> found =
+                isPrivate(message.topic()) ? filter -> {} : filter -> queues.add(LmqNames.of(filter));
+        return check.passes(message, found) ? withDirectQueue(message.topic(), queues) : null;
+    }
+
+    private boolean isPrivate(TopicName topic) {
+        return hasPrivateP2p && topic.addressee() != null;
+    }
+
+    private Set<QueueName> withDirectQueue(TopicName topic, Set<QueueName> queues) {
         QueueName direct = directQueue(topic);
         if (direct != null) {
             queues.add(direct);
@@ -57,7 +75,7 @@ public record QueueDirectory(RouteTable routes, boolean hasPrivateP2p) {
 
     /** The queues of all subscribed filters that get the messages of a topic. */
     public Set<QueueName> routedTo(TopicName topic) {
-        return hasPrivateP2p && topic.addressee() != null ? new LinkedHashSet<>() : matching(topic);
+        return isPrivate(topic) ? new LinkedHashSet<>() : matching(topic);
     }
 
     private Set<QueueName> matching(TopicName topic) {

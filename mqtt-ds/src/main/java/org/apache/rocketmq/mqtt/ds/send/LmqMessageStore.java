@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -205,8 +206,9 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
         }
         appended.increment();
         long start = host.nanos();
-        CompletionStage<Void> stored = routeCheck.passes(message)
-                ? storeRouted(route(message, deduplication, history))
+        Set<QueueName> targets = queues.queuesIfPasses(routeCheck, message);
+        CompletionStage<Void> stored = targets != null
+                ? storeRouted(route(message, targets, deduplication, history))
                 : storeAfterRoutes(message, deduplication, history);
         return stored.whenComplete((done, fault) -> {
             if (fault == null) {
@@ -230,13 +232,9 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
         }
     }
 
-    private Publication route(Message message, @Nullable Once deduplication, @Nullable PublishHistory history) {
-        return prepare(
-                parents.of(message.topic().firstLevel()),
-                message,
-                queues.queuesFor(message.topic()),
-                deduplication,
-                history);
+    private Publication route(
+            Message message, Set<QueueName> targets, @Nullable Once deduplication, @Nullable PublishHistory history) {
+        return prepare(parents.of(message.topic().firstLevel()), message, targets, deduplication, history);
     }
 
     private CompletionStage<Void> storeRouted(Publication publication) {
@@ -260,7 +258,7 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
                     ? new Once(deduplication.key(), true, deduplication.permit())
                     : deduplication;
             long run = routeRequests.run();
-            Publication publication = route(message, once, history);
+            Publication publication = route(message, queues.queuesFor(message.topic()), once, history);
             return hasAllRoutes ? storeRouted(publication) : routeRequests.store(publication, run, this::store);
         });
     }

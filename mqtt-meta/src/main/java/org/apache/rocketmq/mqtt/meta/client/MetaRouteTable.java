@@ -396,6 +396,11 @@ final class MetaRouteTable implements RouteTable, RouteCopy {
     }
 
     @Override
+    public boolean matchIfKnown(TopicName topic, Consumer<TopicFilter> found) {
+        return replica.match(topic, false, found);
+    }
+
+    @Override
     public boolean knows(TopicFilter filter) {
         return replica.knows(Kind.FILTER, filter.value());
     }

@@ -104,15 +104,26 @@ final class RouteReplica {
         this.afterGap = afterGap;
     }
 
-    /** At the moment in which a group gets its summary, a filter can be found twice. */
     void match(TopicName topic, Consumer<TopicFilter> found) {
+        boolean unused = match(topic, true, found);
+    }
+
+    /**
+     * At the moment in which a group gets its summary, a filter can be found twice.
+     *
+     * @return false if it has stopped at filters that it may not assume
+     */
+    boolean match(TopicName topic, boolean mayAssume, Consumer<TopicFilter> found) {
         if (!summaries.covers(topic)) {
             index.match(topic, found);
             if (!summaries.covers(topic)) {
-                return;
+                return true;
             }
         }
         List<String> matching = summaries.candidatesFor(topic);
+        if (!mayAssume && !knowsAll(matching)) {
+            return false;
+        }
         matching.removeIf(filter -> !mayExist(Kind.FILTER, filter));
         matching.forEach(filter -> found.accept(new TopicFilter(filter)));
         index.match(
@@ -122,6 +133,7 @@ final class RouteReplica {
                         found.accept(listed);
                     }
                 });
+        return true;
     }
 
     private boolean mayExist(Kind kind, String key) {
@@ -186,11 +198,15 @@ final class RouteReplica {
             return true;
         }
         ClientId addressee = topic.addressee();
-        boolean knowsAll = addressee == null || knows(Kind.PEER, addressee.value());
-        if (summaries.covers(topic)) {
-            for (String filter : summaries.candidatesFor(topic)) {
-                knowsAll &= cache.knows(Kind.FILTER, filter);
-            }
+        boolean knowsAddressee = addressee == null || knows(Kind.PEER, addressee.value());
+        return (!summaries.covers(topic) || knowsAll(summaries.candidatesFor(topic))) && knowsAddressee;
+    }
+
+    /** Asks for each filter that is not known. */
+    private boolean knowsAll(List<String> candidates) {
+        boolean knowsAll = true;
+        for (String filter : candidates) {
+            knowsAll &= cache.knows(Kind.FILTER, filter);
         }
         return knowsAll;
     }

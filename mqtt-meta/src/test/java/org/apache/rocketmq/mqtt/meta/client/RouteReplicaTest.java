@@ -159,11 +159,15 @@ final class RouteReplicaTest {
         assertThat(replica.knows(new TopicName("dev/7/cmd"))).isFalse();
         assertThat(replica.knows(new TopicName("dev/8/cmd"))).isFalse();
         assertThat(matches("dev/8/cmd")).hasSize(1);
+        assertThat(replica.match(new TopicName("dev/8/cmd"), false, filter -> {}))
+                .isFalse();
         assertThat(replica.others(new TopicFilter("dev/7/cmd"), node -> {})).isFalse();
 
         replica.answer(replica.questions(), List.of(filter("dev/7/cmd", "n2"), filter("dev/7/cmd", "self")));
 
         assertThat(replica.knows(new TopicName("dev/8/cmd"))).isTrue();
+        assertThat(replica.match(new TopicName("dev/8/cmd"), false, filter -> {}))
+                .isTrue();
         assertThat(matches("dev/8/cmd")).isEmpty();
         assertThat(others("dev/7/cmd")).containsExactly("n2");
         changes(filter("dev/8/cmd", "n3"), gone(filter("dev/7/cmd", "n2")), gone(filter("dev/7/cmd", "self")));
