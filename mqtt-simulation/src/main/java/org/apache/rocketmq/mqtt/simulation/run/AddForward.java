@@ -12,14 +12,22 @@ import org.apache.rocketmq.mqtt.simulation.cluster.Cluster;
 import org.apache.rocketmq.mqtt.simulation.history.History;
 import org.apache.rocketmq.mqtt.simulation.kernel.Step;
 
-/** An operator adds a forward, with the calls of the REST API. */
-record AddForward(Duration at) implements Step {
+/**
+ * An operator adds a forward, with the calls of the REST API.
+ *
+ * @param silence the receiver answers no request until that long after the step
+ */
+record AddForward(Duration at, Duration silence) implements Step {
     private static final Duration CHECK = Duration.ofMillis(200);
     private static final TopicFilter FILTER = new TopicFilter("a/x/#");
     private static final int BATCH_SIZE = 3;
 
+    AddForward(Duration at) {
+        this(at, Duration.ZERO);
+    }
+
     void perform(Cluster cluster, History history) {
-        ForwardReceiver receiver = new ForwardReceiver(cluster.world(), history, FILTER);
+        ForwardReceiver receiver = new ForwardReceiver(cluster.world(), history, FILTER, silence);
         cluster.forwardTo(receiver::targetIn);
         cluster.gateway(0).tell(gateway -> {
             CompletionStage<Void> unused = gateway.devices()

@@ -27,13 +27,18 @@ final class ForwardReceiver {
     private final World world;
     private final History history;
     private final Subscription subscription;
+    private final long silentUntil;
 
-    ForwardReceiver(World world, History history, TopicFilter filter) {
+    ForwardReceiver(World world, History history, TopicFilter filter, Duration silence) {
         this.world = world;
         this.history = history;
         Connection connection = history.newConnection(PROFILE, Connection.UNKNOWN_GATEWAY);
         history.connections.remove(connection); // the rules for the connections of clients do not apply
         connection.accepted = history.now();
+        silentUntil = history.now() + silence.toNanos();
+        if (!silence.isZero()) {
+            connection.stalls.add(new Connection.Stall(history.now(), silentUntil, true));
+        }
         Session session = history.newSession(PROFILE);
         session.attach(connection);
         subscription = session.subscribe("$oshare/forward/" + filter.value(), 1, connection, history.now());
@@ -53,7 +58,8 @@ final class ForwardReceiver {
             @Override
             public CompletionStage<List<Refused>> send(List<Item> items, BooleanSupplier isWanted) {
                 RandomGenerator random = world.random("forward receiver");
-                Duration delay = Duration.ofMillis(1 + random.nextInt(random.nextInt(10) == 0 ? 800 : 10));
+                Duration delay = Duration.ofMillis(1 + random.nextInt(random.nextInt(10) == 0 ? 800 : 10))
+                        .plusNanos(Math.max(0, silentUntil - history.now()));
                 items.forEach(item ->
                         history.find(item.message().payload().bytes()).ifPresent(message -> receive(message, delay)));
                 return gateway.host().delay(delay).thenApply(answered -> List.of());

@@ -59,6 +59,27 @@ final class LimitedBacklogsTest {
         assertDiscarded(run(), 5, 40, 10);
     }
 
+    @Test
+    void aForwardIsLimitedLikeAClientExceptForItsTwoBatches() {
+        keys.put("backlogMaxAge", "a/x/door:5s");
+        keys.put("backlogMaxMessages", "a/x/news:3");
+        keys.put("backlogLatestOnly", "a/x/state");
+        steps.add(new AddForward(Duration.ofSeconds(4), Duration.ofSeconds(12)));
+        publish(6_500, kept("a/x/door", 1, 1)); // the receiver does not answer this batch
+        publish(7_000, kept("a/x/door", 3, 1)); // fills the next one
+        publish(7_200, discarded("a/x/door", 2, 1));
+        publish(7_400, discarded("a/x/news", 40, 1));
+        publish(8_000, discarded("a/x/state", 5, 0));
+        at(8_400, new Action.Send(discarded("a/x/door", 3, 1)));
+        publish(9_000, kept("a/x/state", 1, 0));
+        publish(9_200, kept("a/x/free", 1, 1));
+        publish(9_400, kept("a/x/news", 3, 1));
+        publish(14_000, kept("a/x/door", 1, 1));
+        publish(20_000, kept("a/x/state", 3, 1));
+
+        assertDiscarded(run(), 5, 40, 5);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aLongBacklogIsSkipped(boolean hasBuckets) {
