@@ -300,6 +300,9 @@ public final class FakePorts {
 
         @Override
         public CompletionStage<Void> discard(Claim claim) {
+            if (!fencesWills) {
+                return CompletableFuture.completedStage(null);
+            }
             return releases.pass(() -> {
                 foreignWills.add(claim.client());
                 return CompletableFuture.completedStage(null);

@@ -7,10 +7,13 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 /** A store of wills that decides whether a node may still publish one. Safe for any thread; stages fail with RETRY. */
 public interface FencedWills {
 
-    /** False during an upgrade from a release without {@link #discard}. Then {@link #isDueHere} can cost a log entry. */
+    /** False during an upgrade from a release that cannot delete wills. Then {@link #isDueHere} can cost a log entry. */
     boolean isFencing();
 
-    /** Deletes the will of a claim, also if it has become due. Call this after a DISCONNECT [MQTT-3.14.4-3]. */
+    /**
+     * Deletes the will of a claim, also if it has become due. Call this after a DISCONNECT [MQTT-3.14.4-3]. Without
+     * fencing, it at most keeps the will of a live claim from becoming due.
+     */
     CompletionStage<Void> discard(Claim claim);
 
     /** False if the will was discarded or published before this call, or is due to another node or run. */

@@ -161,18 +161,19 @@ public final class WillPublisher {
         }
         discarded.merge(claim.client(), claim.epoch(), Math::max);
         Runnable forget = () -> discarded.remove(claim.client(), claim.epoch());
-        FencedWills fence = fence();
-        if (fence == null) {
+        boolean isFenced = fence() != null;
+        if (due instanceof FencedWills store) {
+            CompletionStage<Void> unused =
+                    Retry.on(loop, PAUSES).run(failures -> store.discard(claim)).thenRun(isFenced ? forget : () -> {});
+        }
+        if (!isFenced) {
             CompletionStage<Void> unused = ended.thenRun(() -> {
                 Future<?> unusedTimer = loop.schedule(forget, DISCARD_MEMORY.toMillis(), TimeUnit.MILLISECONDS);
             });
-        } else {
-            CompletionStage<Void> unused =
-                    Retry.on(loop, PAUSES).run(failures -> fence.discard(claim)).thenRun(forget);
         }
     }
 
-    /** Without fencing, the store learns of a {@link #discard} only now. The client's next gateway may not reach this one. */
+    /** Without fencing, a {@link #discard} leaves a will that was due already. The client's next gateway may not reach this one. */
     void claimEnded(Claim claim, EventExecutor loop) {
         if (discardedEpoch(claim.client()) == claim.epoch() && due instanceof FencedWills store && !store.isFencing()) {
             CompletionStage<Void> unused = Retry.on(loop, PAUSES).run(failures -> store.discardDue(claim));

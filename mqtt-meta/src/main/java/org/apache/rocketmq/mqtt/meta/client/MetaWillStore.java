@@ -53,6 +53,9 @@ final class MetaWillStore implements WillStore, UntriedWills, FencedWills {
 
     private static final long GATHER_MILLIS = 250;
 
+    /** Release 9dc8cae3 can only delay the will of a live claim. The release or the client's next claim deletes it. */
+    private static final long FOREVER_MILLIS = Long.MAX_VALUE / 2;
+
     private final MetaOperations meta;
     private final Nodes nodes;
     private final String node;
@@ -219,7 +222,11 @@ final class MetaWillStore implements WillStore, UntriedWills, FencedWills {
 
     @Override
     public CompletionStage<Void> discard(Claim claim) {
-        return meta.done(new Command.DiscardWill(claim), Category.RETRY).thenApply(outcome -> null);
+        if (!nodes.allSupport(Feature.PLANNED_RESTARTS)) {
+            return CompletableFuture.completedStage(null);
+        }
+        Command command = isFencing() ? new Command.DiscardWill(claim) : new Command.DelayWill(claim, FOREVER_MILLIS);
+        return meta.done(command, Category.RETRY).thenApply(outcome -> null);
     }
 
     @Override

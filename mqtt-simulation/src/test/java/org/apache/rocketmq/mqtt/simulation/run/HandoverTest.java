@@ -303,12 +303,14 @@ final class HandoverTest {
         assertThat(outcome.findings()).isEmpty();
     }
 
-    @Test
-    void aDisconnectThatWaitsDiscardsTheWillBeforeItsGatewayCrashes() {
+    @ParameterizedTest
+    @ValueSource(strings = {"none", "9dc8cae3"})
+    void aDisconnectThatWaitsDiscardsTheWillBeforeItsGatewayCrashes(String release) {
         Profile device = new Profile("device", Profile.Protocol.MQTT5, 0, Profile.LASTING, 10, 20, 1, 0);
         Duration leaves = FAULT_AT.plusSeconds(1);
 
         Outcome outcome = run(
+                compatibleWith(release),
                 device,
                 // The DISCONNECT waits for a SUBACK, and that for the lease of this gateway.
                 new ServerFault(FAULT_AT, Target.gateway(2), ServerFault.How.CRASH, THREE_LEASES),
