@@ -360,7 +360,7 @@ public final class SessionDelivery {
         afterKnownMessages(task, () -> false);
     }
 
-    /** Waits for slow brokers as long as the messages are wanted, but not for those that have failed. */
+    /** Waits for slow brokers and for {@linkplain #awaitsRecord records} as long as the messages are wanted. */
     public void afterKnownMessages(Runnable task, BooleanSupplier areWanted) {
         KnownMessagesWait wait = new KnownMessagesWait(context.loop.queues.recentPoint(), task);
         if (isOver(wait)) {
@@ -368,7 +368,7 @@ public final class SessionDelivery {
         } else if (!context.isClosed()) {
             waits = Stream.concat(waits.stream().filter(each -> !each.isOver()), Stream.of(wait))
                     .toList();
-            wait.start(context, known -> areWanted.getAsBoolean() && !isOver(wait) && isReadingBefore(known));
+            wait.start(context, known -> !isOver(wait) && expectsMessagesBefore(known) && areWanted.getAsBoolean());
         }
     }
 
@@ -377,9 +377,14 @@ public final class SessionDelivery {
         return !context.isClosed() && (isSent || window.room() == 0 || context.output.isCongested());
     }
 
-    /** Messages that wait for the client or for the metadata must not hold up the packets of the client. */
-    private boolean isReadingBefore(StartPoint known) {
-        return !hasRetainedToSend() && !context.output.isWaiting() && merges.expectMessagesBefore(known);
+    /** Retained messages, and those of a broker that has failed, must not hold up the packets of the client. */
+    private boolean expectsMessagesBefore(StartPoint known) {
+        return awaitsRecord() || (!hasRetainedToSend() && merges.expectMessagesBefore(known));
+    }
+
+    /** Whether all messages wait until the metadata has recorded one of them. */
+    public boolean awaitsRecord() {
+        return context.output.isWaiting();
     }
 
     private void endWaitsSoon() {

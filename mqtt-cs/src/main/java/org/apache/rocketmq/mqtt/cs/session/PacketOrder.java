@@ -5,6 +5,7 @@ import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
@@ -196,9 +197,21 @@ final class PacketOrder {
                         known = KnownMessages.SENT;
                         proceed();
                     },
-                    () -> !connection.hasInputEnded());
+                    this::goesOnWaiting);
         }
         return known == KnownMessages.SENT;
+    }
+
+    /** A PUBLISH continues without the metadata. A SUBSCRIBE has its deadline, and an UNSUBSCRIBE gets one here. */
+    private boolean goesOnWaiting() {
+        Waiting next = waiting.peek();
+        if (connection.hasInputEnded() || next == null || next.input instanceof Packet.Publish) {
+            return false;
+        }
+        if (next.input instanceof Packet.Unsubscribe && session.delivery.awaitsRecord()) {
+            CompletionStage<Void> unused = session.unsubscribes().flushOrClose();
+        }
+        return true;
     }
 
     /** The wait for known messages does not outlast a failure of the metadata, so it begins again. */

@@ -101,12 +101,15 @@ final class UnsubscribeFlow {
             stored(next, count);
             return;
         }
+        // even if the session has ended, because the pending requests must be removed
+        CompletionStage<Void> unused = flushOrClose().whenComplete((done, fault) -> stored(next, count));
+    }
+
+    /** Writes the changes of the session, and closes the connection if that takes too long for an UNSUBSCRIBE. */
+    CompletionStage<Void> flushOrClose() {
         Future<?> timer = connection.schedule(
                 () -> connection.close(DisconnectReason.UNSUBSCRIBE_FAILED, "the metadata does not store it"), timeout);
-        CompletionStage<Void> unused = writer.flush().whenComplete((done, fault) -> {
-            timer.cancel(false);
-            stored(next, count); // even if the session has ended, because the pending requests must be removed
-        });
+        return writer.flush().whenComplete((done, fault) -> timer.cancel(false));
     }
 
     private void stored(Pending pending, int count) {

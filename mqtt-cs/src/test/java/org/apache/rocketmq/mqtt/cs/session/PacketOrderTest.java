@@ -717,6 +717,39 @@ final class PacketOrderTest {
         open(fakes.finds);
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, UNSUBACK 2", "false, SUBACK 2 [0]"})
+    void aChangeOfASubscriptionFollowsMessagesThatWaitForTheMetadata(boolean isEnd, String answer) {
+        TestClient device = changeBehindAnUnrecordedMessage(isEnd);
+        passMetadataTimeouts(1);
+
+        open(fakes.writes);
+
+        assertThat(device.received()).containsExactly("PUBLISH q2 id=1 a first", "PUBLISH q2 id=2 a second", answer);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aChangeOfASubscriptionClosesTheConnectionIfEarlierMessagesCannotBeRecorded(boolean isEnd) {
+        TestClient device = changeBehindAnUnrecordedMessage(isEnd);
+
+        passMetadataTimeouts(5);
+
+        assertThat(device.received()).isEmpty();
+        assertThat(device.isOpen()).isFalse();
+        open(fakes.writes);
+    }
+
+    private TestClient changeBehindAnUnrecordedMessage(boolean isEnd) {
+        TestClient device = gateway.connect(device(PERSISTENT));
+        device.subscribe("a", 2);
+        fakes.writes.shut();
+        gateway.store("a", "first", 2);
+        gateway.store("a", "second", 2);
+        device.send(isEnd ? unsubscribe(2, "a") : subscribe(2, "a", 0));
+        return device;
+    }
+
     private void unsubscribeWithoutMetadata() {
         client.send(retain("a", "kept"));
         fakes.finds.shut();
