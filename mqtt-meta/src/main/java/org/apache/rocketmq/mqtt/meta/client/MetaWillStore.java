@@ -75,6 +75,9 @@ final class MetaWillStore implements WillStore, UntriedWills, FencedWills {
     private long afterEpoch;
 
     private boolean querying;
+    /** Whether wills may have become due since the present round began. */
+    private boolean isOutdated;
+
     private Window window = NARROW;
 
     /** Completes when the wills that were just stored are to be marked as published; null if none waits. */
@@ -95,11 +98,19 @@ final class MetaWillStore implements WillStore, UntriedWills, FencedWills {
     public void listen(Consumer<DueWill> listener) {
         listeners.add(listener);
         reportAllAgain();
+        onDue();
+    }
+
+    /** Wills may be due to this node. A round that has begun can miss them, so another follows it. */
+    void onDue() {
+        synchronized (this) {
+            isOutdated = true;
+        }
         query();
     }
 
     /** Queries the next wills that are due to this node, if there is room for them. */
-    void query() {
+    private void query() {
         long after;
         int pageBytes;
         synchronized (this) {
@@ -116,6 +127,7 @@ final class MetaWillStore implements WillStore, UntriedWills, FencedWills {
             pageBytes = window.pageBytes();
             if (after == 0) {
                 found.clear();
+                isOutdated = false;
             }
         }
         CompletionStage<Answer> unused = meta.ask(
@@ -137,8 +149,10 @@ final class MetaWillStore implements WillStore, UntriedWills, FencedWills {
             hasNew |= report(will, untriedEpochs.contains(will.claim().epoch()));
         }
         boolean isLast = page.isLast() || page.wills().isEmpty();
+        boolean goesOn;
         synchronized (this) {
             querying = false;
+            goesOn = !isLast || hasNew || isOutdated; // wills with lower epochs may have become due meanwhile
             window = !page.wills().isEmpty()
                             && untriedEpochs.size() == page.wills().size()
                     ? WIDE
@@ -151,7 +165,7 @@ final class MetaWillStore implements WillStore, UntriedWills, FencedWills {
                 untried.retainAll(found);
             }
         }
-        if (!isLast || hasNew) { // wills with lower epochs may have become due meanwhile
+        if (goesOn) {
             query();
         }
     }

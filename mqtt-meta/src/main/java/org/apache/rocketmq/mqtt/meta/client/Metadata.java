@@ -176,7 +176,7 @@ public final class Metadata implements AutoCloseable {
     }
 
     private void hasWills() {
-        wills.query();
+        wills.onDue();
     }
 
     /**
