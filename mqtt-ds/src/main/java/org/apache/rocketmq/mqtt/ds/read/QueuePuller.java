@@ -95,7 +95,7 @@ final class QueuePuller {
         if (view.isStartValid()) {
             pull();
         } else if (window.start() == null) {
-            view.queue.afterSearchAt(broker, this::startWithoutSearchIfKnown);
+            view.queue.afterSearchAt(broker, () -> onStepDone(this::startWithoutSearchIfKnown, null));
         } else {
             findStart();
         }

@@ -137,8 +137,9 @@ final class SubscribedQueue {
             rest = isIdle && next != null ? new Rest(broker, next) : null;
             arrivals.add(name, broker, reader.latestArrival());
         }
-        if (!isIdle) {
-            onArrival(broker, reader.latestArrival(), null, null);
+        if (!isIdle) { // its work was a new message, or a check
+            long latest = reader.latestArrival();
+            onArrival(broker, latest >= position ? latest : ArrivalListener.UNKNOWN, null, null);
         }
     }
 

@@ -51,7 +51,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Reads from a broker that loses messages, or stores one during a check. */
 final class SharedQueueReaderTest {
@@ -344,14 +344,18 @@ final class SharedQueueReaderTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void anIdleReaderIsClosedAndTheNextContinuesBehindIt(boolean messageComesMeanwhile) {
+    @CsvSource({"false, true", "true, true", "true, false"})
+    void anIdleReaderIsClosedAndTheNextContinuesBehindIt(boolean messageComesMeanwhile, boolean isAnnounced) {
         SubscribedQueue own =
                 new SubscribedQueue(QUEUE, (of, at, start) -> new SharedQueueReader(of, calls, start, context));
         List<Long> received = new CopyOnWriteArrayList<>();
         Runnable publish = () -> {
             queue = List.of(100L, 200L);
-            own.onArrival(broker, 200, null, null);
+            if (isAnnounced) {
+                own.onArrival(broker, 200, null, null);
+            } else {
+                own.check(broker);
+            }
         };
         QueueListener listener = new QueueListener() {
             private volatile @Nullable SharedQueue released;
