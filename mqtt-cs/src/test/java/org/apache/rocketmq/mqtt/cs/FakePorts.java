@@ -100,6 +100,8 @@ public final class FakePorts {
 
     public final PortControl routeAdds = new PortControl();
     public final PortControl writes = new PortControl();
+
+    public final AtomicInteger willDelays = new AtomicInteger();
     public final PortControl releases = new PortControl();
     public final PortControl claimBarriers = new PortControl();
     /** Delays the publication of wills. */
@@ -231,6 +233,7 @@ public final class FakePorts {
 
         @Override
         public CompletionStage<Void> delayWill(Claim claim, Duration delay) {
+            willDelays.incrementAndGet();
             return writes.pass(() -> metadata.delayWill(claim, delay));
         }
 

@@ -4,8 +4,10 @@ package org.apache.rocketmq.mqtt.cs.session;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.DrainedWills;
 import org.apache.rocketmq.mqtt.common.internal.Retry;
@@ -35,16 +37,20 @@ final class DrainedWill {
     }
 
     /**
+     * @param isDiscarded with earlier formats, a discarded will has an endless delay, which must stay
      * @param close runs later on the event loop, when the connection need not wait any longer
      * @return null if wills are not delayed
      */
-    static @Nullable DrainedWill delay(NodeServices node, EventExecutor loop, Claim claim, Runnable close) {
+    static @Nullable DrainedWill delay(
+            NodeServices node, EventExecutor loop, Claim claim, BooleanSupplier isDiscarded, Runnable close) {
         Duration delay = node.settings().restarts().willDelay();
         if (delay.isZero() || !(node.ports().sessions() instanceof DrainedWills store)) {
             return null;
         }
         DrainedWill will = new DrainedWill(Retry.on(loop, PAUSES)
-                .run(failures -> store.delayWill(claim, delay))
+                .run(failures -> isDiscarded.getAsBoolean()
+                        ? CompletableFuture.<Void>completedStage(null)
+                        : store.delayWill(claim, delay))
                 .exceptionally(fault -> {
                     LOG.warn("client={} its will is not delayed", claim.client(), fault);
                     return null;

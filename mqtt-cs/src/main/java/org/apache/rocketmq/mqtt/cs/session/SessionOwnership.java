@@ -420,7 +420,7 @@ public final class SessionOwnership {
     /** Whether a stopping gateway must keep the connection open for now. If so, {@code close} runs later. */
     boolean awaitsWillDelay(Runnable close) {
         if (drainedWill == null && hasWill() && !ended) {
-            drainedWill = DrainedWill.delay(node, loop, slot().claim(), () -> {
+            drainedWill = DrainedWill.delay(node, loop, slot().claim(), () -> claimEnd != null, () -> {
                 if (!ended) {
                     close.run();
                 }
@@ -486,7 +486,10 @@ public final class SessionOwnership {
             endClaim("claim of " + client, held, registered.permit.hasMessages() ? afterHold(release) : release);
             return;
         }
-        endClaim("will and claim of " + client, held, afterHold(() -> endWithWill(held, last)));
+        Supplier<CompletionStage<Void>> withWill = () -> endWithWill(held, last);
+        // A drained client's will is not sent now, and its gateway may be gone before a hold ends.
+        boolean sends = drainedWill == null || registered.permit.hasMessages();
+        endClaim("will and claim of " + client, held, sends ? afterHold(withWill) : withWill);
     }
 
     private Supplier<CompletionStage<Void>> afterHold(Supplier<CompletionStage<Void>> end) {

@@ -7,6 +7,7 @@ import static org.apache.rocketmq.mqtt.cs.Bytes.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
@@ -89,6 +90,30 @@ final class DrainedWillTest {
         fakes.writes.open();
 
         assertThat(willsAfterTheDelay()).isZero();
+    }
+
+    @Test
+    void aDiscardedWillGetsNoNewDelay() {
+        fakes.writes.breakDown();
+        device.fire(EndRequest.STOP);
+        device.send(disconnect());
+        gateway.run();
+        int requests = fakes.willDelays.get();
+
+        fakes.writes.repair();
+        gateway.pass(Duration.ofSeconds(2));
+
+        assertThat(fakes.willDelays).hasValue(requests);
+        assertThat(willsAfterTheDelay()).isZero();
+    }
+
+    @Test
+    void aHoldOfMessagesDoesNotDelayTheEndOfADrainedClient() {
+        fakes.hold = new CompletableFuture<>();
+
+        device.fire(EndRequest.STOP);
+
+        assertThat(willsAfterTheDelay()).isOne();
     }
 
     @Test
