@@ -64,13 +64,13 @@ final class ArrivalExchangeTest {
 
     @Test
     void sendsNoRequestWithoutSubscribersOnOtherNodes() throws Exception {
-        long requests = a.meters.count("mqtt_peer_requests");
+        long heard = b.heardFromPeers() + c.heardFromPeers();
         try (Subscriber own = a.subscribe(topic + "/only-here")) {
             publish(a, topic + "/only-here", "one");
             await().atMost(20, SECONDS).until(() -> own.received().size() == 1);
         }
         publish(a, topic + "/no-subscriber", "one");
-        assertThat(a.meters.count("mqtt_peer_requests")).isEqualTo(requests);
+        assertThat(b.heardFromPeers() + c.heardFromPeers()).isEqualTo(heard);
     }
 
     @Test

@@ -56,11 +56,10 @@ final class PeerOutbox {
     private final AtomicLong known = new AtomicLong();
 
     /** Counters for all nodes. */
-    record SentNotices(Meters.Counter requests, Meters.Counter byLink, Meters.Counter byTopic, Meters.Counter dropped) {
+    record SentNotices(Meters.Counter byLink, Meters.Counter byTopic, Meters.Counter dropped) {
 
         SentNotices(Meters meters) {
             this(
-                    meters.counter("mqtt_peer_requests"),
                     meters.counter("mqtt_peer_events", "way", "link"),
                     meters.counter("mqtt_peer_events", "way", "topic"),
                     meters.discard("peer_events"));
@@ -166,7 +165,6 @@ final class PeerOutbox {
     }
 
     private CompletionStage<Payload> sendOverLink(MessageNotices batch) {
-        sent.requests().increment();
         return protocol.send(node, batch).whenComplete((answer, fault) -> {
             if (fault == null) {
                 sent.byLink().add(batch.notices().size());
