@@ -12,10 +12,11 @@ import org.apache.rocketmq.mqtt.meta.command.RouteRow;
  */
 final class RecentChanges {
 
-    private static final int MOST = 1_024;
+    /** A busy gateway causes a few thousand changes with one log entry. */
+    private static final int MOST = 8_192;
 
     /** Longer keys are read from the table, which limits the memory. */
-    private static final int LONGEST_KEY = 1_024;
+    private static final int LONGEST_KEY = 256;
 
     private record Change(long revision, RouteRow row) {}
 

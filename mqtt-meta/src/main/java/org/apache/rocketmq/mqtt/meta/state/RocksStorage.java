@@ -36,6 +36,8 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksObject;
 import org.rocksdb.Snapshot;
 import org.rocksdb.TablePropertiesCollectorFactory;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteBatchInterface;
 import org.rocksdb.WriteBatchWithIndex;
 import org.rocksdb.WriteOptions;
 
@@ -59,6 +61,8 @@ final class RocksStorage implements Storage {
 
     /** The write buffer of one table. It is small, so that tables with few writes also release RocksDB's log. */
     private static final long UNFLUSHED_OF_TABLE = 8L << 20;
+
+    private static final double UNFLUSHED_FILTER_SHARE = 0.02;
 
     /** The maximum size of RocksDB's log, which the next start may have to read. */
     private static final long MAX_LOG_SIZE = 48L << 20;
@@ -112,6 +116,7 @@ final class RocksStorage implements Storage {
                 .setMaxTotalWalSize(MAX_LOG_SIZE)
                 .setMaxOpenFiles(OPEN_FILES)
                 .setMaxBackgroundJobs(2)
+                .setAllowConcurrentMemtableWrite(false)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setMaxLogFileSize(1L << 20)
                 .setKeepLogFileNum(2)
@@ -126,6 +131,8 @@ final class RocksStorage implements Storage {
                         DELETION_WINDOW, DELETION_WINDOW / 2, 0))));
         return new ColumnFamilyOptions(withCompaction)
                 .setWriteBufferSize(UNFLUSHED_OF_TABLE)
+                .setMemtableWholeKeyFiltering(true) // most rows that are read are not in the write buffer
+                .setMemtablePrefixBloomSizeRatio(UNFLUSHED_FILTER_SHARE)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setTableFormatConfig(new BlockBasedTableConfig()
                         .setBlockCache(own(new LRUCache(CACHED, CACHE_SHARD_BITS, false, CACHED_INDEX_SHARE)))
@@ -162,14 +169,23 @@ final class RocksStorage implements Storage {
         return new RocksBatch();
     }
 
+    /** Its changes wait in the cache until a scan needs them, the cache is full, or they are committed. */
     private final class RocksBatch implements Batch {
 
         private final WriteBatchWithIndex changes = new WriteBatchWithIndex(true);
+        private final BatchCache cache = new BatchCache();
 
         @Override
         public byte @Nullable [] get(String table, byte[] key) {
+            BatchCache.Row known = cache.find(table, key);
+            if (known != null) {
+                return known.content;
+            }
             try {
-                return changes.getFromBatchAndDB(db, family(table), readOptions, key);
+                byte[] row = changes.getFromBatchAndDB(db, family(table), readOptions, key);
+                cache.read(table, key, row);
+                limitCache();
+                return row;
             } catch (RocksDBException e) {
                 throw failure("get", e);
             }
@@ -177,23 +193,47 @@ final class RocksStorage implements Storage {
 
         @Override
         public RangeScan scan(String table, byte @Nullable [] end) {
+            moveChanges(changes);
             return new RocksScan(
                     end, options -> changes.newIteratorWithBase(family(table), db.newIterator(family(table), options)));
         }
 
         @Override
         public void put(String table, byte[] key, byte[] row) {
-            run("put", () -> changes.put(family(table), key, row));
+            cache.change(table, key, row);
+            limitCache();
         }
 
         @Override
         public void delete(String table, byte[] key) {
-            run("delete", () -> changes.delete(family(table), key));
+            cache.change(table, key, null);
+            limitCache();
+        }
+
+        private void limitCache() {
+            if (cache.isFull()) {
+                moveChanges(changes);
+                cache.clear();
+            }
+        }
+
+        private void moveChanges(WriteBatchInterface target) {
+            run("change", () -> {
+                for (BatchCache.Row row : cache.takeChanged()) {
+                    if (row.content == null) {
+                        target.delete(family(row.table), row.key);
+                    } else {
+                        target.put(family(row.table), row.key, row.content);
+                    }
+                }
+            });
         }
 
         @Override
         public void commit() {
-            run("write", () -> db.write(unforced, changes));
+            WriteBatch withoutIndex = changes.getWriteBatch(); // belongs to changes
+            moveChanges(withoutIndex);
+            run("write", () -> db.write(unforced, withoutIndex));
         }
 
         @Override

@@ -48,6 +48,30 @@ final class StorageContractTest {
         }
     }
 
+    @Test
+    void aBatchThatOutgrowsItsCacheKeepsItsLatestChanges() {
+        try (Storage real = Storage.open(directory);
+                Storage model = new MemoryStorage();
+                Storage.Batch realBatch = real.newBatch();
+                Storage.Batch modelBatch = model.newBatch()) {
+            for (int round = 0; round < 10; round++) {
+                change(List.of(realBatch, modelBatch));
+                realBatch.put("idle", new byte[0], new byte[3 << 20]);
+                for (int i = 0; i < 50; i++) {
+                    byte[] key = bytes();
+                    assertThat(realBatch.get("claims", key)).isEqualTo(modelBatch.get("claims", key));
+                }
+            }
+            change(List.of(realBatch, modelBatch));
+            realBatch.commit();
+            modelBatch.commit();
+
+            for (String table : TABLES) {
+                assertThat(rows(real, table, new byte[0], null)).isEqualTo(rows(model, table, new byte[0], null));
+            }
+        }
+    }
+
     private void change(List<Storage.Batch> batches) {
         for (int i = 0; i < 10; i++) {
             String table = TABLES.get(random.nextInt(2));
