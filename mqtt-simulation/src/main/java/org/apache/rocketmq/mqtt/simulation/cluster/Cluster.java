@@ -57,6 +57,11 @@ public final class Cluster {
     private @Nullable Function<SimProcess, ForwardTarget> receiver;
 
     public Cluster(World world, Variant variant) {
+        this(world, variant, GATEWAYS);
+    }
+
+    /** Faults and checks know only {@link #GATEWAYS} gateways. */
+    public Cluster(World world, Variant variant, int gatewayCount) {
         this.world = world;
         mostRoutes = variant.mostRoutes();
         this.variant = variant;
@@ -74,7 +79,7 @@ public final class Cluster {
         rocketMq.createTopic("b", TOPIC_QUEUES);
         members = machines("member", 2, MEMBERS);
         metadata = new MetaGroup(world, network, members, keys.ofMembers());
-        List<Machine> machines = machines("gateway", 1, GATEWAYS);
+        List<Machine> machines = machines("gateway", 1, gatewayCount);
         for (Machine machine : machines) {
             int index = settings.size();
             settings.add(keys.ofGateway(machine, rocketMq.address(), metadata.addresses()));
@@ -104,7 +109,7 @@ public final class Cluster {
     public void switchBrokerBy() {
         ClusterKeys keys = new ClusterKeys(
                 variant.with("brokerBy", variant.brokerBy().equals("device") ? "firstLevel" : "device"));
-        for (int i = 0; i < GATEWAYS; i++) {
+        for (int i = 0; i < gateways.size(); i++) {
             settings.set(i, keys.ofGateway(gateways.get(i).machine(), rocketMq.address(), metadata.addresses()));
         }
     }
@@ -176,7 +181,7 @@ public final class Cluster {
                 problems.add(gateway.machine().name() + ": " + readiness.reason());
             }
         }
-        if (front.server().map(Front::readyGateways).orElse(0) < GATEWAYS) {
+        if (front.server().map(Front::readyGateways).orElse(0) < gateways.size()) {
             problems.add("the front does not use all gateways");
         }
         if (!rocketMq.isHealthy()) {

@@ -26,7 +26,7 @@ public final class Counts implements Meters {
         // gauges of different processes have no sum
     }
 
-    long sum(String name) {
+    public long sum(String name) {
         return values.subMap(name + " ", name + "!").values().stream()
                 .mapToLong(value -> value[0])
                 .sum();

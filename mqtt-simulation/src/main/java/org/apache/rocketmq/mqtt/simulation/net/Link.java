@@ -6,7 +6,7 @@ import java.util.random.RandomGenerator;
 import org.apache.rocketmq.mqtt.simulation.kernel.Machine;
 import org.apache.rocketmq.mqtt.simulation.kernel.World;
 
-/** Owns the latency and the faults of one direction between two machines. */
+/** Owns the latency, the faults and the counts of one direction between two machines. */
 final class Link {
     private static final int MIN_LATENCY_NANOS = 50_000;
     private static final int MAX_LATENCY_NANOS = 500_000;
@@ -21,6 +21,8 @@ final class Link {
     private long delayedUntil;
     private long delay;
     private long resetsAnswersUntil;
+    long writes;
+    long bytes;
 
     Link(Machine from, Machine to) {
         this.to = to;

@@ -14,6 +14,8 @@ public final class SimNetwork {
     /** Bytes that a partition has held arrive within this time after its end. */
     public static final Duration MAX_RETRANSMISSION = Duration.ofSeconds(1);
 
+    public record Traffic(long writes, long bytes) {}
+
     private record Direction(Machine from, Machine to) {}
 
     private final World world;
@@ -83,6 +85,20 @@ public final class SimNetwork {
 
     public void heal() {
         links.values().forEach(Link::heal);
+    }
+
+    /** What the sockets have written so far, from the machines whose names have one prefix to those with another. */
+    public Traffic traffic(String from, String to) {
+        long writes = 0;
+        long bytes = 0;
+        for (Map.Entry<Direction, Link> each : links.entrySet()) {
+            if (each.getKey().from.name().startsWith(from)
+                    && each.getKey().to.name().startsWith(to)) {
+                writes += each.getValue().writes;
+                bytes += each.getValue().bytes;
+            }
+        }
+        return new Traffic(writes, bytes);
     }
 
     Link link(Machine from, Machine to) {

@@ -76,6 +76,8 @@ final class TcpEnd {
         }
         int size = bytes.readableBytes();
         out.link.world.traceWrite(other.address, bytes);
+        out.link.writes++;
+        out.link.bytes += size;
         window -= size;
         if (size > 1 && out.link.random.nextInt(WRITES_PER_SPLIT) == 0) {
             ByteBuf first = bytes.readBytes(out.link.random.nextInt(1, size));
