@@ -20,6 +20,7 @@ import org.apache.rocketmq.mqtt.bench.load.HostileTest;
 import org.apache.rocketmq.mqtt.bench.load.IdleTest;
 import org.apache.rocketmq.mqtt.bench.load.KillTest;
 import org.apache.rocketmq.mqtt.bench.load.LoadTest;
+import org.apache.rocketmq.mqtt.bench.load.MetadataLoadTest;
 import org.apache.rocketmq.mqtt.bench.load.MetadataTest;
 import org.apache.rocketmq.mqtt.bench.load.Options;
 import org.apache.rocketmq.mqtt.bench.load.ReplayTest;
@@ -65,6 +66,7 @@ public final class Bench {
         scenarios.put("delayed", new DelayedTest());
         scenarios.put("steady", new SteadyTest());
         scenarios.put("meta", new MetadataTest());
+        scenarios.put("meta-load", new MetadataLoadTest());
         scenarios.put("fuzz", new HostileTest(true));
         scenarios.put("siege", new HostileTest(false));
         scenarios.put("kill", new KillTest());

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Counters, CPU time and memory of a running server. Belongs to the thread of the scenario; lives for one run. */
 public final class ServerFigures {
     private static final double MEGA = 1 << 20;
-    private static final Path JCMD = Path.of(System.getProperty("java.home"), "bin", "jcmd");
+    static final Path JCMD = Path.of(System.getProperty("java.home"), "bin", "jcmd");
 
     /** What a gateway uses, in MB. Direct memory is that of buffers outside the heap. */
     public record Memory(double heap, double direct, double resident) {

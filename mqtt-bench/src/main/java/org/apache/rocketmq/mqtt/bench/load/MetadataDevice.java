@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.bench.load;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.FencedWills;
+import org.apache.rocketmq.mqtt.common.internal.LmqNames;
+import org.apache.rocketmq.mqtt.common.internal.OwnedSessions;
+import org.apache.rocketmq.mqtt.common.internal.PackedWrites;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.SessionChange;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.model.Will;
+import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
+import org.apache.rocketmq.mqtt.meta.client.Metadata;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks of the metadata what a gateway asks for one connection of a device with a persistent session, a will and a topic
+ * for commands. {@code MetadataRequestsTest} of the simulation counts these requests at real gateways. One operation runs
+ * at a time.
+ */
+final class MetadataDevice {
+    private static final String BROKER = "broker-a";
+    private static final Payload OFFLINE = Payload.of("{\"online\":false}".getBytes(StandardCharsets.UTF_8));
+    private static final int PAGE_BYTES = 64 << 10;
+    private static final int PACKET_ID = 1;
+
+    private final ClientId client;
+    private final TopicFilter commands;
+    private final List<TopicFilter> filters = new ArrayList<>(1);
+    private Metadata gateway;
+    private @Nullable Claim claim;
+
+    MetadataDevice(int number, Metadata gateway) {
+        // Real client IDs are not in the order of their creation.
+        this.client = new ClientId("device-" + Long.toHexString(number * 0x9E3779B97F4A7C15L));
+        this.commands = new TopicFilter(topic("cmd"));
+        this.gateway = gateway;
+        filters.add(commands);
+    }
+
+    Metadata gateway() {
+        return gateway;
+    }
+
+    private String topic(String last) {
+        return "fleet/" + client.value() + "/" + last;
+    }
+
+    /** Stores the session with fewer requests than a gateway needs. */
+    CompletionStage<?> create() {
+        return claim().thenCompose(claimed -> gateway.sessions().release(held(), List.of(subscription(commands))));
+    }
+
+    /** CONNECT, and a SUBSCRIBE that repeats the filter of the session. */
+    CompletionStage<?> connect() {
+        return claim().thenCompose(this::resume);
+    }
+
+    private CompletionStage<?> resume(Claimed claimed) {
+        if (!claimed.isPresent()) {
+            throw new IllegalStateException(client + " has no session (expected: the step create, with the same --n)");
+        }
+        return grant(commands);
+    }
+
+    /** The connection breaks, and its will is published. */
+    CompletionStage<?> end() {
+        filters.forEach(gateway.routes()::remove);
+        return gateway.sessions()
+                .end(held(), lastChanges())
+                .thenCompose(due -> gateway.wills().published(due.orElseThrow()));
+    }
+
+    /** The device connects to another gateway before its own has noticed that the connection is broken. */
+    CompletionStage<?> takeOver(Metadata next) {
+        Metadata former = gateway;
+        Claim fenced = held();
+        gateway = next;
+        return claim().thenCompose(claimed -> {
+            filters.forEach(former.routes()::remove);
+            filters.retainAll(List.of(commands));
+            DueWill will = Objects.requireNonNull(claimed.overtaken());
+            CompletionStage<?> resumed = ((FencedWills) next.wills())
+                    .isDueHere(fenced)
+                    .thenCompose(isDue -> next.wills().published(will).thenCombine(resume(claimed), (a, b) -> b));
+            return former.sessions().release(fenced, List.of()).thenCompose(released -> resumed);
+        });
+    }
+
+    /** A SUBSCRIBE with a filter that is new in the cluster. */
+    CompletionStage<?> subscribe() {
+        TopicFilter filter = new TopicFilter(topic("reply-" + held().epoch() + "-" + filters.size()));
+        filters.add(filter);
+        return write(subscription(filter)).thenCompose(stored -> grant(filter));
+    }
+
+    /** A message of QoS 2 from a device whose packet IDs cannot be reserved. */
+    CompletionStage<?> publish() {
+        return write(new SessionChange.Received(PACKET_ID, held().epoch() + "-0"))
+                .thenCompose(stored -> write(new SessionChange.Forgotten(PACKET_ID)));
+    }
+
+    /** A single message of QoS 2 to the device. */
+    CompletionStage<?> receive() {
+        QueueName queue = LmqNames.of(commands);
+        long position = logPosition();
+        Delivery delivery =
+                new Delivery(PACKET_ID, Qos.EXACTLY_ONCE, false, new Delivery.Queued(queue, BROKER, 0, position));
+        return write(new SessionChange.Moved(queue, BROKER, position + 1), new SessionChange.Sent(delivery))
+                .thenCompose(stored -> write(new SessionChange.Released(PACKET_ID)))
+                .thenCompose(stored -> write(new SessionChange.Completed(PACKET_ID)));
+    }
+
+    private CompletionStage<Claimed> claim() {
+        Will will = new Will(new TopicName(topic("state")), OFFLINE, Qos.AT_LEAST_ONCE, false);
+        ClaimRequest request = new ClaimRequest(
+                client, false, ClaimRequest.LONGEST, will, Map.of(LmqNames.ofDirectQueue(client), startPoint()));
+        Person login = new Person(client, client.value(), "10.0.0.1");
+        return ((OwnedSessions) gateway.sessions())
+                .claim(request, login, OwnedSessions.NO_EPOCH, () -> true)
+                .thenApply(answer -> {
+                    Claimed claimed = ((OwnedSessions.Granted) answer).claimed();
+                    claim = claimed.claim();
+                    return claimed;
+                });
+    }
+
+    private CompletionStage<?> grant(TopicFilter filter) {
+        return gateway.routes()
+                .add(filter)
+                .thenCompose(added -> gateway.retained().find(filter, null, PAGE_BYTES));
+    }
+
+    private CompletionStage<?> write(SessionChange... changes) {
+        PackedWrites.Pack pack = ((PackedWrites) gateway.sessions()).newPack();
+        CompletionStage<?> written = pack.write(held(), List.of(changes));
+        pack.send();
+        return written;
+    }
+
+    /** The device has had a message in each connection. */
+    private List<SessionChange> lastChanges() {
+        QueueName queue = LmqNames.of(commands);
+        return List.of(
+                new SessionChange.Moved(queue, BROKER, logPosition()),
+                new SessionChange.ReachedOffset(queue, BROKER, 1));
+    }
+
+    private static SessionChange subscription(TopicFilter filter) {
+        return new SessionChange.Subscribed(filter, Qos.EXACTLY_ONCE, LmqNames.of(filter), startPoint());
+    }
+
+    private static StartPoint startPoint() {
+        return new StartPoint(Map.of(BROKER, logPosition()));
+    }
+
+    /** Any large number that grows. */
+    private static long logPosition() {
+        return System.currentTimeMillis();
+    }
+
+    private Claim held() {
+        return Objects.requireNonNull(claim);
+    }
+}

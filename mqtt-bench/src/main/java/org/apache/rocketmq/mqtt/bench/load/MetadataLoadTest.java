@@ -1,0 +1,185 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.bench.load;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.bench.load.Options.UsageException;
+import org.apache.rocketmq.mqtt.common.port.CountingMeters;
+import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
+import org.apache.rocketmq.mqtt.meta.MetaSettings.Timing;
+import org.apache.rocketmq.mqtt.meta.client.Metadata;
+import org.jspecify.annotations.Nullable;
+
+/** Loads running metadata members through the clients that gateways use, without gateways and RocketMQ. */
+public final class MetadataLoadTest implements Scenario {
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    /** With a short grace time, routes are removed in the step that causes it. */
+    private static final Timing TIMING = new Timing(
+            Timing.DEFAULT.sessionExpiry(),
+            Timing.DEFAULT.nodeLease(),
+            Duration.ofMillis(100),
+            Timing.DEFAULT.snapshotEvery());
+
+    private static final List<String> OF_CONNECTED =
+            List.of("reconnect", "takeover", "subscribe", "qos2-in", "qos2-out", "end");
+
+    @Override
+    public void run(Options options, Report report) throws Exception {
+        check(options);
+        try (ThreadScheduler scheduler = new ThreadScheduler("bench-scheduler");
+                Load load = new Load(options)) {
+            load.join(scheduler);
+            for (String step : options.list("steps")) {
+                load.measure(step, report);
+            }
+            load.leave();
+        }
+    }
+
+    private static void check(Options options) throws UsageException {
+        if (options.number("n") < 2L * options.number("connected")) {
+            throw new UsageException("--n: " + options.get("n") + " (expected: at least twice --connected)");
+        }
+        boolean areConnected = false;
+        for (String step : options.list("steps")) {
+            List<String> possible = areConnected ? OF_CONNECTED : List.of("create", "connect");
+            if (!possible.contains(step)) {
+                throw new UsageException("--steps: " + step + " (expected here: " + String.join(", ", possible) + ")");
+            }
+            areConnected = !step.equals("create") && !step.equals("end");
+        }
+    }
+
+    /** The gateways and devices of one run. Belongs to the thread of the scenario. */
+    private static final class Load implements AutoCloseable {
+        private final Options options;
+        private final CountingMeters meters = new CountingMeters();
+        private final List<Metadata> gateways = new ArrayList<>();
+        private final MetadataDevice[] connected;
+        private final List<Integer> order;
+        private @Nullable MemberTimes member;
+        private long taken;
+
+        Load(Options options) {
+            this.options = options;
+            this.connected = new MetadataDevice[options.number("connected")];
+            this.order =
+                    IntStream.range(0, options.number("n")).boxed().collect(Collectors.toCollection(ArrayList::new));
+            Collections.shuffle(order, new Random());
+        }
+
+        void join(ThreadScheduler scheduler) throws IOException, InterruptedException {
+            for (int i = 0; i < options.number("gateways"); i++) {
+                Metadata gateway =
+                        Metadata.remote(options.list("members"), null, "bench-" + i, "", TIMING, meters, scheduler);
+                gateways.add(gateway);
+                gateway.start(PATIENCE);
+                gateway.duties().ready(); // summaries of routes wait for a ready gateway
+            }
+            member = options.number("pid") == 0 ? null : MemberTimes.of(options.number("pid"));
+        }
+
+        void measure(String step, Report report) throws IOException, InterruptedException {
+            int count = step.equals("create") ? order.size() : connected.length;
+            long[] before = counts();
+            long begin = System.nanoTime();
+            perform(count, index -> start(step, index));
+            long nanos = System.nanoTime() - begin;
+            long[] after = counts();
+            Map<String, Object> row = Report.map("step", step, "per_second", Math.round(count * 1e9 / nanos));
+            List<String> names = List.of("member_us", "applying_us", "commands", "queries", "entries");
+            for (int i = member == null ? 2 : 0; i < names.size(); i++) {
+                row.put(names.get(i), (after[i] - before[i]) / (double) count);
+            }
+            report.row("steps", row);
+            System.err.println(row);
+        }
+
+        private long[] counts() throws IOException {
+            return new long[] {
+                member == null ? 0 : member.allNanos() / 1_000,
+                member == null ? 0 : member.applyingNanos() / 1_000,
+                sum("mqtt_meta_commands"),
+                sum("mqtt_meta_queries"),
+                meters.count("mqtt_meta_entries")
+            };
+        }
+
+        private long sum(String counter) {
+            return meters.counts(counter).values().stream()
+                    .mapToLong(Long::longValue)
+                    .sum();
+        }
+
+        private CompletionStage<?> start(String step, int index) {
+            return switch (step) {
+                case "create" -> nextDevice().create();
+                case "connect" -> connect(index);
+                case "reconnect" -> connected[index].end().thenCombine(connect(index), (ended, done) -> done);
+                case "takeover" -> connected[index].takeOver(after(connected[index].gateway()));
+                case "subscribe" -> connected[index].subscribe();
+                case "qos2-in" -> connected[index].publish();
+                case "qos2-out" -> connected[index].receive();
+                default -> connected[index].end();
+            };
+        }
+
+        /** The device is not the one that has just left, whose rows would be in the caches. */
+        private CompletionStage<?> connect(int index) {
+            connected[index] = nextDevice();
+            return connected[index].connect();
+        }
+
+        private MetadataDevice nextDevice() {
+            long next = taken++;
+            return new MetadataDevice(
+                    order.get((int) (next % order.size())), gateways.get((int) (next % gateways.size())));
+        }
+
+        private Metadata after(Metadata gateway) {
+            return gateways.get((gateways.indexOf(gateway) + 1) % gateways.size());
+        }
+
+        private void perform(int count, IntFunction<CompletionStage<?>> operation)
+                throws IOException, InterruptedException {
+            int parallel = options.number("parallel");
+            Semaphore room = new Semaphore(parallel);
+            AtomicReference<Throwable> failure = new AtomicReference<>();
+            for (int i = 0; i < count && failure.get() == null; i++) {
+                room.acquire();
+                CompletionStage<?> unused = operation.apply(i).whenComplete((done, fault) -> {
+                    failure.compareAndSet(null, fault);
+                    room.release();
+                });
+            }
+            room.acquire(parallel);
+            if (failure.get() != null) {
+                throw new IOException("an operation has failed", failure.get());
+            }
+        }
+
+        void leave() {
+            gateways.forEach(
+                    gateway -> gateway.nodes().leave().toCompletableFuture().join());
+        }
+
+        @Override
+        public void close() throws IOException {
+            for (Metadata gateway : gateways) {
+                gateway.close();
+            }
+        }
+    }
+}
