@@ -61,7 +61,12 @@ final class QueueWindow {
     /** {@link #unconfirmedTo} at the last tick. The next one releases their contents. */
     private long agedTo = -1;
 
-    private volatile @Nullable Passed passed;
+    private @Nullable Passed passed;
+
+    /** The log position of the only message of the last entry that was removed; -1 if it had none or several. */
+    private long lastRemoved = -1;
+    /** The offset behind that entry. */
+    private long removedTo;
 
     /**
      * Where reading started, in this log generation. Messages from the log position on are at or after the offset.
@@ -195,6 +200,7 @@ final class QueueWindow {
             unread.clear(); // the broker may have lost them
         }
         completeFrom = next.position();
+        lastRemoved = -1;
         replace(MessageWindow.emptyAt(next.offset(), start == null ? 0 : messages.generation() + 1));
         start = next; // last, so that a thread that reads the start first never finds an older window
     }
@@ -254,9 +260,11 @@ final class QueueWindow {
         return position <= unconfirmedTo && Arrays.binarySearch(unconfirmed, position) >= 0;
     }
 
-    @Nullable
-    Passed passed() {
-        return passed;
+    /** A subscriber that was offered a message may learn its position only after the entry has left the window. */
+    synchronized @Nullable Passed passed() {
+        return passed != null || lastRemoved < 0 || removedTo != messages.first()
+                ? passed
+                : new Passed(messages.generation(), removedTo - 1, removedTo, List.of(lastRemoved), completeFrom - 1);
     }
 
     /**
@@ -272,7 +280,7 @@ final class QueueWindow {
                 positions.add(early.get(number).commitLogOffset());
             }
         }
-        passed = new Passed(messages.generation(), end(), offset, positions, position); // before the window changes
+        passed = new Passed(messages.generation(), end(), offset, positions, position);
         readTo = position + 1;
         completeFrom = readTo;
         unread.readTo(position);
@@ -324,7 +332,12 @@ final class QueueWindow {
 
     private void removeUntil(long offset) {
         if (offset > messages.first()) {
-            completeFrom = messages.get(offset - 1).commitLogOffset() + 1;
+            StoredMessage last = messages.get(offset - 1);
+            completeFrom = last.commitLogOffset() + 1;
+            lastRemoved = last.isDeliverable()
+                    ? last.commitLogOffset()
+                    : last.parts().size() == 1 ? last.parts().get(0).commitLogOffset() : -1;
+            removedTo = offset;
         }
     }
 

@@ -13,21 +13,24 @@ final class QuietWindows {
 
     static final long TICK_MILLIS = 500;
 
+    /** An event loop that is late would have to fetch the messages, and so fall further behind. */
+    private static final int TICKS_FOR_LATE_LOOP = 20;
+
     private final Scheduler scheduler;
-    private List<QueueWindow> filled = new ArrayList<>(); // guarded by this
+    private List<QueueView> filled = new ArrayList<>(); // guarded by this
 
     QuietWindows(Scheduler scheduler) {
         this.scheduler = scheduler;
     }
 
     /** A window has got messages. It keeps them for at least some time, and as long as further ones follow. */
-    void keep(QueueWindow window, long millis) {
-        if (window.keepFor((int) (millis / TICK_MILLIS) + 1)) {
-            add(List.of(window));
+    void keep(QueueView queue, long millis) {
+        if (queue.window.keepFor((int) (millis / TICK_MILLIS) + 1)) {
+            add(List.of(queue));
         }
     }
 
-    private void add(List<QueueWindow> windows) {
+    private void add(List<QueueView> windows) {
         boolean isFirst;
         synchronized (this) {
             isFirst = filled.isEmpty();
@@ -39,12 +42,17 @@ final class QuietWindows {
     }
 
     private void tick() {
-        List<QueueWindow> windows;
+        List<QueueView> windows;
         synchronized (this) {
             windows = filled;
             filled = new ArrayList<>();
         }
-        windows.removeIf(QueueWindow::clearIfDue);
+        for (QueueView each : windows) {
+            if (each.queue.hasUnseenSignal()) {
+                boolean unused = each.window.keepFor(TICKS_FOR_LATE_LOOP);
+            }
+        }
+        windows.removeIf(each -> each.window.clearIfDue());
         add(windows);
     }
 }

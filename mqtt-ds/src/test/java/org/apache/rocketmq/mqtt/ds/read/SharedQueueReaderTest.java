@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.MessageWindow;
@@ -21,6 +22,7 @@ import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
@@ -28,6 +30,7 @@ import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.port.LightQueues.QueueListener;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
+import org.apache.rocketmq.mqtt.ds.DelayedTasks;
 import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerListener;
@@ -393,6 +396,25 @@ final class SharedQueueReaderTest {
 
         await().atMost(20, SECONDS).until(() -> received.contains(200L));
         assertThat(received).containsExactly(100L, 200L);
+    }
+
+    @Test
+    void aWindowKeepsItsMessageForALateEventLoop() {
+        DelayedTasks ticks = new DelayedTasks();
+        QuietWindows quiet = new QuietWindows(ticks);
+        List<Runnable> lateLoop = new ArrayList<>();
+        subscribed.add(new SubscribedQueue.Subscriber(StartPoint.EARLIEST, true, shared -> {}, lateLoop::add));
+        reader.window.append(List.of(StoredMessage.undeliverable(0, 100, 0)));
+        reader.view.signal();
+        quiet.keep(reader.view, 0);
+
+        IntStream.range(0, 30).forEach(tick -> ticks.run());
+        lateLoop.forEach(Runnable::run);
+        ticks.run();
+        assertThat(reader.view.window().size()).isOne();
+
+        IntStream.range(0, 30).forEach(tick -> ticks.run());
+        assertThat(reader.view.window().size()).isZero();
     }
 
     @Test
