@@ -131,7 +131,7 @@ final class FedEntries {
             unconfirmed = shown;
             unconfirmedAtStep = puller.steps();
             unread.forEach(each -> window.leaveUnconfirmed(each.position()));
-            context.quietWindows().keep(view, QuietWindows.TICK_MILLIS);
+            view.keepMessages(QuietWindows.TICK_MILLIS);
             if (earlier == null) {
                 confirmWhenQuiet(last);
             }
@@ -244,7 +244,7 @@ final class FedEntries {
         context.meters().messages.add(messages);
         context.meters().confirmed.add(messages);
         long unused = demand.readTo(position, context.host().nanos());
-        context.quietWindows().keep(view, QuietWindows.TICK_MILLIS);
+        view.keepMessages(QuietWindows.TICK_MILLIS);
         view.signal();
     }
 

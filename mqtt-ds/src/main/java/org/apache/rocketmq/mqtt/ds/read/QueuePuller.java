@@ -319,7 +319,7 @@ final class QueuePuller {
             context.meters().arrivalToRead.recordNanos(waited);
         }
         view.signal();
-        context.quietWindows().keep(view, keptMillis(messages));
+        view.keepMessages(keptMillis(messages));
         if (window.end() == 1) {
             reader.watchForDeadLetter(context.holdMillis());
         }

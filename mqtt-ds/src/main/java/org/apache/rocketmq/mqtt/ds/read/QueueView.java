@@ -178,6 +178,10 @@ final class QueueView implements SharedQueue {
         queue.signal(this);
     }
 
+    void keepMessages(long millis) {
+        context.quietWindows().keep(window, millis, queue::hasUnseenSignal);
+    }
+
     long longestBacklog() {
         return longestBacklog.get();
     }

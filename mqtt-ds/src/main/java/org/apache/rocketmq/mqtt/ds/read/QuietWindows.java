@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.ds.read;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 
 /**
@@ -17,20 +18,22 @@ final class QuietWindows {
     private static final int TICKS_FOR_LATE_LOOP = 20;
 
     private final Scheduler scheduler;
-    private List<QueueView> filled = new ArrayList<>(); // guarded by this
+    private List<Kept> filled = new ArrayList<>(); // guarded by this
+
+    private record Kept(QueueWindow window, BooleanSupplier isLoopLate) {}
 
     QuietWindows(Scheduler scheduler) {
         this.scheduler = scheduler;
     }
 
     /** A window has got messages. It keeps them for at least some time, and as long as further ones follow. */
-    void keep(QueueView queue, long millis) {
-        if (queue.window.keepFor((int) (millis / TICK_MILLIS) + 1)) {
-            add(List.of(queue));
+    void keep(QueueWindow window, long millis, BooleanSupplier isLoopLate) {
+        if (window.keepFor((int) (millis / TICK_MILLIS) + 1)) {
+            add(List.of(new Kept(window, isLoopLate)));
         }
     }
 
-    private void add(List<QueueView> windows) {
+    private void add(List<Kept> windows) {
         boolean isFirst;
         synchronized (this) {
             isFirst = filled.isEmpty();
@@ -42,13 +45,13 @@ final class QuietWindows {
     }
 
     private void tick() {
-        List<QueueView> windows;
+        List<Kept> windows;
         synchronized (this) {
             windows = filled;
             filled = new ArrayList<>();
         }
-        for (QueueView each : windows) {
-            if (each.queue.hasUnseenSignal()) {
+        for (Kept each : windows) {
+            if (each.isLoopLate.getAsBoolean()) {
                 boolean unused = each.window.keepFor(TICKS_FOR_LATE_LOOP);
             }
         }

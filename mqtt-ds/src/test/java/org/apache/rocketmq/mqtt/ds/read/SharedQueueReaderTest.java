@@ -406,7 +406,7 @@ final class SharedQueueReaderTest {
         subscribed.add(new SubscribedQueue.Subscriber(StartPoint.EARLIEST, true, shared -> {}, lateLoop::add));
         reader.window.append(List.of(StoredMessage.undeliverable(0, 100, 0)));
         reader.view.signal();
-        quiet.keep(reader.view, 0);
+        quiet.keep(reader.window, 0, subscribed::hasUnseenSignal);
 
         IntStream.range(0, 30).forEach(tick -> ticks.run());
         lateLoop.forEach(Runnable::run);
