@@ -110,7 +110,7 @@ final class MetadataDevice {
         return write(subscription(filter)).thenCompose(stored -> grant(filter));
     }
 
-    /** A message of QoS 2 from a device whose packet IDs cannot be reserved. */
+    /** Writes the packet ID of a QoS 2 message at its PUBLISH, and removes it at its PUBREL. */
     CompletionStage<?> publish() {
         return write(new SessionChange.Received(PACKET_ID, held().epoch() + "-0"))
                 .thenCompose(stored -> write(new SessionChange.Forgotten(PACKET_ID)));

@@ -136,7 +136,7 @@ public final class MetadataLoadTest implements Scenario {
             };
         }
 
-        /** The device is not the one that has just left, whose rows would be in the caches. */
+        /** Connects another device, because the member has cached the session that has just ended. */
         private CompletionStage<?> connect(int index) {
             connected[index] = nextDevice();
             return connected[index].connect();

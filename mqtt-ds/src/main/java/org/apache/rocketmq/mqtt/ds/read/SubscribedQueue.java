@@ -39,7 +39,7 @@ final class SubscribedQueue {
     /** The brokers that are being asked whether a resumed subscriber has missed messages. Changed under this. */
     private volatile List<Search> searches = List.of();
 
-    /** Where the next reader starts at the broker that was searched last, or whose reader was closed last. */
+    /** The start of the next reader at one broker. A search or the close of an idle reader sets it. */
     private volatile @Nullable Rest rest;
 
     private boolean closed; // guarded by this

@@ -87,7 +87,7 @@ public final class SimNetwork {
         links.values().forEach(Link::heal);
     }
 
-    /** What the sockets have written so far, from the machines whose names have one prefix to those with another. */
+    /** Counts the writes and bytes between machines. Both parameters are prefixes of machine names. */
     public Traffic traffic(String from, String to) {
         long writes = 0;
         long bytes = 0;
