@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.amqp.topology;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -11,7 +12,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.mqtt.amqp.codec.ReplyCode;
 import org.apache.rocketmq.mqtt.amqp.mapping.Addresses;
+import org.apache.rocketmq.mqtt.amqp.mapping.AmqpMessage;
+import org.apache.rocketmq.mqtt.amqp.mapping.MessageMapping;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,6 +82,14 @@ public final class Exchanges {
             known.addAll(found.keySet());
             return Optional.ofNullable(found.get(key)).map(Exchange::of);
         });
+    }
+
+    /** Checks no rights. Fails with an {@link IllegalArgumentException} if the key or a property is not valid. */
+    public CompletionStage<Routed> route(AmqpMessage sent, ClientId publisher, long nowMillis) {
+        return find(sent.exchange())
+                .thenApply(found -> found.isEmpty()
+                        ? new Routed(null, List.of(), false)
+                        : new Routed(found.get(), List.of(MessageMapping.toMessage(sent, publisher, nowMillis)), true));
     }
 
     /** Fails with an {@link AmqpException} if there is no such exchange. */

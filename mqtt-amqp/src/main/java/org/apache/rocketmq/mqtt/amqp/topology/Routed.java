@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.amqp.topology;
+
+import java.util.List;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What to store for a message that is published to an exchange.
+ *
+ * @param exchange null if there is no such exchange
+ * @param messages to be stored in this order: one for each routing key, and none without an exchange
+ * @param isRouted false if it is certain that no queue takes the message
+ */
+public record Routed(@Nullable Exchange exchange, List<Message> messages, boolean isRouted) {}
