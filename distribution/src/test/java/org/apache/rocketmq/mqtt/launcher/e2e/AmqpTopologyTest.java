@@ -127,9 +127,6 @@ final class AmqpTopologyTest extends AmqpFixture {
 
     @Test
     void refusesWhatIsNotBuiltAndNamesTheAlternative() {
-        assertThatThrownBy(channel::txSelect)
-                .hasStackTraceContaining("reply-code=540")
-                .hasStackTraceContaining("publisher confirms");
         assertThatThrownBy(() -> open(factory()).exchangeDeclare(first, "fanout"))
                 .hasStackTraceContaining("binding key #");
         assertThatThrownBy(() -> open(factory()).queueBind(first, "amq.match", "", Map.of("x-match", "any")))

@@ -5,8 +5,10 @@ import com.rabbitmq.client.impl.AMQImpl;
 import com.rabbitmq.client.impl.AMQImpl.Basic;
 import com.rabbitmq.client.impl.AMQImpl.Channel;
 import com.rabbitmq.client.impl.AMQImpl.Queue;
+import com.rabbitmq.client.impl.AMQImpl.Tx;
 import com.rabbitmq.client.impl.Method;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.amqp.channel.Deliveries.Outcome;
@@ -41,6 +43,9 @@ public final class AmqpChannel {
 
     /** Completes when the channel holds no message and no consumer. */
     private final CompletableFuture<Void> released = new CompletableFuture<>();
+
+    /** Null until {@code tx.select}. */
+    private @Nullable Transaction transaction;
 
     private boolean isBusy;
     private boolean isProceeding;
@@ -118,6 +123,9 @@ public final class AmqpChannel {
         isProceeding = false;
         if (isEnding && waiting.isEmpty() && !isBusy && !publishes.isStoring()) {
             isBusy = true;
+            if (transaction != null) {
+                transaction.clear();
+            }
             PortCall.call(connection.session().owner(), consumes::close, released::complete, fault -> {
                 LOG.warn(
                         "client={} an auto-delete queue stays until it expires: {}",
@@ -163,7 +171,7 @@ public final class AmqpChannel {
     private @Nullable CompletionStage<?> handle(Command command) {
         Method method = command.method();
         if (method instanceof Basic.Publish publish) {
-            return publishes.publish(publish, command.content(), consumes.replyQueue());
+            return publish(publish, command);
         } else if (method instanceof Basic.Ack ack) {
             settle(ack.getDeliveryTag(), ack.getMultiple(), Outcome.ACKNOWLEDGED);
         } else if (method instanceof Basic.Nack nack) {
@@ -172,13 +180,21 @@ public final class AmqpChannel {
             settle(reject.getDeliveryTag(), false, reject.getRequeue() ? Outcome.REQUEUED : Outcome.REJECTED);
         } else if (method instanceof Basic.Recover recover && recover.getRequeue()) {
             output.send(new Basic.RecoverOk());
-            settle(0, true, Outcome.REQUEUED);
+            recover();
         } else if (method instanceof Basic.RecoverAsync recover && recover.getRequeue()) {
-            settle(0, true, Outcome.REQUEUED);
+            recover();
         } else if (method instanceof Basic.Qos qos) {
             return consumes.qos(qos);
         } else if (method instanceof AMQImpl.Confirm.Select select) {
-            publishes.selectConfirms(select);
+            selectConfirms(select);
+        } else if (method instanceof Tx.Select) {
+            selectTransactions();
+        } else if (method instanceof Tx.Commit) {
+            return commit(command);
+        } else if (method instanceof Tx.Rollback) {
+            openTransaction().clear();
+            deliveries.rollBack();
+            output.send(new Tx.RollbackOk());
         } else if (method instanceof Channel.Flow flow && flow.getActive()) {
             output.send(new Channel.FlowOk(true));
         } else if (method instanceof AMQImpl.Access.Request) { // old clients send it; it has no meaning in 0-9-1
@@ -216,8 +232,6 @@ public final class AmqpChannel {
 
     private static AmqpException refusalOf(String method) {
         return switch (method) {
-            case "tx.select", "tx.commit", "tx.rollback" ->
-                ReplyCode.NOT_IMPLEMENTED.because("transactions (expected: publisher confirms, see confirm.select)");
             case "exchange.bind", "exchange.unbind" ->
                 ReplyCode.NOT_IMPLEMENTED.because(
                         "bindings between exchanges (expected: bind the queue to each exchange)");
@@ -228,6 +242,72 @@ public final class AmqpChannel {
             case "channel.open" -> ReplyCode.CHANNEL_ERROR.because("second 'channel.open' seen");
             default -> ReplyCode.COMMAND_INVALID.because("unexpected method " + method);
         };
+    }
+
+    private @Nullable CompletionStage<?> publish(Basic.Publish method, Command command) {
+        if (transaction == null || transaction.isCommitting()) {
+            return publishes.publish(method, command.content(), consumes.replyQueue());
+        }
+        // A refusal must come before the commit has stored the earlier messages.
+        CompletionStage<?> checked = publishes.check(method, command.content(), consumes.replyQueue());
+        transaction.add(command);
+        return checked;
+    }
+
+    private void selectConfirms(AMQImpl.Confirm.Select method) {
+        if (transaction != null) {
+            throw ReplyCode.PRECONDITION_FAILED.because("cannot switch from tx to confirm mode");
+        }
+        publishes.selectConfirms(method);
+    }
+
+    private void selectTransactions() {
+        if (publishes.confirms()) {
+            throw ReplyCode.PRECONDITION_FAILED.because("cannot switch from confirm to tx mode");
+        } else if (transaction == null) {
+            transaction = new Transaction(connection);
+            publishes.selectTransactions();
+            deliveries.selectTransactions();
+        }
+        output.send(new Tx.SelectOk());
+    }
+
+    private Transaction openTransaction() {
+        if (transaction == null) {
+            throw ReplyCode.PRECONDITION_FAILED.because("channel is not transactional (expected: tx.select first)");
+        }
+        return transaction;
+    }
+
+    /**
+     * Puts the next messages and then the commit back in front of the waiting methods. So the commit runs again when they are stored,
+     * and an error drops it before it has acknowledged anything.
+     */
+    private CompletionStage<?> commit(Command commit) {
+        Transaction open = openTransaction();
+        List<Command> next = open.nextToStore();
+        if (next.isEmpty()) {
+            open.clear();
+            deliveries.commit();
+            output.send(new Tx.CommitOk());
+            consumes.sendWaiting();
+        } else {
+            putFirst(commit);
+            for (int i = next.size() - 1; i >= 0; i--) {
+                putFirst(next.get(i));
+            }
+        }
+        return CompletableFuture.completedStage(null);
+    }
+
+    private void putFirst(Command command) {
+        waiting.addFirst(command);
+        connection.session().requestWaits(command.size());
+    }
+
+    private void recover() {
+        deliveries.requeueUnanswered();
+        consumes.sendWaiting();
     }
 
     private void settle(long tag, boolean isMultiple, Outcome outcome) {
@@ -251,14 +331,19 @@ public final class AmqpChannel {
                             "RocketMQ or the metadata is not available (expected: connect again)"),
                     cause);
         } else {
+            dropWaiting();
             connection.session().owner().fail(fault);
         }
     }
 
-    private void fail(AmqpException error, @Nullable Method cause) {
+    private void dropWaiting() {
         while (!waiting.isEmpty()) {
             takeWaiting();
         }
+    }
+
+    private void fail(AmqpException error, @Nullable Method cause) {
+        dropWaiting();
         if (!error.code.isSoft()) {
             end();
             owner.fail(error, cause);
@@ -300,7 +385,6 @@ public final class AmqpChannel {
 
     /** The gateway is about to close the connection. Publishing continues, because later acknowledgements may rely on it. */
     public void stop() {
-
         consumes.stop();
     }
 
@@ -311,7 +395,9 @@ public final class AmqpChannel {
 
     /** Whether closing the channel would repeat no message. */
     public boolean isSettled() {
-        return deliveries.size() == 0 && !(publishes.confirms() && publishes.isStoring());
+        return deliveries.size() == 0
+                && !(publishes.confirms() && publishes.isStoring())
+                && (transaction == null || transaction.isEmpty());
     }
 
     public void writable() {
@@ -331,11 +417,17 @@ public final class AmqpChannel {
     /** To be called regularly. */
     public void checkTimeout() {
         if (!isEnding && deliveries.isOverdue()) {
-            fail(
-                    ReplyCode.PRECONDITION_FAILED.because(
-                            "delivery acknowledgement timed out (expected: within amqpConsumerTimeoutSeconds="
-                                    + connection.services().consumerTimeout().toSeconds() + ")"),
-                    null);
+            timedOut("delivery acknowledgement");
+        } else if (!isEnding && transaction != null && transaction.isOverdue()) {
+            timedOut("tx.commit");
         }
+    }
+
+    private void timedOut(String awaited) {
+        fail(
+                ReplyCode.PRECONDITION_FAILED.because(
+                        awaited + " timed out (expected: within amqpConsumerTimeoutSeconds="
+                                + connection.services().consumerTimeout().toSeconds() + ")"),
+                null);
     }
 }

@@ -13,6 +13,7 @@ public record ConnectionContext(
         ServiceSession session,
         AmqpServices services,
         Queues queues,
+        TransactionMemory transactions,
         FrameWriter writer,
         VirtualHost host,
         boolean takesCancels) {

@@ -84,7 +84,9 @@ final class ConsumeFlow {
 
     CompletionStage<?> consume(Basic.Consume method, String queue) {
         Arguments.allowNone(method.getArguments());
-        if (consumers.containsKey(method.getConsumerTag())) {
+        if (method.getNoLocal()) {
+            throw ReplyCode.NOT_IMPLEMENTED.because("no_local=true (expected: false; RabbitMQ ignores this flag)");
+        } else if (consumers.containsKey(method.getConsumerTag())) {
             throw ReplyCode.NOT_ALLOWED.because("attempt to reuse consumer tag '" + method.getConsumerTag() + "'");
         } else if (queue.equals(QueueFlow.DIRECT_REPLIES)) {
             return consumeReplies(method);

@@ -5,8 +5,11 @@ import com.rabbitmq.client.impl.AMQImpl.Basic;
 import com.rabbitmq.client.impl.Method;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.apache.rocketmq.mqtt.amqp.codec.ReplyCode;
 import org.apache.rocketmq.mqtt.amqp.mapping.AmqpMessage;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -22,6 +25,10 @@ final class Deliveries {
     /** In the order of their tags. The queues limit their number. */
     private final Map<Long, Sent> unanswered = new LinkedHashMap<>();
 
+    /** The answers of the open transaction, by tag. Their messages still count for the prefetch. */
+    private final NavigableMap<Long, Answer> uncommitted = new TreeMap<>();
+
+    private boolean isTransactional;
     private long lastTag;
     private int ofConsumers;
 
@@ -38,6 +45,8 @@ final class Deliveries {
             QueueMember member,
             @Nullable QueueConsumer consumer,
             long atNanos) {}
+
+    private record Answer(Sent sent, Outcome outcome) {}
 
     Deliveries(ConnectionContext connection, ChannelOutput output) {
         this.connection = connection;
@@ -97,7 +106,7 @@ final class Deliveries {
         if (!isAll && !unanswered.containsKey(tag)) {
             throw ReplyCode.PRECONDITION_FAILED.because("unknown delivery tag " + tag);
         } else if (!isMultiple) {
-            settle(Objects.requireNonNull(unanswered.remove(tag)), outcome);
+            answered(tag, Objects.requireNonNull(unanswered.remove(tag)), outcome);
             return;
         }
         for (Iterator<Map.Entry<Long, Sent>> all = unanswered.entrySet().iterator(); all.hasNext(); ) {
@@ -105,13 +114,52 @@ final class Deliveries {
             if (!isAll && next.getKey() > tag) {
                 break;
             }
-            settle(next.getValue(), outcome);
+            answered(next.getKey(), next.getValue(), outcome);
             all.remove();
         }
     }
 
+    private void answered(long tag, Sent sent, Outcome outcome) {
+        if (isTransactional) {
+            uncommitted.put(tag, new Answer(sent, outcome));
+        } else {
+            settle(sent, outcome);
+        }
+    }
+
+    /** From now on, answers take effect with {@link #commit}. */
+    void selectTransactions() {
+        isTransactional = true;
+    }
+
+    void commit() {
+        while (!uncommitted.isEmpty()) {
+            Answer next = uncommitted.pollFirstEntry().getValue();
+            settle(next.sent, next.outcome);
+        }
+    }
+
+    /** The messages stay with the client, which can answer them again. */
+    void rollBack() {
+        if (!uncommitted.isEmpty()) {
+            Map<Long, Sent> all = new TreeMap<>(unanswered);
+            uncommitted.forEach((tag, answer) -> all.put(tag, answer.sent));
+            uncommitted.clear();
+            unanswered.clear();
+            unanswered.putAll(all);
+        }
+    }
+
+    /** Takes effect at once, also in a transaction. */
+    void requeueUnanswered() {
+        List<Sent> all = List.copyOf(unanswered.values());
+        unanswered.clear();
+        all.forEach(sent -> settle(sent, Outcome.REQUEUED));
+    }
+
     void requeueAll() {
-        settle(0, true, Outcome.REQUEUED);
+        rollBack();
+        requeueUnanswered();
     }
 
     private void settle(Sent sent, Outcome outcome) {
@@ -138,13 +186,18 @@ final class Deliveries {
     }
 
     int size() {
-        return unanswered.size();
+        return unanswered.size() + uncommitted.size();
     }
 
     /** Whether the client has kept a message for longer than it may. */
     boolean isOverdue() {
-        return !unanswered.isEmpty()
-                && connection.nanoTime() - unanswered.values().iterator().next().atNanos
-                        > connection.services().consumerTimeout().toNanos();
+        return (!unanswered.isEmpty()
+                        && isOverdue(unanswered.values().iterator().next()))
+                || (!uncommitted.isEmpty() && isOverdue(uncommitted.firstEntry().getValue().sent));
+    }
+
+    private boolean isOverdue(Sent sent) {
+        return connection.nanoTime() - sent.atNanos
+                > connection.services().consumerTimeout().toNanos();
     }
 }

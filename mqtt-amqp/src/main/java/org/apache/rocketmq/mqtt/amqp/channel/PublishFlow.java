@@ -26,6 +26,7 @@ final class PublishFlow {
     private final Runnable onIdle;
     private final Consumer<AmqpException> onError;
     private boolean confirms;
+    private boolean isTransactional;
     private long lastNumber;
     private int storing;
 
@@ -43,6 +44,11 @@ final class PublishFlow {
         output.answer(method.getNowait(), new AMQImpl.Confirm.SelectOk());
     }
 
+    /** A commit tells the client that its messages are stored, as a confirm does. */
+    void selectTransactions() {
+        isTransactional = true;
+    }
+
     boolean confirms() {
         return confirms;
     }
@@ -57,6 +63,25 @@ final class PublishFlow {
      */
     @Nullable
     CompletionStage<?> publish(Basic.Publish method, Command.@Nullable Content content, @Nullable String replyQueue) {
+        return accept(method, content, replyQueue, message -> store(message, method.getMandatory()));
+    }
+
+    /** Refuses what {@link #publish} refuses, but stores nothing. */
+    @Nullable
+    CompletionStage<?> check(Basic.Publish method, Command.@Nullable Content content, @Nullable String replyQueue) {
+        return accept(method, content, replyQueue, sent -> {
+            Message message = converted(sent);
+            if (!message.topic().equals(DeniedReplies.TOPIC)) {
+                connection.queues().access.publish(message);
+            }
+        });
+    }
+
+    private @Nullable CompletionStage<?> accept(
+            Basic.Publish method,
+            Command.@Nullable Content content,
+            @Nullable String replyQueue,
+            Consumer<AmqpMessage> next) {
         if (content == null) {
             throw ReplyCode.PRECONDITION_FAILED.because("message is too large (expected: at most maxPacketSizeInByte="
                     + session.settings().maxPacketSize() + ")");
@@ -71,13 +96,10 @@ final class PublishFlow {
 
         Exchanges exchanges = connection.services().exchanges();
         if (!connection.host().hasExchanges() || exchanges.isKnown(message.exchange())) {
-            store(message, method.getMandatory());
+            next.accept(message);
             return null;
         }
-        return connection
-                .queues()
-                .onLoop(exchanges.require(message.exchange()))
-                .thenRun(() -> store(message, method.getMandatory()));
+        return connection.queues().onLoop(exchanges.require(message.exchange())).thenRun(() -> next.accept(message));
     }
 
     /** Consumers trust {@code user-id}, so that of an anonymous client is removed. */
@@ -102,9 +124,13 @@ final class PublishFlow {
         return properties.builder().replyTo(replyQueue).build();
     }
 
-    private void store(AmqpMessage sent, boolean isMandatory) {
-        Message message = AmqpException.checked(() ->
+    private Message converted(AmqpMessage sent) {
+        return AmqpException.checked(() ->
                 connection.host().toMessage(sent, session.id(), session.host().millis()));
+    }
+
+    private void store(AmqpMessage sent, boolean isMandatory) {
+        Message message = converted(sent);
         long number = confirms ? ++lastNumber : 0;
         if (message.topic().equals(DeniedReplies.TOPIC)) {
             session.permissions()
@@ -128,7 +154,7 @@ final class PublishFlow {
         storing++;
         session.publish(
                 message,
-                confirms,
+                confirms || isTransactional,
                 () -> {
                     confirm(number);
                     finished();

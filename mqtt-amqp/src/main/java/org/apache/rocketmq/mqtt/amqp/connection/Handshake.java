@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.amqp.channel.AmqpServices;
 import org.apache.rocketmq.mqtt.amqp.channel.ConnectionContext;
 import org.apache.rocketmq.mqtt.amqp.channel.Queues;
+import org.apache.rocketmq.mqtt.amqp.channel.TransactionMemory;
 import org.apache.rocketmq.mqtt.amqp.channel.VirtualHost;
 import org.apache.rocketmq.mqtt.amqp.codec.AmqpException;
 import org.apache.rocketmq.mqtt.amqp.codec.Command;
@@ -235,6 +236,7 @@ public final class Handshake extends ChannelInboundHandlerAdapter implements Ser
                 session,
                 services,
                 new Queues(session, services),
+                new TransactionMemory(session.memory()),
                 writer,
                 Objects.requireNonNull(host),
                 said.understands("consumer_cancel_notify"));

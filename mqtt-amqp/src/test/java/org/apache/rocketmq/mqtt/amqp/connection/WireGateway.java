@@ -24,6 +24,7 @@ import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.amqp.AmqpProtocol;
 import org.apache.rocketmq.mqtt.amqp.AmqpSettings;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.MemoryBudget.Use;
 import org.apache.rocketmq.mqtt.common.internal.RefusalReason;
 import org.apache.rocketmq.mqtt.common.internal.RefusedConnection;
 import org.apache.rocketmq.mqtt.common.internal.TrafficObserver;
@@ -226,6 +227,9 @@ final class WireGateway implements AutoCloseable {
                 "mqtt_connections", "mqtt_amqp_connections", "mqtt_amqp_connections_blocked", "mqtt_amqp_consumers")) {
             assertThat(fakes.meters.gauge(gauge)).as(gauge).isZero();
         }
+        assertThat(node.cache().budget().used(Use.TRANSACTIONS))
+                .as("bytes in transactions")
+                .isZero();
         assertThat(allocator.metric().usedHeapMemory()).as("bytes in buffers").isZero();
     }
 }

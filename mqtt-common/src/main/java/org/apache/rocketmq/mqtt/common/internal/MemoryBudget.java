@@ -21,7 +21,7 @@ public final class MemoryBudget {
     /** Room for several of the largest messages. */
     private static final long MIN_LIMIT = 32 << 20;
 
-    /** Each use, and the cache, can count on this part of the limit. */
+    /** Each use, and the cache, can count on this part of the limit. Only if all six need theirs is it exceeded. */
     private static final int PARTS = 5;
 
     /** The part of the free room that one holder may take. */
@@ -44,7 +44,9 @@ public final class MemoryBudget {
         /** Topics, properties and small payloads of the messages that sessions keep. */
         SESSIONS,
         /** The same for shared groups and AMQP queues, so that stalled devices do not slow services. */
-        GROUPS
+        GROUPS,
+        /** Messages of AMQP transactions until they are stored. They displace cached messages. */
+        TRANSACTIONS
     }
 
     /** A store that counts its own messages in a budget, which the sessions then share. */
@@ -80,7 +82,12 @@ public final class MemoryBudget {
     }
 
     public long used() {
-        return cached.get() + used(Use.SOCKETS) + used(Use.ANNOUNCED) + used(Use.SESSIONS) + used(Use.GROUPS);
+        return cached.get()
+                + used(Use.SOCKETS)
+                + used(Use.ANNOUNCED)
+                + used(Use.SESSIONS)
+                + used(Use.GROUPS)
+                + used(Use.TRANSACTIONS);
     }
 
     /** By how many bytes a use may still grow. */

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -108,6 +109,10 @@ public final class ServiceSession {
 
     public Permissions permissions() {
         return node.permissions();
+    }
+
+    public MemoryBudget memory() {
+        return node.cache().budget();
     }
 
     public OutputScheduler outputs() {
