@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.net.BindException;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -57,7 +56,6 @@ import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.runtime.Stalls;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.cs.ClientLimits;
-import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.Network;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.access.LoginAuthorizer;
@@ -614,13 +612,14 @@ class GatewayBeans {
         stage.servesGroups(server::groupStatus);
         peering.follow(nodes);
         Launch.step("the listeners for MQTT");
-        List<Listener> forAmqp = Listening.forAmqp(settings.amqp());
-        if (!forAmqp.isEmpty()) {
-            AmqpSettings amqp = new AmqpSettings(
-                    settings.amqp().maxQueues(), settings.amqp().consumerTimeout(), Version.text());
-            server.serve(forAmqp, new AmqpProtocol(host, amqp, bookmarks, metadata.clients(), ports.meters()));
-        }
+
+        AmqpSettings amqp =
+                new AmqpSettings(settings.amqp().maxQueues(), settings.amqp().consumerTimeout(), Version.text());
+        AmqpProtocol protocol = new AmqpProtocol(host, amqp, bookmarks, metadata.clients(), ports.meters());
+        server.serve(Listening.forAmqp(settings.amqp()), protocol);
+        server.serveQueues(protocol.forQueues());
         Listening.start(server, settings);
+        server.keepQueues(metadata.clients());
         return server;
     }
 }

@@ -15,12 +15,14 @@ import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.connect.ConnectMeters;
 import org.apache.rocketmq.mqtt.cs.connect.ServiceLogin;
+import org.apache.rocketmq.mqtt.cs.group.QueueProtocol;
 import org.apache.rocketmq.mqtt.cs.net.Protocol;
 import org.apache.rocketmq.mqtt.cs.session.EventLoopServices;
 
 /** Serves AMQP 0-9-1 on the listeners that an {@link org.apache.rocketmq.mqtt.cs.net.MqttServer} is given with it. */
 public final class AmqpProtocol implements Protocol {
     private final AmqpServices services;
+    private final QueueProtocol forQueues;
 
     public AmqpProtocol(
             Host host, AmqpSettings settings, Bookmarks bookmarks, ClientDirectory sessions, Meters meters) {
@@ -30,6 +32,11 @@ public final class AmqpProtocol implements Protocol {
                 new AmqpMeters(meters),
                 settings.consumerTimeout(),
                 settings.version());
+        this.forQueues = new DeadLetterRouting(services.exchanges(), host);
+    }
+
+    public QueueProtocol forQueues() {
+        return forQueues;
     }
 
     @Override

@@ -32,6 +32,7 @@ import org.apache.rocketmq.mqtt.cs.connect.ConnectHandler;
 import org.apache.rocketmq.mqtt.cs.connect.ConnectMeters;
 import org.apache.rocketmq.mqtt.cs.group.GroupStatus;
 import org.apache.rocketmq.mqtt.cs.group.QueueMember;
+import org.apache.rocketmq.mqtt.cs.group.QueueProtocol;
 import org.apache.rocketmq.mqtt.cs.guard.OverloadMonitor;
 import org.apache.rocketmq.mqtt.cs.session.EventLoopServices;
 import org.apache.rocketmq.mqtt.cs.session.LocalClients;
@@ -296,6 +297,10 @@ public final class TestGateway implements AutoCloseable {
     /** A line for each group that this gateway reads. */
     public List<String> groups() {
         return node.groups().status().stream().map(GroupStatus::text).toList();
+    }
+
+    public void serveQueues(QueueProtocol protocol) {
+        node.groups().serveQueues(protocol);
     }
 
     public QueueMember joinQueue(String queue, QueueMember.Role role) {

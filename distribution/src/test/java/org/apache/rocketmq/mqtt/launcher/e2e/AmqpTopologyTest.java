@@ -131,8 +131,8 @@ final class AmqpTopologyTest extends AmqpFixture {
                 .hasStackTraceContaining("binding key #");
         assertThatThrownBy(() -> open(factory()).queueBind(first, "amq.match", "", Map.of("x-match", "any")))
                 .hasStackTraceContaining("words of the key");
-        assertThatThrownBy(() -> open(factory()).queueDeclare("", false, true, true, Map.of("x-max-priority", 5)))
+        assertThatThrownBy(() -> open(factory()).queueDeclare("", false, true, true, Map.of("x-consumer-timeout", 5)))
                 .hasStackTraceContaining("reply-code=406")
-                .hasStackTraceContaining("one queue for each priority");
+                .hasStackTraceContaining("amqpConsumerTimeoutSeconds");
     }
 }

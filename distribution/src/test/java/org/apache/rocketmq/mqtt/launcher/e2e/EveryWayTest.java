@@ -477,7 +477,8 @@ final class EveryWayTest extends AccessFixture {
         "amqp.ConsumeFlow.sendOne",
         "amqp.Deliveries.send",
         "ServicePublisher.store",
-        "QueueCounter.count",
+        "QueueReader.<init>",
+        "QueueReader.start",
         "QueueSession.read",
         "QueueSession.resume"
     })
@@ -499,6 +500,23 @@ final class EveryWayTest extends AccessFixture {
         assertRefused(() -> amqp(USER).queuePurge(id));
         assertRefused(() -> amqp(USER).queueDelete(id));
         eventually(() -> owner.messageCount(id) == 1);
+    }
+
+    @Test
+    @Way("DeadLetterPublisher.store")
+    void amqpDeadLetterExchange() throws Exception {
+        String key = secret.replace('/', '.');
+        Map<String, Object> arguments =
+                Map.of("x-dead-letter-exchange", "amq.topic", "x-dead-letter-routing-key", key, "x-message-ttl", 0);
+        PacketClient watcher = subscribed(connect(SERVICE), all);
+        amqp(USER).queueDeclare(id, true, false, false, arguments);
+        denySecret();
+
+        assertRefused(() -> amqp(USER).queueDeclare(id + "-later", true, false, false, arguments));
+        amqp(SERVICE).basicPublish("", id, null, Bytes.utf8(PAYLOAD));
+
+        eventually(() -> admin("GET", "/queues/" + id, "").toString().contains("\"deadLetters\":1"));
+        assertGetsNothing(watcher);
     }
 
     @Test

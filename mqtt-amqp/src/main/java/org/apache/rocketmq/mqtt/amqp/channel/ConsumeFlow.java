@@ -83,7 +83,9 @@ final class ConsumeFlow {
     }
 
     CompletionStage<?> consume(Basic.Consume method, String queue) {
-        Arguments.allowNone(method.getArguments());
+        if (Arguments.priorityOf(method) != 0) {
+            queues.requireFleets("priorities of consumers");
+        }
         if (method.getNoLocal()) {
             throw ReplyCode.NOT_IMPLEMENTED.because("no_local=true (expected: false; RabbitMQ ignores this flag)");
         } else if (consumers.containsKey(method.getConsumerTag())) {

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.apache.rocketmq.mqtt.amqp.codec.ReplyCode;
 import org.apache.rocketmq.mqtt.amqp.mapping.AmqpMessage;
+import org.apache.rocketmq.mqtt.amqp.mapping.DeathHeaders;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 import org.apache.rocketmq.mqtt.cs.group.QueueMember;
@@ -36,6 +37,7 @@ final class Deliveries {
         ACKNOWLEDGED,
         REQUEUED,
         REJECTED,
+        EXPIRED,
         TOO_LARGE
     }
 
@@ -56,9 +58,12 @@ final class Deliveries {
     /** @param whole null if the broker has deleted the message */
     void deliver(QueueConsumer consumer, GroupMessage message, @Nullable Message whole) {
         Sent sent = new Sent(message, consumer.member(), consumer, connection.nanoTime());
-        if (whole == null || message.hasExpired(connection.session().host())) { // it has waited for room at the client
+        if (whole == null) {
             connection.services().meters().expired.increment();
             finish(sent, Outcome.ACKNOWLEDGED);
+            return;
+        } else if (message.hasExpired(connection.session().host())) { // it has waited for room at the client
+            finish(sent, Outcome.EXPIRED);
             return;
         }
         AmqpMessage content = contentOf(message, whole);
@@ -76,12 +81,13 @@ final class Deliveries {
     }
 
     private AmqpMessage contentOf(GroupMessage message, Message whole) {
-        return connection
+        AmqpMessage content = connection
                 .host()
                 .toSend(
                         message,
                         DeniedReplies.redirect(whole, connection.queues().access),
                         connection.session().host().millis());
+        return DeathHeaders.withDeliveryCount(content, message.returns());
     }
 
     private boolean send(Method method, AmqpMessage content, Message whole, Sent sent, boolean needsAnswer) {
@@ -176,6 +182,7 @@ final class Deliveries {
             case ACKNOWLEDGED -> sent.member.acknowledge(sent.message);
             case REQUEUED -> sent.member.requeue(sent.message);
             case REJECTED -> sent.member.reject(sent.message);
+            case EXPIRED -> sent.member.expire(sent.message);
             case TOO_LARGE -> sent.member.bury(sent.message, "its properties exceed frame_max of an AMQP consumer");
         }
     }

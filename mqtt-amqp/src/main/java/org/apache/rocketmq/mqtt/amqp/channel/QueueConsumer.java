@@ -24,6 +24,7 @@ final class QueueConsumer {
     final QueueSettings settings;
     final boolean acknowledges;
     private final boolean isExclusive;
+    private final int priority;
     private final ServiceSession session;
     private final Runnable changed;
     private Prefetch prefetch;
@@ -61,6 +62,7 @@ final class QueueConsumer {
         this.settings = settings;
         this.acknowledges = !method.getNoAck();
         this.isExclusive = method.getExclusive();
+        this.priority = Arguments.priorityOf(method);
         this.session = session;
         this.prefetch = acknowledges ? prefetch : Prefetch.NONE;
         this.changed = () -> onChange.accept(this);
@@ -89,6 +91,7 @@ final class QueueConsumer {
                         session.id(),
                         prefetch.window(),
                         isExclusive,
+                        priority,
                         message -> {
                             add(message);
                             PortCall.run(changed, session.owner());

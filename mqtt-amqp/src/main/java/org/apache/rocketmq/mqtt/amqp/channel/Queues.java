@@ -13,17 +13,24 @@ import org.apache.rocketmq.mqtt.amqp.topology.Exchange;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.NamedQueues.Status;
 import org.apache.rocketmq.mqtt.common.internal.QueueIds;
+import org.apache.rocketmq.mqtt.common.internal.QueuePolicy;
 import org.apache.rocketmq.mqtt.common.internal.QueueSettings;
 import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.MqttText;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.QueueAction;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.cs.group.QueueAnswer;
 import org.apache.rocketmq.mqtt.cs.group.QueueAnswer.Result;
 import org.apache.rocketmq.mqtt.cs.group.QueueMember;
 import org.apache.rocketmq.mqtt.cs.group.QueueRequest;
 import org.apache.rocketmq.mqtt.cs.session.ServiceSession;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The queues as one connection may use them: checks its rights and the owners of exclusive queues, and deletes what ends
@@ -132,12 +139,21 @@ public final class Queues {
     }
 
     /** @param mayCreate false for a reserved name */
-    CompletionStage<Status> declare(String name, QueueSettings wanted, boolean mayCreate) {
+    CompletionStage<Status> declare(String name, QueueSettings declared, boolean mayCreate) {
+        if (!declared.policy().equals(QueuePolicy.NONE)) {
+            requireFleets("queue arguments other than x-expires and x-message-ttl");
+        }
+        Person person = access.person();
+        // The stamp is left out, since the dead letters of a queue do not end with a change of the password.
+        QueueSettings wanted =
+                declared.declaredBy(new Person(person.client(), person.user(), person.address(), person.rules()));
         return find(name)
                 .thenCompose(found -> {
                     if (found.isEmpty() && !mayCreate) {
                         throw ReplyCode.ACCESS_REFUSED.because(
                                 "queue name '" + name + "' contains reserved prefix 'amq.*'");
+                    } else if (found.isEmpty()) {
+                        checkDeadLetters(wanted.policy().deadLetters());
                     }
                     return found.isPresent()
                             ? CompletableFuture.completedStage(null)
@@ -150,19 +166,36 @@ public final class Queues {
                 .thenApply(status -> {
                     requireSame(name, wanted, status.definition().settings());
                     if (wanted.isExclusive()) {
-                        open.owned.put(name, wanted);
+                        open.owned.put(name, status.definition().settings());
                     }
                     return status;
                 });
     }
 
+    /** Each dead letter is checked again, since it may keep its own key, and rules change. */
+    private void checkDeadLetters(QueuePolicy.@Nullable Target target) {
+        String key = target == null ? null : target.routingKey();
+        if (target != null && key != null) {
+            access.publish(new Message(
+                    AmqpException.checked(() -> Addresses.topicOf(target.exchange(), key)),
+                    Payload.EMPTY,
+                    Qos.AT_LEAST_ONCE,
+                    false,
+                    null));
+        }
+    }
+
+    void requireFleets(String what) {
+        if (!session.allSupport(Feature.FLEETS)) {
+            throw ReplyCode.PRECONDITION_FAILED.because(what + " are " + Feature.NOT_YET);
+        }
+    }
+
     private static void requireSame(String name, QueueSettings wanted, QueueSettings present) {
         if (!wanted.owner().equals(present.owner())) {
             throw locked(name);
-        } else if (!wanted.equals(present)) {
-            throw ReplyCode.PRECONDITION_FAILED.because("inequivalent arg for queue '" + name + "': "
-                    + Arguments.describe(wanted) + " (expected: " + Arguments.describe(present) + ")");
         }
+        Arguments.requireEquivalent(name, wanted, present);
     }
 
     CompletionStage<Void> bind(String name, TopicFilter filter) {

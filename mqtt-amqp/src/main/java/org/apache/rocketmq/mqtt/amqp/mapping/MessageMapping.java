@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.amqp.mapping;
 
+import com.rabbitmq.client.AMQP.BasicProperties;
 import org.apache.rocketmq.mqtt.common.internal.ServiceIds;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
@@ -29,6 +30,12 @@ public final class MessageMapping {
                 publisher,
                 0,
                 properties.forTopic(topic, nowMillis));
+    }
+
+    /** Messages that were not published with AMQP have the lowest priority, 0. */
+    public static int priorityOf(Message message) {
+        BasicProperties original = OriginalProperties.of(message);
+        return original == null || original.getPriority() == null ? 0 : original.getPriority() & 0xFF;
     }
 
     /** Names a message by its position in RocketMQ, as forwards do, so that each repeat has the same id. */

@@ -3,7 +3,9 @@ package org.apache.rocketmq.mqtt.common.internal;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the declaration of a named queue chooses.
@@ -15,10 +17,40 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
  * @param messageTtlMillis older messages are dropped; 0: no limit
  */
 public record QueueSettings(
-        boolean isDurable, boolean isAutoDelete, String owner, long expiresMillis, long messageTtlMillis) {
+        boolean isDurable,
+        boolean isAutoDelete,
+        String owner,
+        long expiresMillis,
+        long messageTtlMillis,
+        QueuePolicy policy) {
     public static final Codec<QueueSettings> FORMAT = Codec.versions(
-            "queue settings",
-            List.of(Codec.record(QueueSettings.class, Codec.FLAG, Codec.FLAG, Codec.TEXT, Codec.NUMBER, Codec.NUMBER)));
+            "queue settings", List.of(format(Codec.absent(QueuePolicy.NONE)), format(QueuePolicy.FORMAT)));
+
+    public QueueSettings(
+            boolean isDurable, boolean isAutoDelete, String owner, long expiresMillis, long messageTtlMillis) {
+        this(isDurable, isAutoDelete, owner, expiresMillis, messageTtlMillis, QueuePolicy.NONE);
+    }
+
+    private static Codec<QueueSettings> format(Codec<QueuePolicy> policy) {
+        return Codec.record(
+                QueueSettings.class, Codec.FLAG, Codec.FLAG, Codec.TEXT, Codec.NUMBER, Codec.NUMBER, policy);
+    }
+
+    /** @param author null to compare the declarations of different users */
+    public QueueSettings declaredBy(@Nullable Person author) {
+        return new QueueSettings(
+                isDurable, isAutoDelete, owner, expiresMillis, messageTtlMillis, policy.declaredBy(author));
+    }
+
+    /** Whether a gateway holds the queue also without members. An exclusive queue always has its owner as a member. */
+    public boolean isAlwaysHeld() {
+        return policy.readsAhead() && !isExclusive();
+    }
+
+    /** The gateway that holds the queue deletes it when it was not used for so long; 0: never. */
+    public long unusedMillis() {
+        return expiresMillis == 0 && isAutoDelete && isAlwaysHeld() ? TimeUnit.DAYS.toMillis(1) : expiresMillis;
+    }
 
     public boolean isExclusive() {
         return !owner.isEmpty();
@@ -28,6 +60,8 @@ public record QueueSettings(
     long keptSeconds() {
         if (isExclusive()) {
             return TimeUnit.MINUTES.toSeconds(1);
+        } else if (isAlwaysHeld()) { // it must not expire with its dead letters while no gateway runs
+            return ClaimRequest.LONGEST;
         } else if (expiresMillis > 0) {
             return (expiresMillis + 999) / 1_000;
         }

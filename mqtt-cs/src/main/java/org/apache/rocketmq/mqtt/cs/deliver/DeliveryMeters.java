@@ -32,6 +32,9 @@ public final class DeliveryMeters {
     final Counter redelivered;
     final Counter movedToRetryQueue;
     public final Counter deadLetters;
+    public final Counter deadLettersPublished;
+    public final Counter deadLetterCycles;
+    public final Counter overMaxLength;
     final Counter overdueQos2;
     final Counter lateAcks;
     final Counter acknowledgedCopies;
@@ -68,6 +71,9 @@ public final class DeliveryMeters {
         redelivered = meters.counter("mqtt_redeliver");
         movedToRetryQueue = meters.counter("mqtt_set_aside");
         deadLetters = meters.discard("dead_letter");
+        deadLettersPublished = meters.counter("mqtt_amqp_dead_lettered");
+        deadLetterCycles = meters.discard("dead_letter_cycle");
+        overMaxLength = meters.discard("queue_max_length");
         overdueQos2 = meters.counter("mqtt_overdue", "qos", "2");
         acknowledgedCopies = meters.counter("mqtt_set_aside_not_wanted");
         windowsFull = meters.counter("mqtt_windows_full");

@@ -29,7 +29,10 @@ public final class Expiry {
 
     /** For a subscriber that was connected when the message became available. */
     public static long whileConnected(Message message, long availableAtMillis) {
-        long expiresAt = message.properties().expiresAtMillis();
+        return whileConnected(message.properties().expiresAtMillis(), availableAtMillis);
+    }
+
+    static long whileConnected(long expiresAt, long availableAtMillis) {
         long least = availableAtMillis + LEAST_MILLIS;
         return expiresAt == 0 || expiresAt >= least ? expiresAt : Math.min(least, expiresAt + MOST_OVERDUE_MILLIS);
     }

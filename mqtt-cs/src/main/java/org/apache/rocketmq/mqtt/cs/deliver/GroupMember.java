@@ -41,6 +41,11 @@ public interface GroupMember {
         return false;
     }
 
+    /** A named queue prefers the members with the highest priority, as long as they have room. */
+    default int priority() {
+        return 0;
+    }
+
     /** The named queue gives the member nothing more: it is deleted, or belongs to an exclusive consumer. */
     default void dismiss() {}
 }

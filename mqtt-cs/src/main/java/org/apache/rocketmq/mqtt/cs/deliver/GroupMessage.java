@@ -19,6 +19,7 @@ import org.apache.rocketmq.mqtt.cs.memory.CachedMessage;
  * @param expiresAtMillis until when a member may be sent the message, see {@link Expiry}
  * @param isRedelivered whether a member may have had the message before
  * @param storedAtMillis when the broker stored the message; 0 if that is not known
+ * @param returns how often members have returned the message; 0 unless its queue has a delivery limit
  */
 public record GroupMessage(
         Claim group,
@@ -28,7 +29,20 @@ public record GroupMessage(
         CachedMessage content,
         long expiresAtMillis,
         boolean isRedelivered,
-        long storedAtMillis) {
+        long storedAtMillis,
+        int returns) {
+
+    public GroupMessage(
+            Claim group,
+            int packetId,
+            Qos qos,
+            Delivery.Queued source,
+            CachedMessage content,
+            long expiresAtMillis,
+            boolean isRedelivered,
+            long storedAtMillis) {
+        this(group, packetId, qos, source, content, expiresAtMillis, isRedelivered, storedAtMillis, 0);
+    }
 
     /** The message, perhaps without its payload. */
     public Message head() {
@@ -36,11 +50,22 @@ public record GroupMessage(
     }
 
     public GroupMessage with(CachedMessage other) {
-        return new GroupMessage(group, packetId, qos, source, other, expiresAtMillis, isRedelivered, storedAtMillis);
+        return new GroupMessage(
+                group, packetId, qos, source, other, expiresAtMillis, isRedelivered, storedAtMillis, returns);
     }
 
-    public GroupMessage redelivered() {
-        return new GroupMessage(group, packetId, qos, source, content, expiresAtMillis, true, storedAtMillis);
+    public GroupMessage redelivered(int returnsNow) {
+        return new GroupMessage(
+                group, packetId, qos, source, content, expiresAtMillis, true, storedAtMillis, returnsNow);
+    }
+
+    /** With the time that a short-lived message needs to reach a member that was waiting for it. */
+    public GroupMessage withTimeToArrive() {
+        long until = Expiry.whileConnected(expiresAtMillis, storedAtMillis);
+        return until == expiresAtMillis
+                ? this
+                : new GroupMessage(
+                        group, packetId, qos, source, content, until, isRedelivered, storedAtMillis, returns);
     }
 
     public boolean hasExpired(InstantSource clock) {

@@ -48,7 +48,7 @@ final class Omissions {
         if (isTooOld(message, storedAtMillis)) {
             return Omission.TOO_OLD;
         }
-        if (Expiry.hasPassed(expiresAtMillis, host)) { // [MQTT5-3.3.2-5]
+        if (Expiry.hasPassed(expiresAtMillis, host) && !takesExpired()) { // [MQTT5-3.3.2-5]
             return Omission.EXPIRED;
         }
         if (isOwn(message, options.get(0))) {
@@ -72,6 +72,11 @@ final class Omissions {
         if (!outlet.onlyCounts()) {
             meters.count(why, messages);
         }
+    }
+
+    /** See {@link Outlet#takesExpired}. */
+    boolean takesExpired() {
+        return outlet.takesExpired();
     }
 
     boolean isTooOld(Message message, long storedAtMillis) {

@@ -37,6 +37,16 @@ public interface Outlet {
         return true;
     }
 
+    /** Whether the receiver also gets expired messages, and disposes of them itself. */
+    default boolean takesExpired() {
+        return false;
+    }
+
+    /** False while the messages of one broker must wait. {@link SessionDelivery#brokersChanged} must follow. */
+    default boolean takesFrom(String broker) {
+        return true;
+    }
+
     /** Whether the messages stay in their queues, so that an omission discards nothing. */
     default boolean onlyCounts() {
         return false;

@@ -156,6 +156,10 @@ final class QueueMerge extends MessageSource {
         isWindowFull = false;
         stopReason = StopReason.YIELDED;
         while (stopReason == StopReason.YIELDED && delivered < max && context.output.isWritable()) {
+            if (!context.output.takesFrom(broker)) {
+                stopReason = StopReason.IDLE;
+                break;
+            }
             StoredMessage next = next();
             QueueDelivery source = earliest;
             QueueDelivery.Result result = next == null || source == null ? null : source.deliver(next);

@@ -135,9 +135,10 @@ final class QueueMerges {
                 : List.of();
     }
 
-    /** Whether all subscriptions have passed the messages before a point. */
+    /** Whether all subscriptions have passed the messages before a point, at the brokers that need not wait. */
     boolean haveReached(StartPoint point) {
-        return point.marks().entrySet().stream().allMatch(end -> haveReached(end.getKey(), end.getValue()));
+        return point.marks().entrySet().stream()
+                .allMatch(end -> haveReached(end.getKey(), end.getValue()) || !context.output.takesFrom(end.getKey()));
     }
 
     /** Whether a subscription has messages to pass before a point, at a broker that has not failed. */

@@ -155,7 +155,7 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
 
     /** Messages that certainly have an {@link #omission}, unless another subscription delivers them from its queue. */
     Unwanted unwanted(String broker) {
-        long now = context.loop.host.millis();
+        long now = context.omissions.takesExpired() ? 0 : context.loop.host.millis();
         if (absence == null || context.receiver.acknowledgesAll()) {
             return new Unwanted(0, 0, granted, now, Expiry.MOST_OVERDUE_MILLIS);
         }

@@ -346,6 +346,11 @@ public final class SessionDelivery {
         endWaitsSoon();
     }
 
+    /** The outlet may take the messages of further brokers. */
+    public void brokersChanged() {
+        merges.mergeAgain();
+    }
+
     /** The outlet may be writable again. */
     public void writabilityChanged() {
         window.writabilityChanged();

@@ -178,6 +178,11 @@ final class SessionOutput {
         return outlet.isWritable() && (unrecorded == null || unrecordedBytes <= outlet.writableBytes());
     }
 
+    /** See {@link Outlet#takesFrom}. */
+    boolean takesFrom(String broker) {
+        return outlet.takesFrom(broker);
+    }
+
     /** Whether the receiver does not take what was written. */
     boolean isCongested() {
         return !outlet.isWritable();

@@ -53,6 +53,8 @@ public interface SharedGroup {
         /** The client had the message, and asks to put it back. */
         REQUEUED,
         /** No member gets the message again: it becomes a dead letter of its named queue. */
-        REJECTED
+        REJECTED,
+        /** The message of a named queue has expired while it waited for room at the client. */
+        EXPIRED
     }
 }

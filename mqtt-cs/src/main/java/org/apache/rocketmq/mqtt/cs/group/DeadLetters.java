@@ -17,8 +17,6 @@ import org.slf4j.LoggerFactory;
 /** Stores the dead letters of a named queue, and repeats that while RocketMQ fails. Event loop only. */
 record DeadLetters(GroupName queue, GroupServices loop) {
 
-    static final String REJECTED = "rejected by an AMQP consumer";
-
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetters.class);
     private static final Backoff RETRIES = new Backoff(100, 2_000);
 

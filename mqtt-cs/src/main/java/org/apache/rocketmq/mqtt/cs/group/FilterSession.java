@@ -217,7 +217,7 @@ final class FilterSession extends GroupSession {
         if (outgoing.isRepeated() && outgoing.message().qos() == Qos.AT_MOST_ONCE && !wasHandedOver) {
             delivery().pubComp(outgoing.packetId()); // of an earlier handover: a member may have had it [MQTT-4.3.1-1]
         } else {
-            passToMembers(outgoing, outgoing.expiresAtMillis(), outgoing.isRepeated());
+            passToMembers(outgoing, outgoing.expiresAtMillis(), outgoing.isRepeated(), 0);
         }
     }
 

@@ -31,7 +31,8 @@ sealed interface GroupCall {
             boolean isStored,
             OrderBy order,
             boolean isStopped,
-            boolean isExclusive) {}
+            boolean isExclusive,
+            int priority) {}
 
     /** From the holder, see {@link org.apache.rocketmq.mqtt.cs.deliver.GroupMember#dismiss}. For a shared subscription: the holder has given the group up. */
     record Dismiss(GroupName group, long member) implements GroupCall {}
@@ -80,7 +81,8 @@ sealed interface GroupCall {
             @Nullable Message message,
             @Nullable QueueName queue,
             boolean isRedelivered,
-            long storedAtMillis) {
+            long storedAtMillis,
+            int returns) {
 
         static Entry of(GroupMessage message, boolean withContent) {
             Delivery.Queued source = message.source();
@@ -94,7 +96,8 @@ sealed interface GroupCall {
                     withContent ? message.content().get() : null,
                     source.queue(),
                     message.isRedelivered(),
-                    message.storedAtMillis());
+                    message.storedAtMillis(),
+                    message.returns());
         }
 
         /** For an answer, of which the holder reads only the source. */
@@ -109,6 +112,7 @@ sealed interface GroupCall {
                     null,
                     source.queue(),
                     false,
+                    0,
                     0);
         }
 

@@ -9,7 +9,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -40,7 +39,7 @@ final class GroupDispatcher {
     private final LongSupplier clock;
     private final List<MemberState> members = new ArrayList<>();
     private final Map<Delivery.Queued, PendingMessage> unfinished = new HashMap<>();
-    private final TreeMap<Long, PendingMessage> waiting = new TreeMap<>();
+    final WaitingMessages waiting = new WaitingMessages();
     /** The unfinished messages that are too large for some member. */
     private final Set<PendingMessage> refused = new TreeSet<>(Comparator.comparingLong(pending -> pending.number));
 
@@ -50,6 +49,11 @@ final class GroupDispatcher {
     /** The members that are not stopped. Replaced at each change. */
     private List<MemberState> open = List.of();
 
+    /** Those of them that the rules allow to get messages. */
+    private List<MemberState> eligible = List.of();
+
+    private boolean hasPriorities;
+    private DispatchRules rules = DispatchRules.OF_SUBSCRIPTION;
     private OrderBy order = OrderBy.NONE;
     private boolean paused = true;
     private boolean suspended;
@@ -61,11 +65,8 @@ final class GroupDispatcher {
         /** A member has finished a message. */
         void finished(GroupMessage message);
 
-        /** A member has rejected a message. No member gets it again. */
-        void rejected(GroupMessage message);
-
-        /** A message has expired while it waited for a member. It is finished too. */
-        void expired(GroupMessage message);
+        /** No member gets a message again. Its content is released afterwards. */
+        void givenUp(GroupMessage message, Death death);
 
         /** To be answered by a call of {@link #sendToMembers} soon, once for any number of messages. */
         void sendToMembersSoon();
@@ -101,6 +102,11 @@ final class GroupDispatcher {
         this.chooser = new MemberChooser(host, distribution);
     }
 
+    /** To be called before the first message. */
+    void follow(DispatchRules ofQueue) {
+        rules = ofQueue;
+    }
+
     void keepOrder(OrderBy by) {
         order = by;
     }
@@ -110,7 +116,7 @@ final class GroupDispatcher {
     }
 
     void join(GroupMember member, boolean isStopped) {
-        MemberState state = new MemberState(member, memory);
+        MemberState state = new MemberState(member, memory, host);
         state.stopped = isStopped;
         members.add(state);
         findOpen();
@@ -133,10 +139,11 @@ final class GroupDispatcher {
             }
             return;
         }
-        PendingMessage pending = new PendingMessage(++lastNumber, clock.getAsLong(), message);
+        PendingMessage pending =
+                new PendingMessage(++lastNumber, rules.priorityOf(message), clock.getAsLong(), message);
         unfinished.put(message.source(), pending);
         memory.addUnfinished(pending.weight);
-        waiting.put(pending.number, pending);
+        waiting.add(pending);
         dispatchWaiting();
     }
 
@@ -226,17 +233,20 @@ final class GroupDispatcher {
         if (reason == null) {
             done(member, source);
         } else if (reason == Reason.REJECTED) {
-            settle(member, source, true);
+            settle(member, source, Death.REJECTED);
+        } else if (reason == Reason.EXPIRED) {
+            settle(member, source, Death.EXPIRED);
         } else {
             returned(member, source, reason);
         }
     }
 
     void done(GroupMember member, Delivery.Queued source) {
-        settle(member, source, false);
+        settle(member, source, null);
     }
 
-    private void settle(GroupMember member, Delivery.Queued source, boolean isRejected) {
+    /** @param death null if the message is done */
+    private void settle(GroupMember member, Delivery.Queued source, @Nullable Death death) {
         PendingMessage pending = unfinished.get(source);
         MemberState state = stateOf(member);
         if (state != null) {
@@ -246,11 +256,10 @@ final class GroupDispatcher {
             if (state != null) {
                 state.done(pending, clock.getAsLong());
             }
-            if (isRejected) {
-                forget(pending);
-                output.rejected(pending.message);
-            } else {
+            if (death == null) {
                 finish(pending);
+            } else {
+                giveUp(pending, death);
             }
         }
         dispatchWaiting();
@@ -261,18 +270,32 @@ final class GroupDispatcher {
         output.finished(pending.message);
     }
 
-    private void forget(PendingMessage pending) {
-        release(pending);
-        refused.remove(pending);
-        if (unfinished.remove(pending.message.source(), pending)) {
-            memory.addUnfinished(-pending.weight);
+    void giveUp(PendingMessage pending, Death death) {
+        if (remove(pending)) {
+            output.givenUp(pending.message, death);
             pending.message.content().release();
         }
     }
 
+    private void forget(PendingMessage pending) {
+        if (remove(pending)) {
+            pending.message.content().release();
+        }
+    }
+
+    private boolean remove(PendingMessage pending) {
+        release(pending);
+        refused.remove(pending);
+        boolean wasUnfinished = unfinished.remove(pending.message.source(), pending);
+        if (wasUnfinished) {
+            memory.addUnfinished(-pending.weight);
+        }
+        return wasUnfinished;
+    }
+
     /** The message has no member from now on, and does not wait for one. */
     private void release(PendingMessage pending) {
-        waiting.remove(pending.number);
+        waiting.remove(pending);
         MemberState state = pending.holder;
         if (state != null) {
             pending.holder = null;
@@ -305,19 +328,26 @@ final class GroupDispatcher {
         } else if (reason == Reason.TOO_LARGE) {
             pending.refused(state);
             refused.add(pending);
-        } else if (reason == Reason.REQUEUED) {
-            pending.message = pending.message.redelivered();
         }
         release(pending);
-        if (pending.message.hasExpired(host)) {
-            if (reason != Reason.TOO_LARGE) { // otherwise the member has counted it
-                output.expired(pending.message);
-            }
+        if (!pending.message.hasExpired(host)) {
+            putBack(pending, reason == Reason.REQUEUED);
+        } else if (reason == Reason.TOO_LARGE) { // the member has counted it
             finish(pending);
         } else {
-            waiting.put(pending.number, pending);
+            giveUp(pending, Death.EXPIRED);
         }
         dispatchWaiting();
+    }
+
+    private void putBack(PendingMessage pending, boolean wasSeen) {
+        GroupMessage again = wasSeen ? rules.returned(pending.message) : pending.message;
+        if (again == null) {
+            giveUp(pending, Death.DELIVERY_LIMIT);
+        } else {
+            pending.message = again;
+            waiting.add(pending);
+        }
     }
 
     void stop(GroupMember member) {
@@ -355,8 +385,7 @@ final class GroupDispatcher {
                 finish(pending);
             } else {
                 release(pending);
-                pending.message = pending.message.redelivered();
-                waiting.put(pending.number, pending);
+                putBack(pending, true);
             }
         }
         dispatchWaiting();
@@ -364,6 +393,7 @@ final class GroupDispatcher {
 
     private void findOpen() {
         open = members.stream().filter(state -> !state.stopped).toList();
+        hasPriorities = open.stream().anyMatch(state -> state.member.priority() != 0);
     }
 
     private @Nullable MemberState stateOf(GroupMember member) {
@@ -376,7 +406,7 @@ final class GroupDispatcher {
     }
 
     private boolean isAnyFree() {
-        for (MemberState state : open) {
+        for (MemberState state : eligible) {
             if (state.hasRoom()) {
                 return true;
             }
@@ -384,28 +414,30 @@ final class GroupDispatcher {
         return false;
     }
 
-    /** Gives waiting messages to members, in the order in which the group received them. */
-    private void dispatchWaiting() {
-        if (paused) {
+    /** Gives waiting messages to members, in their order. */
+    void dispatchWaiting() {
+        if (paused || isClosed) {
             return;
         } else if (suspended) {
             output.setWritable(false);
             return;
-        } else if (waiting.isEmpty()) {
-            output.setWritable(isAnyFree());
+        }
+        eligible = rules.eligible(open);
+        if (waiting.isEmpty()) {
+            output.setWritable(rules.review() || isAnyFree());
             return;
         }
         finishRefused();
         boolean mayOvertake = order.isKept() || chooser.hasFixedMembers();
         Set<String> heldKeys = new HashSet<>(0);
-        Iterator<PendingMessage> all = waiting.values().iterator();
+        Iterator<PendingMessage> all = waiting.iterator();
         boolean isFree = isAnyFree();
         while (isFree && all.hasNext()) {
             PendingMessage next = all.next();
             if (next.message.hasExpired(host)) { // [MQTT5-3.3.2-5]
                 all.remove();
-                output.expired(next.message);
-                finish(next);
+                expire(next);
+                isFree = isAnyFree();
                 continue;
             }
             String key = order.isKept() ? order.keyOf(next.message.head()) : null;
@@ -420,10 +452,41 @@ final class GroupDispatcher {
                 break;
             }
         }
+        boolean readsAhead = rules.review();
         // a message that a free member refused waits for another, and must not stop the group
-        boolean mayGoOn =
-                mayOvertake || waiting.isEmpty() || waiting.values().stream().allMatch(PendingMessage::avoidsMembers);
-        output.setWritable(isFree && waiting.size() < (mayGoOn && memory.mayGrow() ? MAX_WAITING : 1));
+        boolean mayGoOn = mayOvertake || waiting.isEmpty() || waiting.stream().allMatch(PendingMessage::avoidsMembers);
+        output.setWritable(readsAhead || (isFree && waiting.size() < (mayGoOn && memory.mayGrow() ? MAX_WAITING : 1)));
+    }
+
+    /** The way through the broker must not use up a short lifetime, so a member that was waiting may still get the message. */
+    private void expire(PendingMessage pending) {
+        List<MemberState> inTime =
+                pending.isNew() && !rules.forFirstMember(pending.message).hasExpired(host)
+                        ? eligible.stream()
+                                .filter(state -> state.waitsSince(pending.message.expiresAtMillis()))
+                                .toList()
+                        : List.of();
+        MemberState state = inTime.isEmpty() ? null : chooser.choose(preferred(inTime), pending.message.head());
+        if (state == null) {
+            giveUp(pending, Death.EXPIRED);
+        } else {
+            give(pending, null, state);
+        }
+    }
+
+    /** The members with the highest priority among those with room. */
+    private List<MemberState> preferred(List<MemberState> possible) {
+        if (!hasPriorities) {
+            return possible;
+        }
+        int highest = possible.stream()
+                .filter(MemberState::hasRoom)
+                .mapToInt(state -> state.member.priority())
+                .max()
+                .orElse(Integer.MIN_VALUE);
+        return possible.stream()
+                .filter(state -> state.member.priority() >= highest)
+                .toList();
     }
 
     /** Ends the delivery of messages that no member accepts. */
@@ -438,7 +501,7 @@ final class GroupDispatcher {
 
     /** @param key what the order is kept for; null if the group keeps none */
     private @Nullable MemberState choose(PendingMessage pending, @Nullable String key) {
-        List<MemberState> possible = pending.avoidsMembers() ? possibleMembers(pending) : open;
+        List<MemberState> possible = pending.avoidsMembers() ? possibleMembers(pending) : preferred(eligible);
         Predicate<MemberState> isPossible = state -> !pending.avoidsMembers() || possible.contains(state);
         Owner owner = key == null ? null : owners.get(key);
         if (owner != null) {
@@ -460,10 +523,11 @@ final class GroupDispatcher {
     }
 
     private void give(PendingMessage pending, @Nullable String key, MemberState state) {
+        GroupMessage given = pending.isNew() ? rules.forFirstMember(pending.message) : pending.message;
         hold(pending, key, state);
         chooser.given(state);
         if (!pending.inFlightAt.contains(state)) {
-            state.addUnsent(pending.message);
+            state.addUnsent(given);
             output.sendToMembersSoon();
         }
     }
@@ -531,7 +595,7 @@ final class GroupDispatcher {
 
     /** Finishes the messages that no member has. */
     void dropWaiting() {
-        List.copyOf(waiting.values()).forEach(this::finish);
+        waiting.stream().toList().forEach(this::finish);
     }
 
     void dropAll() {
@@ -552,6 +616,7 @@ final class GroupDispatcher {
     long oldestNanos() {
         long now = clock.getAsLong();
         return unfinished.values().stream()
+                .filter(pending -> !pending.isNew() || rules == DispatchRules.OF_SUBSCRIPTION) // a queue may read ahead
                 .mapToLong(pending -> now - pending.sinceNanos)
                 .max()
                 .orElse(0);

@@ -74,7 +74,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
     private volatile GroupStatus status;
 
     /**
-     * @param onUsedElsewhere called when other gateways begin to have members or dead letters wait, and when that ends
+     * @param onUsedElsewhere called when other gateways begin to have members or a queue has work of its own, and when that ends
      * @param onLost called once if another gateway takes the session, or it cannot be read
      */
     GroupHolder(
@@ -154,7 +154,12 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
 
     private void changeRemote(Runnable change) {
         change.run();
-        setUsedElsewhere(!closed && (remote.exist() || expected.exist() || session.rejectedCount() > 0));
+        checkUse();
+    }
+
+    private void checkUse() {
+        setUsedElsewhere(
+                !closed && (remote.exist() || expected.exist() || session.dyingCount() > 0 || rules.isAlwaysHeld()));
     }
 
     private void setUsedElsewhere(boolean hasMembers) {
@@ -196,7 +201,11 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
 
     @Override
     public CompletionStage<QueueAnswer> ask(GroupMember member, long number, QueueRequest request) {
-        return Stages.start(() -> joining != null ? QueueAnswer.again() : rules.ask(member, number, request), executor);
+        return Stages.start(
+                () -> joining != null
+                        ? QueueAnswer.again()
+                        : rules.ask(member, number, request).whenComplete((answer, fault) -> checkUse()),
+                executor);
     }
 
     @Override
@@ -238,6 +247,9 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
             changeRemote(() -> expected.inherit(handover));
         }
         dispatcher.resumed(inflight);
+        if (rules.isAlwaysHeld()) {
+            checkUse();
+        }
         if (joining != null) {
             Collection<Runnable> waiting = joining.values();
             joining = null;
@@ -389,14 +401,18 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
     }
 
     @Override
-    public void rejected(GroupMessage message) {
-        finishedInSecond++;
-        changeRemote(() -> session.rejected(message));
-    }
-
-    @Override
-    public void expired(GroupMessage message) {
-        loop.delivery().expiredInGroup(message);
+    public void givenUp(GroupMessage message, Death death) {
+        if (session.makeDeadLetter(message, death)) {
+            finishedInSecond++;
+            checkUse();
+            return;
+        }
+        if (death == Death.EXPIRED) {
+            loop.delivery().expiredInGroup(message);
+        } else if (death == Death.MAXLEN) {
+            loop.delivery().meters().overMaxLength.increment();
+        }
+        finished(message);
     }
 
     @Override
@@ -432,7 +448,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
 
     private void finish(CompletableFuture<Void> stored, Runnable then, long millisLeft) {
         boolean isStoring = !stored.isDone() && loop.ports().nodes().isLeaseSure();
-        boolean isIdle = !dispatcher.waitsForMembers() && session.rejectedCount() == 0 && next == null;
+        boolean isIdle = !dispatcher.waitsForMembers() && session.dyingCount() == 0 && next == null;
         if (closed || (!isStoring && (millisLeft <= 0 || isIdle))) {
             then.run();
         } else {

@@ -31,16 +31,28 @@ final class GroupProtocol {
     /** Null stands for a message that is done. */
     private static final Codec<Reason> REASON = Codec.numbered(
             "reason",
-            Arrays.asList(null, Reason.TOO_LARGE, Reason.SILENT, Reason.UNSENT, Reason.REQUEUED, Reason.REJECTED));
+            Arrays.asList(
+                    null,
+                    Reason.TOO_LARGE,
+                    Reason.SILENT,
+                    Reason.UNSENT,
+                    Reason.REQUEUED,
+                    Reason.REJECTED,
+                    Reason.EXPIRED));
 
     private static final Codec<SharedGroup.Kept> KEPT =
             Codec.record(SharedGroup.Kept.class, I64, listOf(GroupMove.SOURCE), listOf(GroupMove.SOURCE));
 
-    static final PeerService<GroupCall, GroupAnswer> SERVICE =
-            service(Peers.Service.GROUPS, Codec.implied(null), Codec.implied(false), Codec.implied(0L));
+    private static final Codec<GroupAnswer> ANSWER =
+            Codec.numbered("answer", List.of(GroupAnswer.NO, GroupAnswer.YES, GroupAnswer.WAIT));
+
+    static final PeerService<GroupCall, GroupAnswer> SERVICE = new PeerService<>(
+            Peers.Service.GROUPS,
+            calls(Codec.implied(null), Codec.implied(false), Codec.implied(0L)).codec(),
+            ANSWER);
 
     static final PeerService<GroupCall, GroupAnswer> OF_QUEUES =
-            service(Peers.Service.QUEUES, TEXT.as(QueueName::new, QueueName::value), FLAG, I64);
+            new PeerService<>(Peers.Service.QUEUES, callsOfQueues(), ANSWER);
 
     private static final Codec<QueueRequest> REQUEST = new Union<QueueRequest>("queue request")
             .add(1, QueueRequest.Inspect.class)
@@ -68,27 +80,58 @@ final class GroupProtocol {
     private GroupProtocol() {}
 
     /** The codecs are for the fields that only named queues need. */
-    private static PeerService<GroupCall, GroupAnswer> service(
-            Peers.Service kind, Codec<QueueName> queue, Codec<Boolean> flag, Codec<Long> time) {
-        Codec<GroupCall.Member> member = Codec.record(
-                GroupCall.Member.class, I64, QOS, I32, FLAG, Codec.record(OrderBy.class, TEXT), FLAG, flag);
-        Codec<GroupCall.Entry> entry = Codec.record(
-                GroupCall.Entry.class, I64, I32, QOS, TEXT, I64, I64, PeerCodecs.MESSAGE.optional(), queue, flag, time);
-        return new PeerService<>(
-                kind,
-                new Union<GroupCall>("request")
-                        .add(1, GroupCall.Members.class, GROUP, I64, listOf(member))
-                        .add(2, GroupCall.Leave.class, GROUP, I64, FLAG)
-                        .add(
-                                3,
-                                GroupCall.Answers.class,
-                                GROUP,
-                                listOf(Codec.record(GroupCall.Answer.class, I64, REASON, entry)))
-                        .add(4, GroupCall.Give.class, GROUP, I64, listOf(entry))
-                        .add(5, GroupCall.Dismiss.class, GROUP, I64)
-                        .add(6, GroupCall.Moves.class, GROUP, I64, KEPT, I64, FLAG)
-                        .add(7, GroupCall.Keeps.class, GROUP, I64, KEPT)
-                        .codec(),
-                Codec.numbered("answer", List.of(GroupAnswer.NO, GroupAnswer.YES, GroupAnswer.WAIT)));
+    private static Union<GroupCall> calls(Codec<QueueName> queue, Codec<Boolean> flag, Codec<Long> time) {
+        Codec<GroupCall.Entry> entry = entry(queue, flag, time, Codec.implied(0));
+        return new Union<GroupCall>("request")
+                .add(1, GroupCall.Members.class, GROUP, I64, listOf(member(flag, Codec.implied(0))))
+                .add(2, GroupCall.Leave.class, GROUP, I64, FLAG)
+                .add(
+                        3,
+                        GroupCall.Answers.class,
+                        GROUP,
+                        listOf(Codec.record(GroupCall.Answer.class, I64, REASON, entry)))
+                .add(4, GroupCall.Give.class, GROUP, I64, listOf(entry))
+                .add(5, GroupCall.Dismiss.class, GROUP, I64)
+                .add(6, GroupCall.Moves.class, GROUP, I64, KEPT, I64, FLAG)
+                .add(7, GroupCall.Keeps.class, GROUP, I64, KEPT);
+    }
+
+    private static Codec<GroupCall.Member> member(Codec<Boolean> flag, Codec<Integer> priority) {
+        return Codec.record(
+                GroupCall.Member.class, I64, QOS, I32, FLAG, Codec.record(OrderBy.class, TEXT), FLAG, flag, priority);
+    }
+
+    private static Codec<GroupCall.Entry> entry(
+            Codec<QueueName> queue, Codec<Boolean> flag, Codec<Long> time, Codec<Integer> returns) {
+        return Codec.record(
+                GroupCall.Entry.class,
+                I64,
+                I32,
+                QOS,
+                TEXT,
+                I64,
+                I64,
+                PeerCodecs.MESSAGE.optional(),
+                queue,
+                flag,
+                time,
+                returns);
+    }
+
+    /** Priorities of consumers and counts of returns exist only with the feature {@code FLEETS}, and have tags of their own. */
+    private static Codec<GroupCall> callsOfQueues() {
+        Codec<QueueName> queue = TEXT.as(QueueName::new, QueueName::value);
+        Codec<GroupCall> plain = calls(queue, FLAG, I64).codec();
+        Codec<GroupCall> extended = calls(queue, FLAG, I64)
+                .add(8, GroupCall.Members.class, GROUP, I64, listOf(member(FLAG, I32)))
+                .add(9, GroupCall.Give.class, GROUP, I64, listOf(entry(queue, FLAG, I64, I32)))
+                .codec();
+        return Codec.of((out, call) -> (isExtended(call) ? extended : plain).write(out, call), extended::read);
+    }
+
+    private static boolean isExtended(GroupCall call) {
+        return call instanceof GroupCall.Members members
+                ? members.members().stream().anyMatch(each -> each.priority() != 0)
+                : call instanceof GroupCall.Give give && give.entries().stream().anyMatch(each -> each.returns() != 0);
     }
 }

@@ -23,6 +23,11 @@ interface GroupRules {
 
     default void eachSecond() {}
 
+    /** Whether this gateway keeps the group without members. */
+    default boolean isAlwaysHeld() {
+        return false;
+    }
+
     /** This gateway gives the group up. May be called again. */
     default void close() {}
 }

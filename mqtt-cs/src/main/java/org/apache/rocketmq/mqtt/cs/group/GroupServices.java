@@ -22,7 +22,8 @@ public record GroupServices(
         EventLoopDelivery delivery,
         CommitTimer commits,
         GroupClaim.Factory claims,
-        BiConsumer<GroupName, String> delays) {
+        BiConsumer<GroupName, String> delays,
+        QueuePorts ofQueues) {
 
     public Host host() {
         return delivery.host();

@@ -166,7 +166,7 @@ abstract class GroupSession implements Outlet, SessionOwner {
         listener.ready(this, inflight.stream().map(Delivery::source).collect(Collectors.toSet()));
     }
 
-    void passToMembers(OutgoingMessage outgoing, long expiresAtMillis, boolean isRedelivered) {
+    void passToMembers(OutgoingMessage outgoing, long expiresAtMillis, boolean isRedelivered, int returns) {
         listener.received(new GroupMessage(
                 Objects.requireNonNull(claim),
                 outgoing.packetId(),
@@ -179,7 +179,8 @@ abstract class GroupSession implements Outlet, SessionOwner {
                         .limits()
                         .expiryOf(outgoing.message().topic(), outgoing.storedAtMillis(), expiresAtMillis),
                 isRedelivered,
-                outgoing.storedAtMillis()));
+                outgoing.storedAtMillis(),
+                returns));
     }
 
     SessionChange unsubscribed(TopicFilter filter) {
@@ -247,13 +248,13 @@ abstract class GroupSession implements Outlet, SessionOwner {
         }
     }
 
-    /** A member has rejected a message. Only a named queue has dead letters. */
-    void rejected(GroupMessage message) {
-        finished(message);
+    /** Returns false if the message is dropped, and must be {@link #finished}. Only a named queue has dead letters. */
+    boolean makeDeadLetter(GroupMessage message, Death death) {
+        return false;
     }
 
     /** How many messages in flight wait for their dead letters. */
-    int rejectedCount() {
+    int dyingCount() {
         return 0;
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.group;
 
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -14,6 +15,7 @@ import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 final class MemberState {
 
     private final GroupMemory memory;
+    private final InstantSource clock;
 
     final GroupMember member;
     /** In the order in which the member got them. */
@@ -46,7 +48,12 @@ final class MemberState {
     /** A member without a window wants one message. */
     boolean isAsking;
 
-    MemberState(GroupMember member, GroupMemory memory) {
+    /** Since when its window has had room, in Unix milliseconds. */
+    private long freeSinceMillis;
+
+    MemberState(GroupMember member, GroupMemory memory, InstantSource clock) {
+        this.clock = clock;
+        this.freeSinceMillis = clock.millis();
         this.memory = memory;
         this.member = member;
     }
@@ -76,6 +83,11 @@ final class MemberState {
 
     boolean hasRoom() {
         return room() > 0;
+    }
+
+    /** Whether the member has been waiting for messages since a time. One that asks for each never waits. */
+    boolean waitsSince(long millis) {
+        return freeSinceMillis <= millis && member.window() > 0 && hasRoom();
     }
 
     /** Whether the next message may also go to this member, which is about to get some. */
@@ -115,6 +127,9 @@ final class MemberState {
     boolean remove(PendingMessage pending) {
         boolean isHeld = held.remove(pending);
         if (isHeld) {
+            if (held.size() == member.window() - 1) {
+                freeSinceMillis = clock.millis();
+            }
             bytes -= pending.weight;
             memory.addHeld(-pending.weight);
         }

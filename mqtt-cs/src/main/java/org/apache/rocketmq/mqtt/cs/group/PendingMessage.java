@@ -12,6 +12,9 @@ final class PendingMessage {
     /** The order in which the group received its messages. */
     final long number;
 
+    /** The order in which waiting messages are dispatched: by priority, then by number. */
+    final long rank;
+
     final long sinceNanos;
     final int weight;
     /** With the packet id in the present session of the group. */
@@ -40,11 +43,18 @@ final class PendingMessage {
     /** Members that fell silent with the message. Their connections still have it in flight. */
     Set<MemberState> inFlightAt = Set.of();
 
-    PendingMessage(long number, long sinceNanos, GroupMessage message) {
+    /** @param priority from 0 to 255 */
+    PendingMessage(long number, int priority, long sinceNanos, GroupMessage message) {
+        this.rank = number - ((long) priority << 54);
         this.sinceNanos = sinceNanos;
         this.number = number;
         this.weight = message.content().weight();
         this.message = message;
+    }
+
+    /** Whether no member has had the message. */
+    boolean isNew() {
+        return turn == 0;
     }
 
     void refused(MemberState state) {

@@ -25,6 +25,8 @@ record QueueContent(QueueDefinition definition, Map<TopicFilter, StartPoint> sta
         if (source.queue().equals(direct)) { // a topic that names the session must not avoid the rules for the queue
             ClientId addressee = topic.addressee();
             return addressee == null || !QueueIds.isSession(addressee);
+        } else if (DeadLetterTrail.hasLeft(outgoing.message(), direct)) {
+            return false;
         }
         return definition.gaps().isEmpty()
                 || outgoing.isRepeated()
@@ -37,12 +39,11 @@ record QueueContent(QueueDefinition definition, Map<TopicFilter, StartPoint> sta
                         .noneMatch(gap -> gap.filter().equals(filter) && gap.contains(at.broker(), at.place()));
     }
 
-    /** In Unix milliseconds; 0: never. Only a message without any lifetime gets the extra time of connected subscribers. */
+    /** In Unix milliseconds; 0: never. */
     long expiryOf(OutgoingMessage outgoing) {
-        long chosen = outgoing.message().properties().expiresAtMillis();
-        long own = chosen > outgoing.storedAtMillis() ? chosen : outgoing.expiresAtMillis();
+        long own = outgoing.message().properties().expiresAtMillis();
         long lifetime = definition.settings().messageTtlMillis();
-        if (lifetime == 0 || outgoing.storedAtMillis() == 0) {
+        if ((lifetime == 0 && !definition.settings().policy().hasZeroTtl()) || outgoing.storedAtMillis() == 0) {
             return own;
         }
         long ofQueue = outgoing.storedAtMillis() + lifetime;

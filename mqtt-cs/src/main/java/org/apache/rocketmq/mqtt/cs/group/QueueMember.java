@@ -66,9 +66,14 @@ public final class QueueMember implements GroupMember {
      * @param onMessage each message needs one answer, also if the member leaves
      */
     public record Role(
-            ClientId client, int window, boolean isExclusive, Consumer<GroupMessage> onMessage, Runnable onDismissed) {
+            ClientId client,
+            int window,
+            boolean isExclusive,
+            int priority,
+            Consumer<GroupMessage> onMessage,
+            Runnable onDismissed) {
         public static Role forRequests(ClientId client) {
-            return new Role(client, 0, false, message -> {}, () -> {});
+            return new Role(client, 0, false, 0, message -> {}, () -> {});
         }
     }
 
@@ -106,6 +111,11 @@ public final class QueueMember implements GroupMember {
     @Override
     public boolean isExclusive() {
         return role.isExclusive;
+    }
+
+    @Override
+    public int priority() {
+        return role.priority;
     }
 
     @Override
@@ -262,7 +272,18 @@ public final class QueueMember implements GroupMember {
         if (loop.ports().nodes().allSupport(Feature.FLEETS)) {
             settle(message, true);
         } else { // the holder may be of a release that stores no dead letters
-            bury(message, DeadLetters.REJECTED);
+            bury(message, Death.REJECTED.text);
+        }
+    }
+
+    /** The message has expired before the client could be sent it. */
+    public void expire(GroupMessage message) {
+        if (loop.ports().nodes().allSupport(Feature.FLEETS)) {
+            group.returned(this, message.source(), SharedGroup.Reason.EXPIRED);
+            answered();
+        } else {
+            loop.delivery().expiredInGroup(message);
+            acknowledge(message);
         }
     }
 

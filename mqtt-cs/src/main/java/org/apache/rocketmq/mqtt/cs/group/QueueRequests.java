@@ -35,6 +35,7 @@ final class QueueRequests implements GroupRules {
 
     private final QueueSession session;
     private final GroupDispatcher dispatcher;
+    private final QueueDispatch dispatch;
     private final Map<GroupMember, Asked> latest = new LinkedHashMap<>();
     private final Set<GroupMember> dismissed = new HashSet<>();
     private CompletableFuture<?> last;
@@ -51,6 +52,7 @@ final class QueueRequests implements GroupRules {
     QueueRequests(QueueSession session, GroupDispatcher dispatcher) {
         this.session = session;
         this.dispatcher = dispatcher;
+        this.dispatch = new QueueDispatch(session, dispatcher);
         this.last = session.resumed;
     }
 
@@ -58,6 +60,7 @@ final class QueueRequests implements GroupRules {
     public boolean admit(GroupMember member) {
         boolean isRefused = member.window() > 0
                 && (session.definition() == null
+                        || (member.isExclusive() && session.policy().isSingleActive())
                         || dispatcher.consumers().stream()
                                 .anyMatch(other -> other.isExclusive() || member.isExclusive()));
         if (isRefused) {
@@ -87,16 +90,34 @@ final class QueueRequests implements GroupRules {
             return before.answer;
         } else if (isClosed || isExpiring) {
             return QueueAnswer.again();
-        } else if (request instanceof QueueRequest.Inspect) { // reads only what is stored, so it need not wait
+        } else if (request instanceof QueueRequest.Inspect && !sortsOrTrims()) { // reads only what is stored
             return answer(member, request);
         }
         CompletableFuture<QueueAnswer> answer = new CompletableFuture<>();
         latest.put(member, new Asked(number, answer));
-        inOrder(() -> answer(member, request).thenAccept(result -> {
-            usedAtNanos = session.loop.nanoTime();
-            answer.complete(result);
-        }));
+        inOrder(() -> catchUp()
+                .thenCompose(done -> isClosed ? QueueAnswer.again() : answer(member, request))
+                .thenAccept(result -> {
+                    usedAtNanos = session.loop.nanoTime();
+                    answer.complete(result);
+                }));
         return answer;
+    }
+
+    /** A consumer inspects its queue before it joins, and must find the known messages sorted and trimmed. */
+    private boolean sortsOrTrims() {
+        return session.policy().limitsLength() || session.policy().maxPriority() > 0;
+    }
+
+    /** Lets the queue give up the known messages that are due, so that a request does not see them. */
+    private CompletionStage<Void> catchUp() {
+        dispatcher.dispatchWaiting();
+        if (!session.policy().readsAhead()) {
+            return CompletableFuture.completedStage(null);
+        }
+        return session.policy().limitsLength()
+                ? session.length().afterKnownMessages().thenCompose(isComplete -> afterKnownMessages())
+                : afterKnownMessages();
     }
 
     private void inOrder(Supplier<CompletionStage<Void>> step) {
@@ -128,33 +149,44 @@ final class QueueRequests implements GroupRules {
                     ? change(unbind.filter(), now -> queue.unbound(unbind.filter(), now))
                     : estimated(Result.DONE);
         } else if (request instanceof QueueRequest.Purge) {
-            return paused(() -> session.count().thenCompose(unread -> purge(queue, unread)));
+            return paused(() -> count().thenCompose(waiting -> purge(queue, waiting)));
         } else if (request instanceof QueueRequest.Delete delete) {
             return delete(queue, delete);
         } else if (request instanceof QueueRequest.Get) {
             return afterKnownMessages().thenCompose(done -> get(member)); // consumers with room come first
         }
-        return session.count().thenApply(unread -> answerOf(Result.DONE, unread.messages()));
+        return count().thenApply(waiting -> answerOf(Result.DONE, waiting.messages()));
+    }
+
+    /** All messages that no member has. The session may take further ones while the unread ones are counted. */
+    private CompletionStage<QueueCounter.Total> count() {
+        int takenBefore = returned();
+        boolean isFollowed = session.policy().limitsLength();
+        return session.count()
+                .thenApply(unread -> new QueueCounter.Total(
+                        unread.messages() + (isFollowed ? returned() : takenBefore), unread.isComplete()));
     }
 
     private CompletionStage<QueueAnswer> estimated(Result result) {
-        return CompletableFuture.completedStage(answerOf(result, session.backlog()));
+        long unread = session.policy().limitsLength() && session.isReading()
+                ? session.length().messages()
+                : session.backlog();
+        return CompletableFuture.completedStage(answerOf(result, unread + returned()));
     }
 
-    private QueueAnswer answerOf(Result result, long unread) {
+    private QueueAnswer answerOf(Result result, long waiting) {
         return new QueueAnswer(
                 result,
                 new NamedQueues.Status(
                         Objects.requireNonNull(session.definition()),
                         dispatcher.consumers().size(),
-                        unread + returned(),
+                        waiting,
                         dispatcher.held()));
     }
 
     /** Messages that the session has taken, and no member has. */
     private int returned() {
-        return Math.max(
-                0, DeliveryReport.inflightCount(session.delivery()) - dispatcher.held() - session.rejectedCount());
+        return Math.max(0, DeliveryReport.inflightCount(session.delivery()) - dispatcher.held() - session.dyingCount());
     }
 
     private CompletionStage<QueueAnswer> bind(QueueDefinition queue, TopicFilter filter) {
@@ -184,8 +216,8 @@ final class QueueRequests implements GroupRules {
         });
     }
 
-    private CompletionStage<QueueAnswer> purge(QueueDefinition queue, QueueCounter.Total unread) {
-        QueueAnswer answer = answerOf(Result.DONE, unread.messages());
+    private CompletionStage<QueueAnswer> purge(QueueDefinition queue, QueueCounter.Total waiting) {
+        QueueAnswer answer = answerOf(Result.DONE, waiting.messages());
         dispatcher.dropWaiting();
         return session.skipAll(queue).thenApply(done -> answer);
     }
@@ -198,24 +230,24 @@ final class QueueRequests implements GroupRules {
             return estimated(Result.IN_USE);
         }
         boolean needsCount = request.only() == null || request.ifEmpty(); // no client asks for an automatic deletion
-        return paused(() -> needsCount
-                ? session.count().thenCompose(unread -> deleteCounted(request, unread))
-                : deleteCounted(request, new QueueCounter.Total(0, false)));
+        return paused(() -> (needsCount ? count() : CompletableFuture.completedStage(new QueueCounter.Total(0, false)))
+                .thenCompose(
+                        waiting -> session.afterDeadLetters().thenCompose(stored -> deleteCounted(request, waiting))));
     }
 
     private boolean isInUse(QueueRequest.Delete request) {
         return request.ifUnused() && !dispatcher.consumers().isEmpty();
     }
 
-    private CompletionStage<QueueAnswer> deleteCounted(QueueRequest.Delete request, QueueCounter.Total unread) {
+    private CompletionStage<QueueAnswer> deleteCounted(QueueRequest.Delete request, QueueCounter.Total waiting) {
         if (isClosed) {
             return QueueAnswer.again();
         } else if (isInUse(request)) {
             return estimated(Result.IN_USE);
-        } else if (request.ifEmpty() && (unread.messages() + returned() > 0 || !unread.isComplete())) {
+        } else if (request.ifEmpty() && (waiting.messages() + returned() > 0 || !waiting.isComplete())) {
             return estimated(Result.NOT_EMPTY);
         }
-        QueueAnswer answer = answerOf(Result.DONE, unread.messages());
+        QueueAnswer answer = answerOf(Result.DONE, waiting.messages());
         dispatcher.dropAll();
         return session.delete().thenApply(done -> {
             for (GroupMember consumer : dispatcher.consumers()) {
@@ -253,8 +285,8 @@ final class QueueRequests implements GroupRules {
         } else if (isAllRead || session.backlog() > SHORT_BACKLOG) {
             return estimated(Result.DONE);
         }
-        return session.count()
-                .thenApply(unread -> answerOf(Result.DONE, Math.max(unread.messages(), unread.isComplete() ? 0 : 1)));
+        return count().thenApply(
+                        waiting -> answerOf(Result.DONE, Math.max(waiting.messages(), waiting.isComplete() ? 0 : 1)));
     }
 
     @Override
@@ -262,6 +294,12 @@ final class QueueRequests implements GroupRules {
         session.checkLease();
         expireIfUnused();
         forgetGaps();
+    }
+
+    @Override
+    public boolean isAlwaysHeld() {
+        QueueDefinition queue = session.definition();
+        return queue != null && queue.settings().isAlwaysHeld();
     }
 
     private void noteUse() {
@@ -275,14 +313,15 @@ final class QueueRequests implements GroupRules {
     /** The metadata expires a queue only after its last member, and members that make requests stay for a while. */
     private void expireIfUnused() {
         QueueDefinition queue = session.definition();
-        if (queue == null || queue.settings().expiresMillis() == 0 || !last.isDone()) {
+        if (queue == null || queue.settings().unusedMillis() == 0 || !last.isDone()) {
             return;
         }
         noteUse();
         long unusedMillis = TimeUnit.NANOSECONDS.toMillis(session.loop.nanoTime() - usedAtNanos);
-        if (unusedMillis >= queue.settings().expiresMillis()) {
+        if (unusedMillis >= queue.settings().unusedMillis()) {
             isExpiring = true;
-            inOrder(() -> delete(queue, new QueueRequest.Delete(true, false, queue.settings()))
+            inOrder(() -> catchUp()
+                    .thenCompose(done -> delete(queue, new QueueRequest.Delete(true, false, queue.settings())))
                     .thenRun(() -> isExpiring = false));
         }
     }
@@ -301,6 +340,10 @@ final class QueueRequests implements GroupRules {
     @Override
     public void close() {
         isClosed = true;
+        dispatch.close();
+        dispatcher.waiting.stream()
+                .filter(each -> each.isNew() && !each.message.isRedelivered())
+                .forEach(each -> session.leaveUnseen(each.message));
         List.copyOf(latest.values()).forEach(asked -> asked.answer.complete(QueueAnswer.AGAIN));
     }
 }

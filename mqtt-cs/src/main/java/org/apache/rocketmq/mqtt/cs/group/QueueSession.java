@@ -12,8 +12,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
 import org.apache.rocketmq.mqtt.common.internal.QueueDefinition.Gap;
+import org.apache.rocketmq.mqtt.common.internal.QueuePolicy;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -21,7 +23,6 @@ import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
-import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
@@ -53,9 +54,6 @@ final class QueueSession extends GroupSession {
     private final Map<TopicFilter, QueueSubscription> subscriptions = new HashMap<>();
     private final Set<TopicFilter> routed = new HashSet<>();
 
-    /** The messages in flight that wait for their dead letters, by packet id. The session stores them as released. */
-    private final Map<Integer, Delivery.Source> rejected = new HashMap<>(0);
-
     private final QueueName directQueue;
     private @Nullable QueueSubscription direct;
 
@@ -64,6 +62,18 @@ final class QueueSession extends GroupSession {
 
     /** Null if the last holder has recorded all that it delivered. */
     private @Nullable PossibleRepeats repeats;
+
+    // Null until the session is claimed.
+    private @Nullable InflightNotes notes;
+    private @Nullable DyingMessages dying;
+
+    /** The messages that the last holder has only read ahead, until they are read again. */
+    private Set<Delivery.Source> unseen = new HashSet<>(0);
+
+    private Predicate<String> needsMessageOf = broker -> true;
+    private boolean holdsBrokerBack;
+    private Runnable onGrowth = () -> {};
+    private @Nullable QueueLength length;
 
     QueueSession(GroupName name, GroupServices loop, GroupSession.Listener listener) {
         super(name, loop, listener, ClaimRequest.LONGEST);
@@ -77,6 +87,9 @@ final class QueueSession extends GroupSession {
 
     @Override
     void startReading(SessionState stored) {
+        notes = new InflightNotes(writer(), stored);
+        dying = new DyingMessages(this, notes);
+        unseen = notes.takeUnseen(stored.inflight());
         QueueDefinition definition = QueueDefinition.of(stored);
         if (definition == null) {
             ready(List.of());
@@ -126,37 +139,117 @@ final class QueueSession extends GroupSession {
         delivery().skipSent(stored);
         delivery().countExpired(stored, expired -> {}); // a group has no events
         delivery().resume(stored.inflight(), () -> resumed.complete(null));
-        stored.inflight().stream().filter(Delivery::released).forEach(each -> bury(each.packetId(), each.source()));
+        stored.inflight().stream()
+                .filter(Delivery::released)
+                .forEach(each -> dying().resume(each, policy().deadLetters()));
         ready(stored.inflight());
     }
 
     @Override
-    void rejected(GroupMessage message) {
-        if (isReading() && isOfThisSession(message)) {
-            delivery().release(message.packetId());
-            bury(message.packetId(), message.source());
+    boolean makeDeadLetter(GroupMessage message, Death death) {
+        if (!isReading() || !isOfThisSession(message)) {
+            return true; // it is deleted, or the next holder has it
         }
-    }
-
-    private void bury(int packetId, Delivery.Source source) {
-        rejected.put(packetId, source);
-        new DeadLetters(name, loop)
-                .store(
-                        () -> loop.delivery()
-                                .cache()
-                                .read(source)
-                                .thenApply(found -> found.map(StoredMessage::message)),
-                        DeadLetters.REJECTED,
-                        () -> isReading() && source.equals(rejected.get(packetId)),
-                        () -> {
-                            rejected.remove(packetId);
-                            delivery().pubComp(packetId);
-                        });
+        QueuePolicy.Target target = policy().deadLetters();
+        boolean isDropped = switch (death) {
+            case REJECTED, DELIVERY_LIMIT -> false;
+            case MAXLEN -> target == null;
+            case EXPIRED ->
+                target == null
+                        || loop.delivery()
+                                .limits()
+                                .isTooOld(message.head().topic(), message.storedAtMillis(), loop.host());
+        };
+        if (!isDropped) {
+            dying().add(message, death, target);
+        }
+        return !isDropped;
     }
 
     @Override
-    int rejectedCount() {
-        return rejected.size();
+    int dyingCount() {
+        return dying == null ? 0 : dying.size();
+    }
+
+    /** Completes when the dead-letter exchange has all messages that were given up, unless the session ends before. */
+    CompletionStage<Void> afterDeadLetters() {
+        return policy().deadLetters() == null ? CompletableFuture.completedStage(null) : dying().emptied();
+    }
+
+    private DyingMessages dying() {
+        return Objects.requireNonNull(dying);
+    }
+
+    private InflightNotes notes() {
+        return Objects.requireNonNull(notes);
+    }
+
+    @Override
+    void finished(GroupMessage message) {
+        if (isReading() && isOfThisSession(message)) {
+            notes().remove(message.packetId());
+            delivery().pubComp(message.packetId());
+        }
+    }
+
+    /** Stores how often consumers have returned a message. */
+    void returned(GroupMessage message) {
+        if (isReading() && isOfThisSession(message)) {
+            notes().returned(message);
+        }
+    }
+
+    /** Tells the next holder that a message in flight was only read ahead. */
+    void leaveUnseen(GroupMessage message) {
+        if (isReading() && policy().readsAhead() && isOfThisSession(message)) {
+            notes().unseen(message);
+        }
+    }
+
+    /**
+     * @param needed whether the next message of a broker is needed
+     * @param onGrowth called when the {@link #length} has grown
+     */
+    void readAheadFor(Predicate<String> needed, Runnable onGrowth) {
+        this.needsMessageOf = needed;
+        this.onGrowth = onGrowth;
+    }
+
+    @Override
+    public boolean takesFrom(String broker) {
+        boolean takes = !policy().readsAhead() || needsMessageOf.test(broker);
+        holdsBrokerBack |= !takes;
+        return takes;
+    }
+
+    @Override
+    void setWritable(boolean now) {
+        super.setWritable(now);
+        if (now && holdsBrokerBack && isReading()) {
+            holdsBrokerBack = false;
+            delivery().brokersChanged();
+        }
+    }
+
+    @Override
+    public boolean takesExpired() {
+        return policy().readsAhead();
+    }
+
+    /** For a queue with a maximum length. It begins to count with the first call. */
+    QueueLength length() {
+        if (length == null) {
+            length = new QueueLength(this, Objects.requireNonNull(content), onGrowth);
+            length.start();
+        }
+        return length;
+    }
+
+    private void closeLength() {
+        if (length != null) {
+            length.close();
+            length = null;
+        }
     }
 
     private void read(TopicFilter filter, StartPoint from) {
@@ -175,6 +268,7 @@ final class QueueSession extends GroupSession {
     }
 
     private void use(@Nullable QueueDefinition definition) {
+        closeLength();
         Map<TopicFilter, StartPoint> starts = new HashMap<>();
         subscriptions.forEach((filter, subscription) -> starts.put(filter, subscription.start()));
         content = definition == null ? null : new QueueContent(definition, starts, directQueue);
@@ -185,6 +279,12 @@ final class QueueSession extends GroupSession {
         return content == null ? null : content.definition();
     }
 
+    QueuePolicy policy() {
+        return content == null
+                ? QueuePolicy.NONE
+                : content.definition().settings().policy();
+    }
+
     @Override
     public boolean includes(OutgoingMessage outgoing) {
         return content != null && content.includes(outgoing);
@@ -192,13 +292,21 @@ final class QueueSession extends GroupSession {
 
     @Override
     public void send(OutgoingMessage outgoing) {
-        if (content != null && content.includes(outgoing)) {
-            boolean isRedelivered =
-                    outgoing.isRepeated() || (repeats != null && repeats.includes((Delivery.Queued) outgoing.source()));
-            passToMembers(outgoing, content.expiryOf(outgoing), isRedelivered);
-        } else {
+        Delivery.Queued source = (Delivery.Queued) outgoing.source();
+        if (content == null || !content.includes(outgoing)) {
+            if (DeadLetterTrail.hasLeft(outgoing.message(), directQueue)) {
+                loop.delivery().meters().deadLetterCycles.increment();
+            }
             delivery().pubComp(outgoing.packetId());
+            return;
         }
+        if (length != null && !outgoing.isRepeated()) {
+            length.taken(source, outgoing.message().payload().size());
+        }
+        boolean isRedelivered =
+                (outgoing.isRepeated() && !unseen.remove(source)) || (repeats != null && repeats.includes(source));
+        int returns = outgoing.isRepeated() ? notes().returnsOf(outgoing.packetId(), source) : 0;
+        passToMembers(outgoing, content.expiryOf(outgoing), isRedelivered, returns);
     }
 
     /** Without a lease, another gateway may deliver the same messages, and neither would mark them as redelivered. */
@@ -222,7 +330,12 @@ final class QueueSession extends GroupSession {
 
     /** The messages that the session has not taken yet. */
     CompletionStage<QueueCounter.Total> count() {
-        return new QueueCounter(loop.host(), Objects.requireNonNull(content)).count(this);
+        if (!policy().limitsLength()) {
+            return new QueueCounter(this, Objects.requireNonNull(content)).count();
+        }
+        QueueLength unread = length();
+        return unread.afterKnownMessages()
+                .thenApply(isComplete -> new QueueCounter.Total(unread.messages(), isComplete));
     }
 
     /** Changes the definition at the present end of the logs, for a filter that is bound from then on or until then. */
@@ -325,7 +438,8 @@ final class QueueSession extends GroupSession {
 
     CompletionStage<Void> delete() {
         DeliveryReport.inflight(delivery()).forEach(unread -> delivery().pubComp(unread.packetId()));
-        rejected.clear();
+        dying().clear();
+        notes().clear();
         repeats = null;
         return store(null, StartPoint.EARLIEST);
     }
@@ -354,6 +468,8 @@ final class QueueSession extends GroupSession {
 
     @Override
     void stopReading() {
+        closeLength();
+        dying().close();
 
         if (content != null && (repeats == null || hasPassed(repeats.ends()))) {
             writer().add(unsubscribed(QueueDefinition.IN_USE));

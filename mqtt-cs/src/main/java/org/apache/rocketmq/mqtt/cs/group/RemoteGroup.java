@@ -141,7 +141,8 @@ final class RemoteGroup implements GroupConnection {
                         remote.member.isStored(),
                         remote.order,
                         remote.isStopped,
-                        remote.member.isExclusive()))
+                        remote.member.isExclusive(),
+                        remote.member.priority()))
                 .toList();
         ask(new GroupCall.Members(name, incarnation, all), () -> {
             for (RemoteMember remote : told) {
@@ -293,7 +294,8 @@ final class RemoteGroup implements GroupConnection {
                     stored.get(),
                     expiresAt,
                     entry.isRedelivered(),
-                    entry.storedAtMillis())));
+                    entry.storedAtMillis(),
+                    entry.returns())));
         }
     }
 

@@ -100,6 +100,11 @@ final class RemoteMembers {
         }
 
         @Override
+        public int priority() {
+            return known.priority();
+        }
+
+        @Override
         public void dismiss() {
             send(new GroupCall.Dismiss(name, known.number()), 0);
         }

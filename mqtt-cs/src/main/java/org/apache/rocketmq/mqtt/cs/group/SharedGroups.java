@@ -20,6 +20,8 @@ public final class SharedGroups {
 
     private final ConcurrentHashMap<GroupName, Entry> groups = new ConcurrentHashMap<>();
 
+    private volatile QueueProtocol queueProtocol = QueueProtocol.NONE;
+
     /** @param uses number of open memberships, and 1 if members on other gateways need the group; the last closes it */
     private record Entry(LocalGroup group, int uses) {}
 
@@ -38,6 +40,15 @@ public final class SharedGroups {
         GroupProtocol.SERVICE.serve(peers, this::answer);
         GroupProtocol.OF_QUEUES.serve(peers, this::answer);
         GroupProtocol.REQUESTS.serve(peers, this::answerRequest);
+    }
+
+    /** To be called before the first queue is opened. */
+    public void serveQueues(QueueProtocol protocol) {
+        queueProtocol = protocol;
+    }
+
+    public QueueProtocol queueProtocol() {
+        return queueProtocol;
     }
 
     /**

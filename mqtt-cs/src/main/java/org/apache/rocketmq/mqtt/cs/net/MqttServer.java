@@ -32,6 +32,7 @@ import org.apache.rocketmq.mqtt.common.internal.NamedQueues;
 import org.apache.rocketmq.mqtt.common.internal.ServerSubscriptions;
 import org.apache.rocketmq.mqtt.common.internal.StoredForwards;
 import org.apache.rocketmq.mqtt.common.internal.TrafficObserver;
+import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
 import org.apache.rocketmq.mqtt.common.port.Duties;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -49,7 +50,9 @@ import org.apache.rocketmq.mqtt.cs.access.AutoSubscriptions;
 import org.apache.rocketmq.mqtt.cs.connect.ConnectMeters;
 import org.apache.rocketmq.mqtt.cs.forward.Forwarders;
 import org.apache.rocketmq.mqtt.cs.group.GroupStatus;
+import org.apache.rocketmq.mqtt.cs.group.QueueKeeper;
 import org.apache.rocketmq.mqtt.cs.group.QueueOperations;
+import org.apache.rocketmq.mqtt.cs.group.QueueProtocol;
 import org.apache.rocketmq.mqtt.cs.link.LinkAcceptor;
 import org.apache.rocketmq.mqtt.cs.link.LinkSecurity;
 import org.apache.rocketmq.mqtt.cs.session.Arrival;
@@ -95,6 +98,7 @@ public final class MqttServer implements AutoCloseable {
     private @Nullable Resources resources;
     private @Nullable Fronts fronts;
     private volatile @Nullable Forwarders forwarders;
+    private volatile @Nullable QueueKeeper queueKeeper;
 
     /** What {@link #start} creates and {@link #close} releases. */
     private record Resources(Transports transports, EventLoopGroup acceptor, ClientLoops workers) {}
@@ -262,6 +266,19 @@ public final class MqttServer implements AutoCloseable {
         return started;
     }
 
+    /** To be called before {@link #start}, also without listeners for AMQP: any gateway may come to hold a queue. */
+    public void serveQueues(QueueProtocol protocol) {
+        node.groups().serveQueues(protocol);
+    }
+
+    /** Takes over the queues that work without consumers, until the server is closed. To be called once, after {@link #start}. */
+    public void keepQueues(ClientDirectory sessions) {
+        queueKeeper = new QueueKeeper(
+                node.groups(),
+                sessions,
+                loops.values().stream().map(EventLoopServices::forGroups).toList());
+    }
+
     /** To be called before {@link #start}. */
     public void observe(TrafficObserver observer) {
         node.observer().use(observer);
@@ -294,6 +311,10 @@ public final class MqttServer implements AutoCloseable {
         if (fronts != null) {
             fronts.links.stopListening();
             fronts.streams.stop();
+        }
+        QueueKeeper keeper = queueKeeper;
+        if (keeper != null) {
+            keeper.close();
         }
         Forwarders forwards = forwarders;
         CompletionStage<Void> forwarded = forwards == null ? CompletableFuture.completedStage(null) : forwards.close();

@@ -7,6 +7,7 @@ import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.cs.group.GroupClaim;
 import org.apache.rocketmq.mqtt.cs.group.GroupClaim.End;
 import org.apache.rocketmq.mqtt.cs.group.GroupServices;
+import org.apache.rocketmq.mqtt.cs.group.QueuePorts;
 import org.jspecify.annotations.Nullable;
 
 /** Claims the session of a shared group like that of a client: it is taken over, released and expires in the same way. */
@@ -28,7 +29,8 @@ final class GroupOwnership implements GroupClaim {
                 loop.delivery(),
                 loop.commits(),
                 (owner, id, expiry) -> new GroupOwnership(new SessionOwnership(loop, owner, id, false, expiry, null)),
-                (group, cause) -> node.meters().subscriptionDelayed(group.session(), group.filter(), cause));
+                (group, cause) -> node.meters().subscriptionDelayed(group.session(), group.filter(), cause),
+                new QueuePorts(node.groups().queueProtocol(), node.store(), node.permissions()));
     }
 
     @Override

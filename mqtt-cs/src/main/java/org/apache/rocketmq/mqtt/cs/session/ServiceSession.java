@@ -20,6 +20,7 @@ import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.ClientEvents;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.SessionOwner;
 import org.apache.rocketmq.mqtt.cs.access.Permissions;
@@ -125,6 +126,10 @@ public final class ServiceSession {
 
     public QueueMember join(String queue, QueueMember.Role role) {
         return new QueueMember(node.groups(), loop.forGroups(), queue, role);
+    }
+
+    public boolean allSupport(Feature feature) {
+        return node.ports().nodes().allSupport(feature);
     }
 
     /** Whether a gateway is this one, or is connected to it. Any thread. */

@@ -31,7 +31,7 @@ final class GroupCallTest {
 
     private static final GroupName GROUP = new GroupName("ünit", new TopicFilter("a/+/#"));
     private static final Entry ENTRY =
-            new Entry(1L << 40, 65_535, Qos.EXACTLY_ONCE, "broker-a", -64, 1L << 50, null, null, false, 0);
+            new Entry(1L << 40, 65_535, Qos.EXACTLY_ONCE, "broker-a", -64, 1L << 50, null, null, false, 0, 0);
     private static final Message MESSAGE =
             new Message(new TopicName("a/ü"), Payload.ofUtf8("content"), Qos.AT_LEAST_ONCE, true, new ClientId("c"));
     private static final PublishProperties PROPERTIES = new PublishProperties(
@@ -52,9 +52,9 @@ final class GroupCallTest {
                         GROUP,
                         3,
                         List.of(
-                                new GroupCall.Member(1, Qos.AT_LEAST_ONCE, 32, true, OrderBy.NONE, false, false),
+                                new GroupCall.Member(1, Qos.AT_LEAST_ONCE, 32, true, OrderBy.NONE, false, false, 0),
                                 new GroupCall.Member(
-                                        2, Qos.AT_MOST_ONCE, 1, false, new OrderBy("vehicle"), true, false))),
+                                        2, Qos.AT_MOST_ONCE, 1, false, new OrderBy("vehicle"), true, false, 0))),
                 new GroupCall.Leave(GROUP, 2, true),
                 new GroupCall.Answers(
                         GROUP,
@@ -72,7 +72,7 @@ final class GroupCallTest {
     }
 
     private static Entry with(Message message) {
-        return new Entry(3, 4, Qos.AT_LEAST_ONCE, "b", 5, 6, message, null, false, 0);
+        return new Entry(3, 4, Qos.AT_LEAST_ONCE, "b", 5, 6, message, null, false, 0, 0);
     }
 
     @ParameterizedTest

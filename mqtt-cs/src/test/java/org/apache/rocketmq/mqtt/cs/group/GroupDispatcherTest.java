@@ -57,11 +57,9 @@ final class GroupDispatcherTest {
         }
 
         @Override
-        public void rejected(GroupMessage message) {}
-
-        @Override
-        public void expired(GroupMessage message) {
-            expired++;
+        public void givenUp(GroupMessage message, Death death) {
+            expired += death == Death.EXPIRED ? 1 : 0;
+            finished.add(message);
         }
 
         @Override

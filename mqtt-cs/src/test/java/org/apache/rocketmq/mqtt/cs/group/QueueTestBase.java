@@ -55,10 +55,14 @@ abstract class QueueTestBase {
         boolean isDismissed;
 
         User(TestGateway gateway, int window, boolean isExclusive) {
+            this(gateway, window, isExclusive, 0);
+        }
+
+        User(TestGateway gateway, int window, boolean isExclusive, int priority) {
             member = gateway.joinQueue(
                     QUEUE,
                     new QueueMember.Role(
-                            new ClientId("user"), window, isExclusive, this::take, () -> isDismissed = true));
+                            new ClientId("user"), window, isExclusive, priority, this::take, () -> isDismissed = true));
             users.add(this);
             ask(new QueueRequest.Inspect());
         }

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.amqp;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.amqp.codec.AmqpException;
+import org.apache.rocketmq.mqtt.amqp.mapping.AmqpMessage;
+import org.apache.rocketmq.mqtt.amqp.mapping.DeathHeaders;
+import org.apache.rocketmq.mqtt.amqp.mapping.MessageMapping;
+import org.apache.rocketmq.mqtt.amqp.topology.Exchanges;
+import org.apache.rocketmq.mqtt.amqp.topology.Routed;
+import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.QueueIds;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.group.QueueProtocol;
+
+/** Gives queues the priorities of their messages, and routes their dead letters. Any thread. */
+record DeadLetterRouting(Exchanges exchanges, Host host) implements QueueProtocol {
+    @Override
+    public int priorityOf(Message message) {
+        return MessageMapping.priorityOf(message);
+    }
+
+    @Override
+    public CompletionStage<List<Message>> route(DeadLetter letter) {
+        return PortCall.invoke(() -> routed(letter, host.millis())).handle((routed, fault) -> {
+            if (fault == null && routed.exchange() != null) {
+                return routed.messages();
+            } else if (fault == null) {
+                throw refused("no exchange '" + letter.target().exchange() + "'");
+            }
+            Throwable cause = Stages.causeOf(fault);
+            throw cause instanceof IllegalArgumentException || cause instanceof AmqpException
+                    ? refused(String.valueOf(cause.getMessage()))
+                    : GatewayException.of(fault);
+        });
+    }
+
+    /** The queue is the publisher, so that a dead letter does not pass for a message of a device. */
+    private CompletionStage<Routed> routed(DeadLetter letter, long nowMillis) {
+        AmqpMessage dead = MessageMapping.toAmqp(letter.message(), letter.source(), nowMillis);
+        String reason = letter.death().name().toLowerCase(Locale.ROOT);
+        return exchanges.route(
+                DeathHeaders.deadLetterOf(dead, letter.queue(), reason, letter.target(), nowMillis),
+                QueueIds.sessionOf(letter.queue()),
+                nowMillis);
+    }
+
+    private static GatewayException refused(String why) {
+        return new GatewayException(GatewayException.Category.REFUSED, why);
+    }
+}

@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.group;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.QueuePolicy;
+import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.StoredMessage;
+import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The messages that a named queue has given up, until they are stored as dead letters: at its dead-letter exchange, or
+ * else among its own. They stay in flight as released meanwhile, so that no holder delivers them. Event loop only; ends with
+ * the session.
+ */
+final class DyingMessages {
+    private final GroupSession session;
+    private final InflightNotes notes;
+    private final DeadLetterPublisher publisher;
+
+    /** By packet id. */
+    private final Map<Integer, Dying> all = new HashMap<>(0);
+
+    private CompletableFuture<Void> emptied = CompletableFuture.completedFuture(null);
+
+    private record Dying(Delivery.Queued source, Death death) {}
+
+    DyingMessages(GroupSession session, InflightNotes notes) {
+        this.session = session;
+        this.notes = notes;
+        this.publisher = new DeadLetterPublisher(session.name, session.loop, this::published);
+    }
+
+    void add(GroupMessage message, Death death, QueuePolicy.@Nullable Target target) {
+        session.delivery().release(message.packetId());
+        notes.died(message, death);
+        Dying dying = put(message.packetId(), message.source(), death);
+        if (target == null) {
+            bury(message.packetId(), dying, death.text);
+        } else {
+            publisher.add(message, death, target);
+        }
+    }
+
+    /** For a message that the last holder has given up. */
+    void resume(Delivery released, QueuePolicy.@Nullable Target target) {
+        Delivery.Queued source = (Delivery.Queued) released.source();
+        Dying dying = put(released.packetId(), source, notes.deathOf(released.packetId(), source));
+        if (target == null) {
+            bury(released.packetId(), dying, dying.death.text);
+        } else {
+            publisher.resume(released.packetId(), source, dying.death, target);
+        }
+    }
+
+    private Dying put(int packetId, Delivery.Queued source, Death death) {
+        Dying dying = new Dying(source, death);
+        all.put(packetId, dying);
+        emptied = emptied.isDone() ? new CompletableFuture<>() : emptied;
+        return dying;
+    }
+
+    private void published(int packetId, @Nullable String refusal) {
+        Dying dying = all.get(packetId);
+        if (dying != null && refusal == null) {
+            session.loop.delivery().meters().deadLettersPublished.increment();
+            end(packetId);
+        } else if (dying != null) {
+            bury(packetId, dying, dying.death.text + "; not published to its dead-letter exchange: " + refusal);
+        }
+    }
+
+    private void bury(int packetId, Dying dying, String reason) {
+        new DeadLetters(session.name, session.loop)
+                .store(
+                        () -> session.loop
+                                .delivery()
+                                .cache()
+                                .read(dying.source)
+                                .thenApply(found -> found.map(StoredMessage::message)),
+                        reason,
+                        () -> session.isReading() && dying.equals(all.get(packetId)),
+                        () -> end(packetId));
+    }
+
+    private void end(int packetId) {
+        all.remove(packetId);
+        notes.remove(packetId);
+        session.delivery().pubComp(packetId);
+        if (all.isEmpty()) {
+            emptied.complete(null);
+        }
+    }
+
+    int size() {
+        return all.size();
+    }
+
+    /** Completes when no message is left, unless the session ends before. */
+    CompletionStage<Void> emptied() {
+        return emptied;
+    }
+
+    /** The queue is deleted. */
+    void clear() {
+        all.clear();
+        emptied.complete(null);
+    }
+
+    void close() {
+        publisher.close();
+    }
+}

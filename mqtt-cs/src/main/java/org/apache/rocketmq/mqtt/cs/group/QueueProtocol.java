@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.group;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.QueuePolicy;
+import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+
+/** What named queues need from AMQP, which knows exchanges and the properties of messages. Any thread. */
+public interface QueueProtocol {
+    QueueProtocol NONE = new QueueProtocol() {
+        @Override
+        public int priorityOf(Message message) {
+            return 0;
+        }
+
+        @Override
+        public CompletionStage<List<Message>> route(DeadLetter letter) {
+            return CompletableFuture.failedStage(
+                    new GatewayException(GatewayException.Category.REFUSED, "this gateway has no exchanges"));
+        }
+    };
+
+    /** From 0 to 255. */
+    int priorityOf(Message message);
+
+    /**
+     * Returns what must be stored to publish a dead letter. Checks no rights.
+     *
+     * @return fails with REFUSED if the exchange does not exist, or cannot take the message
+     */
+    CompletionStage<List<Message>> route(DeadLetter letter);
+
+    record DeadLetter(String queue, QueuePolicy.Target target, Message message, Delivery.Queued source, Death death) {}
+}
