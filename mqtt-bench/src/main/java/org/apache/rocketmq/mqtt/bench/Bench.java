@@ -23,6 +23,7 @@ import org.apache.rocketmq.mqtt.bench.load.LoadTest;
 import org.apache.rocketmq.mqtt.bench.load.MetadataLoadTest;
 import org.apache.rocketmq.mqtt.bench.load.MetadataTest;
 import org.apache.rocketmq.mqtt.bench.load.Options;
+import org.apache.rocketmq.mqtt.bench.load.OverloadTest;
 import org.apache.rocketmq.mqtt.bench.load.ReplayTest;
 import org.apache.rocketmq.mqtt.bench.load.Report;
 import org.apache.rocketmq.mqtt.bench.load.Scenario;
@@ -51,6 +52,7 @@ public final class Bench {
         scenarios.put("connections", new ConnectTest(true));
         scenarios.put("connect", new ConnectTest(false));
         scenarios.put("fleet", new FleetTest());
+        scenarios.put("overload", new OverloadTest());
         scenarios.put("devices", new DevicesTest());
         scenarios.put("idle", new IdleTest());
         scenarios.put("wills", new WillsTest());

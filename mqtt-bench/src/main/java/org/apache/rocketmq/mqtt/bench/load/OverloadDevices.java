@@ -1,0 +1,188 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.bench.load;
+
+import io.netty.buffer.ByteBuf;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAccumulator;
+import java.util.concurrent.atomic.LongAdder;
+import org.apache.rocketmq.mqtt.bench.load.DeliveryChecker.Receiver;
+import org.apache.rocketmq.mqtt.bench.mqtt.Connect;
+import org.apache.rocketmq.mqtt.bench.mqtt.MqttClient;
+import org.apache.rocketmq.mqtt.bench.mqtt.MqttServers;
+import org.apache.rocketmq.mqtt.bench.mqtt.Publish;
+import org.apache.rocketmq.mqtt.bench.mqtt.SessionClient;
+import org.apache.rocketmq.mqtt.bench.mqtt.Stamp;
+
+/**
+ * Devices with a persistent session, a will and a topic, to which their neighbour publishes. A device that has no room in
+ * flight leaves its message out, as firmware does. Belongs to the thread of the scenario; any thread may send.
+ */
+final class OverloadDevices implements AutoCloseable {
+    private static final int PAYLOAD_BYTES = 128;
+    private static final int PATIENCE_SECONDS = 60;
+
+    final LongAdder delivered = new LongAdder();
+    final LongAdder failedConnects = new LongAdder();
+    final LongAdder lostConnections = new LongAdder();
+    private final LongAdder returned = new LongAdder();
+    private final LongAccumulator latest = new LongAccumulator(Math::max, 0);
+    private final int run = ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);
+    private final ContinuityChecker checker = new ContinuityChecker();
+    private final List<Device> devices = new ArrayList<>();
+    private final int qos;
+    private volatile Semaphore connecting = new Semaphore(0);
+
+    OverloadDevices(MqttServers servers, Options options) {
+        qos = options.number("qos");
+        String prefix = options.get("first") + "/" + options.fleetName() + "/";
+        for (int i = 0; i < options.number("n"); i++) {
+            devices.add(new Device(servers, options, prefix, i));
+        }
+    }
+
+    int size() {
+        return devices.size();
+    }
+
+    /** Connects the devices from this index on, and returns when each has subscribed. */
+    void connect(int first, int atATime) throws InterruptedException {
+        long all = returned.sum() + size() - first;
+        connecting = new Semaphore(atATime);
+        for (Device device : devices.subList(first, size())) {
+            if (!connecting.tryAcquire(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+                break;
+            }
+            device.isAway = true;
+            device.mqtt.subscribe(device.topic, qos); // most firmware subscribes after each CONNACK
+            device.mqtt.connect();
+        }
+        if (!Pacer.await(PATIENCE_SECONDS, returned::sum, () -> returned.sum() >= all)) {
+            throw new IllegalStateException(all - returned.sum() + " devices could not connect and subscribe");
+        }
+    }
+
+    /** Closes the sockets of the devices from this index on, without DISCONNECT. */
+    void breakLinks(int first) {
+        leave(first, false);
+    }
+
+    private void leave(int first, boolean withDisconnect) {
+        List<Device> leaving = devices.subList(first, size());
+        leaving.forEach(device -> device.isAway = true);
+        leaving.stream()
+                .map(device -> device.mqtt.leave(withDisconnect))
+                .toList()
+                .forEach(CompletableFuture::join);
+    }
+
+    /** The first devices take turns; their number is even. */
+    void send(int among, long index, long dueNanos) {
+        int from = (int) (index % among);
+        Device to = devices.get(Math.min(from ^ 1, size() - 1));
+        devices.get(from).mqtt.publish(() -> to.next(dueNanos), 1);
+    }
+
+    /** The longest time that a message took, of those that have arrived since the last call. */
+    long takeLongestMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(latest.getThenReset());
+    }
+
+    boolean awaitDelivered() {
+        DeliveryChecker all = checker.deliveries;
+        return Pacer.await(PATIENCE_SECONDS, all::progress, () -> all.unacknowledged() == 0 && all.undelivered(0) == 0);
+    }
+
+    List<String> faults() {
+        return checker.faults();
+    }
+
+    @Override
+    public void close() {
+        leave(0, true);
+    }
+
+    private final class Device implements SessionClient.Listener {
+        private final String id;
+        private final String topic;
+        private final int flow;
+        private final Receiver receiver;
+        private final MqttClient mqtt;
+        private volatile boolean isAway;
+
+        Device(MqttServers servers, Options options, String prefix, int index) {
+            id = prefix.replace('/', '-') + index;
+            topic = prefix + index + "/cmd";
+            flow = checker.deliveries.addFlow(qos, true);
+            receiver = checker.deliveries.addReceiver(id, false);
+            receiver.allow(flow, qos);
+            receiver.expect(flow, true);
+            Publish will = new Publish(prefix + index + "/will", 1, false, new Stamp(run, 0, 0, 0), Stamp.BYTES);
+            Connect connect =
+                    servers.connect(id, options.number("keep-alive"), false).withWill(will);
+            mqtt = new MqttClient(servers, index, () -> index, () -> connect, options.number("inflight"), this);
+        }
+
+        Publish next(long dueNanos) {
+            Stamp stamp = new Stamp(run, flow, checker.deliveries.next(flow, System.nanoTime()), dueNanos);
+            return new Publish(topic, qos, false, stamp, PAYLOAD_BYTES);
+        }
+
+        @Override
+        public void subscribed(String filter, int granted) {
+            if (granted >= SessionChecker.REFUSED) {
+                checker.found("subscriptions refused", id);
+            }
+            if (isAway) {
+                isAway = false;
+                returned.increment();
+                connecting.release();
+            }
+        }
+
+        @Override
+        public void failed(String reason) {
+            failedConnects.increment();
+        }
+
+        @Override
+        public void disconnected(String reason) {
+            if (!isAway) {
+                lostConnections.increment();
+                checker.disconnected(id, reason);
+            }
+        }
+
+        @Override
+        public void received(int packetId, int receivedQos, boolean dup, boolean retained, ByteBuf payload) {
+            Stamp stamp = payload.readableBytes() == PAYLOAD_BYTES ? Stamp.ofRun(payload, run) : null;
+            if (stamp == null) {
+                checker.deliveries.foreign();
+            } else if (receiver.arrived(stamp.flow(), stamp.sequence(), receivedQos, dup)) {
+                latest.accumulate(System.nanoTime() - stamp.dueNanos());
+                delivered.increment();
+            }
+        }
+
+        @Override
+        public void acknowledged(Publish message) {
+            checker.deliveries.acknowledged(
+                    message.stamp().flow(), message.stamp().sequence());
+        }
+
+        @Override
+        public void withdrawn(Publish message, String reason) {
+            checker.deliveries.withdrawn(message.stamp().flow());
+            checker.found("messages " + reason, id);
+        }
+
+        @Override
+        public void violated(String how) {
+            checker.found("times " + how, id);
+        }
+    }
+}
