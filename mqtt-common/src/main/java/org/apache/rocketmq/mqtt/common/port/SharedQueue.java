@@ -52,6 +52,9 @@ public interface SharedQueue {
     /** A subscriber needs the {@linkplain MessageWindow#early early} message at a commit log offset in the window. */
     default void read(long position) {}
 
+    /** The only session that reads through this subscription has passed the entries before an offset. */
+    default void reached(long offset) {}
+
     /** The latest messages. */
     MessageWindow window();
 

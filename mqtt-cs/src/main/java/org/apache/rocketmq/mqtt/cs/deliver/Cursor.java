@@ -64,6 +64,9 @@ final class Cursor {
     /** Whether the entry of the next message has further ones. */
     private boolean hasFurtherParts;
 
+    /** The last log position of that entry. */
+    private long entryPosition;
+
     /** Whether some messages of the entry at the offset are passed. */
     private boolean isInEntry;
 
@@ -93,6 +96,9 @@ final class Cursor {
 
         /** The cursor has passed a message that was sent before, or is for others. */
         void onMoved();
+
+        /** The cursor has passed all entries of the window. */
+        void onEndOfWindow(SharedQueue queue, long offset);
     }
 
     /** @param from log position of the first message */
@@ -223,6 +229,9 @@ final class Cursor {
             }
             StoredMessage entry = entryIn(window);
             if (entry == null) {
+                if (!behind && window.size() > 0) {
+                    listener.onEndOfWindow(queue, offset);
+                }
                 isEarly = !behind;
                 return behind ? null : firstEarly(window);
             }
@@ -291,7 +300,8 @@ final class Cursor {
 
     private void passInQueue(StoredMessage message) {
         startPosition = 0;
-        pass(message.commitLogOffset(), hasFurtherParts);
+        // The rest of a burst is for others. From a position inside it, each connection would read it again.
+        pass(hasFurtherParts ? message.commitLogOffset() : entryPosition, hasFurtherParts);
         if (slice != null && offset >= slice.end()) {
             dropSlice(); // a slow client would keep it beside the shared payload
         }
@@ -311,6 +321,7 @@ final class Cursor {
         List<StoredMessage> parts = entry.parts();
         int next = firstFrom(parts, lowestPosition());
         hasFurtherParts = next + 1 < parts.size();
+        entryPosition = entry.commitLogOffset();
         if (next < parts.size()) {
             return parts.get(next);
         }

@@ -165,6 +165,13 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         }
     }
 
+    @Override
+    public void onEndOfWindow(SharedQueue queue, long offset) {
+        if (subscription.isOrdered && !subscription.hasOtherReaders()) {
+            queue.reached(offset);
+        }
+    }
+
     /** See {@link Cursor#nextPosition}. */
     long nextPosition() {
         long position = Math.min(

@@ -131,7 +131,7 @@ final class FedEntries {
             unconfirmed = shown;
             unconfirmedAtStep = puller.steps();
             unread.forEach(each -> window.leaveUnconfirmed(each.position()));
-            view.keepMessages(QuietWindows.TICK_MILLIS);
+            view.keepMessages();
             if (earlier == null) {
                 confirmWhenQuiet(last);
             }
@@ -244,7 +244,7 @@ final class FedEntries {
         context.meters().messages.add(messages);
         context.meters().confirmed.add(messages);
         long unused = demand.readTo(position, context.host().nanos());
-        view.keepMessages(QuietWindows.TICK_MILLIS);
+        view.keepMessages();
         view.signal();
     }
 

@@ -12,8 +12,11 @@ import org.apache.rocketmq.mqtt.common.port.Nodes.Node;
 import org.apache.rocketmq.mqtt.common.port.Peers;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler.RepeatingTask;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
+import org.apache.rocketmq.mqtt.ds.read.QueueWindow.Start;
 import org.apache.rocketmq.mqtt.ds.read.SweepPlan.Check;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -147,7 +150,10 @@ public final class MissedMessageSweep implements AutoCloseable {
                 .end()
                 .thenAccept(end -> {
                     SharedQueueReader reader = queue.readers().get(check.broker());
-                    if (end > 0 && (reader == null || (reader.window.start() != null && reader.window.end() < end))) {
+                    boolean hasUnread = reader == null
+                            ? end > 0 && !endsAt(queue.restAt(check.broker()), check.broker(), end)
+                            : reader.window.start() != null && reader.window.end() < end;
+                    if (hasUnread) {
                         long before = reader == null ? -1 : reader.latestUnannounced();
                         queue.check(check.broker()); // all entries may be older than the subscribers, or for others
                         if (check.isSample()) {
@@ -160,6 +166,11 @@ public final class MissedMessageSweep implements AutoCloseable {
                     LOG.debug("queue={} broker={} check failed: {}", queue.name(), check.broker(), fault.toString());
                     return null;
                 });
+    }
+
+    /** A queue that has not grown since its last search needs neither a reader nor a second search. */
+    private static boolean endsAt(@Nullable Start rest, Broker broker, long end) {
+        return rest != null && rest.offset() == end && rest.logGeneration() == broker.logGeneration();
     }
 
     /** Counts a check if it made the reader find messages that are still not announced. */

@@ -294,12 +294,6 @@ final class QueuePuller {
         }
     }
 
-    /** A device takes a single message at once, unless it has shown to be slow. Later, subscribers fetch the messages. */
-    private long keptMillis(List<StoredMessage> messages) {
-        boolean isTakenAtOnce = messages.size() == 1 && messages.get(0).parts().size() <= 1 && view.hasFastSubscriber();
-        return isTakenAtOnce ? QuietWindows.TICK_MILLIS : context.holdMillis();
-    }
-
     void append(List<StoredMessage> messages, boolean isAtEnd) {
         emptyPulls = 0;
         context.meters().messages.add(messages.size());
@@ -319,7 +313,7 @@ final class QueuePuller {
             context.meters().arrivalToRead.recordNanos(waited);
         }
         view.signal();
-        view.keepMessages(keptMillis(messages));
+        view.keepMessages();
         if (window.end() == 1) {
             reader.watchForDeadLetter(context.holdMillis());
         }

@@ -178,8 +178,17 @@ final class QueueView implements SharedQueue {
         queue.signal(this);
     }
 
-    void keepMessages(long millis) {
-        context.quietWindows().keep(window, millis, queue::hasUnseenSignal);
+    /** The window has got messages. Subscribers that have not passed them after a long poll fetch them. */
+    void keepMessages() {
+        context.quietWindows().keep(window, context.holdMillis());
+    }
+
+    /** Messages that stay in memory make the pauses of the garbage collector longer. */
+    @Override
+    public void reached(long offset) {
+        if (queue.hasOneSubscriber()) {
+            window.clearAt(offset);
+        }
     }
 
     long longestBacklog() {

@@ -63,11 +63,6 @@ final class QueueWindow {
 
     private @Nullable Passed passed;
 
-    /** The log position of the only message of the last entry that was removed; -1 if it had none or several. */
-    private long lastRemoved = -1;
-    /** The offset behind that entry. */
-    private long removedTo;
-
     /**
      * Where reading started, in this log generation. Messages from the log position on are at or after the offset.
      *
@@ -200,7 +195,6 @@ final class QueueWindow {
             unread.clear(); // the broker may have lost them
         }
         completeFrom = next.position();
-        lastRemoved = -1;
         replace(MessageWindow.emptyAt(next.offset(), start == null ? 0 : messages.generation() + 1));
         start = next; // last, so that a thread that reads the start first never finds an older window
     }
@@ -260,11 +254,8 @@ final class QueueWindow {
         return position <= unconfirmedTo && Arrays.binarySearch(unconfirmed, position) >= 0;
     }
 
-    /** A subscriber that was offered a message may learn its position only after the entry has left the window. */
     synchronized @Nullable Passed passed() {
-        return passed != null || lastRemoved < 0 || removedTo != messages.first()
-                ? passed
-                : new Passed(messages.generation(), removedTo - 1, removedTo, List.of(lastRemoved), completeFrom - 1);
+        return passed;
     }
 
     /**
@@ -297,6 +288,13 @@ final class QueueWindow {
 
     synchronized void clear() {
         skipTo(end());
+    }
+
+    /** Does nothing if the window has got further entries. */
+    synchronized void clearAt(long end) {
+        if (end == end()) {
+            clear();
+        }
     }
 
     /** Returns whether the window is new to the {@link QuietWindows}. */
@@ -332,12 +330,7 @@ final class QueueWindow {
 
     private void removeUntil(long offset) {
         if (offset > messages.first()) {
-            StoredMessage last = messages.get(offset - 1);
-            completeFrom = last.commitLogOffset() + 1;
-            lastRemoved = last.isDeliverable()
-                    ? last.commitLogOffset()
-                    : last.parts().size() == 1 ? last.parts().get(0).commitLogOffset() : -1;
-            removedTo = offset;
+            completeFrom = messages.get(offset - 1).commitLogOffset() + 1;
         }
     }
 

@@ -390,11 +390,6 @@ final class SubscribedQueue {
         return subscribers.size() == 1;
     }
 
-    /** Whether its only subscriber has not run since the last {@link #signal}. */
-    boolean hasUnseenSignal() {
-        return hasOneSubscriber() && subscribers.stream().anyMatch(only -> !only.pending.isEmpty());
-    }
-
     boolean allTakeEarlyMessages() {
         return subscribers.stream().allMatch(subscriber -> subscriber.listener.takesEarlyMessages());
     }

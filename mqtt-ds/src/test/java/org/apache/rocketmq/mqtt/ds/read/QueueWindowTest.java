@@ -6,13 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
-import org.apache.rocketmq.mqtt.common.model.Message;
-import org.apache.rocketmq.mqtt.common.model.Payload;
-import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
-import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
-import org.apache.rocketmq.mqtt.common.port.SharedQueue.Passed;
 import org.apache.rocketmq.mqtt.ds.read.QueueWindow.Start;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -57,28 +52,6 @@ final class QueueWindowTest {
         for (long offset = from; offset < to; offset++) {
             window.append(List.of(StoredMessage.undeliverable(offset, offset * 100, offset * 1_000)));
         }
-    }
-
-    @Test
-    void aSubscriberThatHasTheOnlyMessageOfTheLastRemovedEntryNeedNotFetchIt() {
-        Message command = new Message(new TopicName("t"), Payload.EMPTY, Qos.AT_LEAST_ONCE, false, null);
-        window.append(List.of(new StoredMessage(command, 7, 140, 0, 0)));
-        window.clear();
-        assertThat(window.passed()).isEqualTo(new Passed(0, 7, 8, List.of(140L), 140));
-
-        StoredMessage third = StoredMessage.part(command, 2, 202, 0);
-        window.append(List.of(StoredMessage.ofParts(8, 209, 0, List.of(third))));
-        window.clear();
-        assertThat(window.passed()).isEqualTo(new Passed(0, 8, 9, List.of(202L), 209));
-
-        window.skipTo(20);
-        assertThat(window.passed()).as("other entries have followed").isNull();
-
-        List<StoredMessage> two =
-                List.of(StoredMessage.part(command, 0, 300, 0), StoredMessage.part(command, 1, 301, 0));
-        window.append(List.of(StoredMessage.ofParts(20, 301, 0, two)));
-        window.clear();
-        assertThat(window.passed()).isNull();
     }
 
     @Test

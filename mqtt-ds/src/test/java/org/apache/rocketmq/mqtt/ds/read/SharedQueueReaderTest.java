@@ -14,7 +14,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.IntStream;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.MessageWindow;
@@ -30,7 +29,6 @@ import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.port.LightQueues.QueueListener;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
-import org.apache.rocketmq.mqtt.ds.DelayedTasks;
 import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerListener;
@@ -399,22 +397,21 @@ final class SharedQueueReaderTest {
     }
 
     @Test
-    void aWindowKeepsItsMessageForALateEventLoop() {
-        DelayedTasks ticks = new DelayedTasks();
-        QuietWindows quiet = new QuietWindows(ticks);
-        List<Runnable> lateLoop = new ArrayList<>();
-        subscribed.add(new SubscribedQueue.Subscriber(StartPoint.EARLIEST, true, shared -> {}, lateLoop::add));
-        reader.window.append(List.of(StoredMessage.undeliverable(0, 100, 0)));
-        reader.view.signal();
-        quiet.keep(reader.window, 0, subscribed::hasUnseenSignal);
+    void aWindowKeepsItsMessagesUntilItsOnlySubscriberHasPassedAllOfThem() {
+        subscribed.add(returning(0));
+        reader.window.append(List.of(StoredMessage.undeliverable(0, 100, 0), StoredMessage.undeliverable(1, 200, 0)));
 
-        IntStream.range(0, 30).forEach(tick -> ticks.run());
-        lateLoop.forEach(Runnable::run);
-        ticks.run();
-        assertThat(reader.view.window().size()).isOne();
-
-        IntStream.range(0, 30).forEach(tick -> ticks.run());
+        reader.view.reached(1);
+        assertThat(reader.view.window().size()).isEqualTo(2);
+        reader.view.reached(2);
         assertThat(reader.view.window().size()).isZero();
+
+        subscribed.add(returning(0));
+        reader.window.append(List.of(StoredMessage.undeliverable(2, 300, 0)));
+        reader.view.reached(3);
+        assertThat(reader.view.window().size())
+                .as("the other subscriber may need it")
+                .isOne();
     }
 
     @Test
