@@ -35,6 +35,7 @@ public abstract class InboundDecoder extends ChannelInboundHandlerAdapter implem
     private final IncompletePackets incompletePackets;
     private final Set<HoldReason> holds = EnumSet.noneOf(HoldReason.class);
     private @Nullable ByteBuf buffer;
+    private @Nullable PublishTurns turns;
     private boolean decoding;
     private boolean draining;
     private boolean finished;
@@ -58,6 +59,16 @@ public abstract class InboundDecoder extends ChannelInboundHandlerAdapter implem
     /** The whole size of the incomplete packet, if its client may wait for memory; otherwise 0. */
     protected int awaitedSize() {
         return 0;
+    }
+
+    /** Whether the next packet in the bytes begins a message. */
+    protected boolean beginsMessage(ByteBuf in) {
+        return false;
+    }
+
+    @Override
+    public void waitFor(PublishTurns ofLoop) {
+        turns = ofLoop;
     }
 
     /** Ignores all further bytes. */
@@ -109,6 +120,7 @@ public abstract class InboundDecoder extends ChannelInboundHandlerAdapter implem
     private void endInput(ChannelHandlerContext ctx) {
         if (!inputEnded) {
             inputEnded = true;
+            holds.remove(HoldReason.TURN);
             // a failed write must not close the channel before all packets are handled
             channel.config().setAutoClose(false);
             if (isHeldFor(HoldReason.MOVING) || (isHeldFor(HoldReason.CONNECTING) && buffer != null)) {
@@ -136,6 +148,7 @@ public abstract class InboundDecoder extends ChannelInboundHandlerAdapter implem
     /** Still handles the packets received before the connection ended, if the client has a session. */
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
+        holds.remove(HoldReason.TURN);
         draining = !isHeldFor(HoldReason.CONNECTING) && !isHeldFor(HoldReason.MOVING);
         decode(ctx);
         finished = true;
@@ -163,6 +176,7 @@ public abstract class InboundDecoder extends ChannelInboundHandlerAdapter implem
     @Override
     public void ignoreHolds() {
         assert channel.eventLoop().inEventLoop();
+        release(HoldReason.TURN);
         draining = true;
         if (!inputEnded && !holds.isEmpty() && !holds.contains(HoldReason.CLOSING)) {
             channel.config().setAutoRead(true);
@@ -210,6 +224,24 @@ public abstract class InboundDecoder extends ChannelInboundHandlerAdapter implem
         return unread;
     }
 
+    /** Decodes at once, so that the packets count for this turn. */
+    void takeTurn() {
+        if (holds.remove(HoldReason.TURN) && !finished) {
+            decodeBuffer();
+            if (holds.isEmpty() && !finished) {
+                channel.config().setAutoRead(true);
+            }
+        }
+    }
+
+    private boolean mustWaitForTurn(ByteBuf in) {
+        boolean waits = turns != null && !draining && beginsMessage(in) && !turns.tryTake(this);
+        if (waits) {
+            hold(HoldReason.TURN);
+        }
+        return waits;
+    }
+
     private void decodeBuffer() {
         ChannelHandlerContext ctx = channel.pipeline().context(this);
         if (ctx != null && buffer != null) {
@@ -224,7 +256,7 @@ public abstract class InboundDecoder extends ChannelInboundHandlerAdapter implem
         }
         decoding = true;
         try {
-            while (canDecode() && buffer != null) {
+            while (canDecode() && buffer != null && !mustWaitForTurn(buffer)) {
                 Object next = next(buffer);
                 if (next == null) {
                     break;

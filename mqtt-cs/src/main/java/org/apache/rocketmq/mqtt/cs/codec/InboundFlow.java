@@ -19,6 +19,8 @@ public interface InboundFlow {
         LOOP_FULL,
         /** The client has begun a large packet, and those of others have the memory. */
         UPLOADS,
+        /** The next packet is a PUBLISH, and waits for its {@linkplain PublishTurns turn}. */
+        TURN,
         /** The client exceeds its publish rate. */
         RATE,
         /** The node is overloaded and the client publishes. */
@@ -45,11 +47,15 @@ public interface InboundFlow {
         return isHeldFor(HoldReason.UNANSWERED)
                 || isHeldFor(HoldReason.LOOP_FULL)
                 || isHeldFor(HoldReason.UPLOADS)
+                || isHeldFor(HoldReason.TURN)
                 || isHeldFor(HoldReason.RATE)
                 || isHeldFor(HoldReason.MOVING)
                 || isHeldFor(HoldReason.OVERLOAD)
                 || isHeldFor(HoldReason.OVERLOAD_OF_SOCKET);
     }
+
+    /** From now on, each message waits for its turn. */
+    void waitFor(PublishTurns turns);
 
     /** Lets an MQTT 5.0 client set aliases only for topics up to this length, since each stays in memory. */
     default void limitAliases(int maxTopicLength) {}

@@ -106,6 +106,14 @@ public final class PacketDecoder extends InboundDecoder {
         return readable < size ? null : parse(in, type, flags, start + 1 + digits, start + size);
     }
 
+    /** A large packet takes a turn for its first bytes only. */
+    @Override
+    protected boolean beginsMessage(ByteBuf in) {
+        return awaitedSize == 0
+                && in.isReadable()
+                && PacketType.of(in.getUnsignedByte(in.readerIndex()) >> 4) == PacketType.PUBLISH;
+    }
+
     @Override
     protected int awaitedSize() {
         return awaitedSize;

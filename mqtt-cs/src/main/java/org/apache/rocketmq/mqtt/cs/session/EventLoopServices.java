@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.cs.session;
 import io.netty.util.concurrent.EventExecutor;
 import org.apache.rocketmq.mqtt.common.internal.LeaseRenewals;
 import org.apache.rocketmq.mqtt.cs.codec.IncompletePackets;
+import org.apache.rocketmq.mqtt.cs.codec.PublishTurns;
 import org.apache.rocketmq.mqtt.cs.deliver.EventLoopDelivery;
 import org.apache.rocketmq.mqtt.cs.group.GroupServices;
 import org.apache.rocketmq.mqtt.cs.guard.PublishThrottle;
@@ -20,6 +21,7 @@ public record EventLoopServices(
         PendingRequests.OfLoop pendingRequests,
         CommitTimer commits,
         PendingFlushes flushes,
+        PublishTurns turns,
         PublishThrottle throttle,
         IncompletePackets incompletePackets) {
 
@@ -47,6 +49,7 @@ public record EventLoopServices(
                 new PendingRequests.OfLoop(node.settings()),
                 new CommitTimer(node.ports().sessions(), executor, node.settings()),
                 new PendingFlushes(executor),
+                new PublishTurns(executor, node.ports().meters()),
                 node.overload().throttle(executor),
                 IncompletePackets.ofOneLoop(
                         node.settings().eventLoops(), node.settings().maxPacketSize()));

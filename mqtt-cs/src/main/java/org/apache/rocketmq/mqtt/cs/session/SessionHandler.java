@@ -169,6 +169,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         this.keepAlive = client.keepAliveSeconds() == 0
                 ? null
                 : new KeepAlive(this, () -> inbound.isThrottled() || output.isDelayed(), client.keepAliveSeconds());
+        inbound.waitFor(loop.turns());
         inbound.limitAliases(node.settings().clientLimits().maxTopicLength());
     }
 
