@@ -164,7 +164,7 @@ final class DeviceFeatures {
 
     /** To be called once, when the server has started. */
     void serve(MqttServer server) {
-        serve(server, forward -> new ForwardWebhook(forward, parts.scheduler, parts.meters, parts.host));
+        serve(server, forward -> new ForwardWebhook(forward, parts.meters, parts.host));
     }
 
     void serve(MqttServer server, Function<Forward, ForwardTarget> targets) {

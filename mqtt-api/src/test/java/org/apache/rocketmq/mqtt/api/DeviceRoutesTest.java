@@ -175,6 +175,35 @@ final class DeviceRoutesTest {
     }
 
     @Test
+    void aForwardWithoutAModeHasTheFormatOfEarlierReleases() throws Exception {
+        assertThat(gateway.send("PUT", "/forwards/f", FORWARD + ",\"mode\":\"binary\"}")
+                        .body())
+                .contains("\"mode\":\"binary\",\"batchSize\":1,\"maxRequests\":100");
+        assertThat(gateway.send("PUT", "/forwards/f", FORWARD + "}").body())
+                .contains("\"mode\":\"legacy\",\"batchSize\":500,\"maxRequests\":1,");
+    }
+
+    @Test
+    void onlyAdminsTestAForward() throws Exception {
+        assertThat(ctl("forwards", "save", "f", "http://127.0.0.1:1/", "a/+/#", "--mode", "structured"))
+                .isZero();
+        assertThat(status("operator", "POST", "/forwards/f/test", "")).isEqualTo(403);
+        assertThat(status(TestGateway.ADMIN, "POST", "/forwards/f/test?topic=a/%23", ""))
+                .isEqualTo(400);
+        Schema.check(
+                "ForwardTrial",
+                JsonParser.parseString(
+                        gateway.send("POST", "/forwards/f/test", "").body()));
+
+        assertThat(ctl("forwards", "test", "f")).isZero();
+        assertThat(printed()).contains("200", "a/test/test {\"test\":true}");
+        gateway.devices.problem = "status 500";
+        assertThat(ctl("forwards", "test", "f", "on", "--topic", "a/b")).isEqualTo(1);
+        assertThat(printed()).contains("500", "a/b on");
+        assertThat(ctl("forwards", "test", "other")).isEqualTo(4);
+    }
+
+    @Test
     void refusesForwardsThatCannotWork() throws Exception {
         for (String body : List.of(
                 FORWARD.replace("http:", "ftp:"),
@@ -182,6 +211,9 @@ final class DeviceRoutesTest {
                 FORWARD.replace("a/#", "$s/-1m/a"),
                 FORWARD.replace("\"a/#\"", ""),
                 FORWARD + ",\"batchSize\":0",
+                FORWARD + ",\"mode\":\"xml\"",
+                FORWARD + ",\"mode\":\"binary\",\"batchSize\":2",
+                FORWARD + ",\"maxRequests\":0",
                 FORWARD + ",\"token\":\"hidden\\ntoken\"")) {
             HttpResponse<String> refusal = gateway.send("PUT", "/forwards/f", body + "}");
             assertThat(refusal.statusCode()).as(body).isEqualTo(400);

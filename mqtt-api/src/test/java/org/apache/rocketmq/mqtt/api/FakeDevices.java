@@ -12,6 +12,8 @@ import org.apache.rocketmq.mqtt.common.internal.BacklogLimits;
 import org.apache.rocketmq.mqtt.common.internal.DelayedTopic;
 import org.apache.rocketmq.mqtt.common.internal.Delays;
 import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
+import org.apache.rocketmq.mqtt.common.internal.Forward;
+import org.apache.rocketmq.mqtt.common.internal.ForwardTarget;
 import org.apache.rocketmq.mqtt.common.internal.Forwarding;
 import org.apache.rocketmq.mqtt.common.internal.Receipts;
 import org.apache.rocketmq.mqtt.common.internal.ReplyProofs;
@@ -127,6 +129,15 @@ final class FakeDevices implements Delays, Receipts, Forwarding, ServerSubscript
                 .thenApply(all -> all.stream()
                         .map(each -> new Status(each.name(), each.version(), 7, 3, 0, problem))
                         .toList());
+    }
+
+    /** The receiver answers with the message, and fails if the forwards have a problem. */
+    @Override
+    public CompletionStage<ForwardTarget.Trial> test(Forward forward, ForwardTarget.Item item) {
+        String text =
+                item.message().topic().value() + ' ' + item.message().payload().utf8();
+        return CompletableFuture.completedStage(
+                new ForwardTarget.Trial(problem == null, problem == null ? 200 : 500, text));
     }
 
     @Override

@@ -41,6 +41,8 @@ record Command(
         ONE_PAGE,
         /** Instead of a table: the property {@code text}, as the contents of a file. */
         ONLY_TEXT,
+        /** The exit code tells the property {@code isAccepted}. */
+        ACCEPTANCE,
         /** Before the question: a warning if no other gateway is ready. */
         OTHER_GATEWAYS
     }

@@ -162,12 +162,15 @@ public final class Ctl {
                 messages.println(NONE_FOUND);
             }
             switch (command.addition()) {
-                case NONE, OTHER_GATEWAYS, MARKS, ONE_PAGE, ONLY_TEXT -> {}
+                case NONE, OTHER_GATEWAYS, MARKS, ONE_PAGE, ONLY_TEXT, ACCEPTANCE -> {}
                 case ATTENTION -> new Attention(api).print(printer);
                 case RECENT_EVENTS -> new RecentEvents(api).print(path, printer);
             }
         } else {
             out.println(answer.body());
+        }
+        if (command.addition() == Command.Addition.ACCEPTANCE) {
+            return shown.get("isAccepted").getAsBoolean() ? 0 : FAILED;
         }
         String failure = PublishWait.failure(arguments.options(), shown);
         if (failure != null) {

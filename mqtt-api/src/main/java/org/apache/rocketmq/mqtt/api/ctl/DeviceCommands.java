@@ -69,9 +69,17 @@ final class DeviceCommands {
                             "forwards save",
                             List.of("NAME", "URL", Command.FILTERS),
                             "/forwards/{name}",
-                            List.of("batchSize", "secretFile", "tokenFile", "reason"),
-                            "adds or replaces a forward; secret and token stay unless the URL changes, and an empty file removes them")
+                            List.of("mode", "batchSize", "maxRequests", "secretFile", "tokenFile", "reason"),
+                            "adds or replaces a forward; --mode binary suits most receivers, and without a mode they get batches; secret and token stay unless the URL changes, and an empty file removes them")
                     .with("PUT"),
+            Command.show(
+                            "forwards test",
+                            List.of("NAME", Command.OPTIONAL_BODY),
+                            "/forwards/{name}/test",
+                            List.of("topic", "contentType", "reason"),
+                            "sends a test message to the receiver and shows its answer; fails unless it is accepted")
+                    .with("POST")
+                    .with(Command.Addition.ACCEPTANCE),
             Command.show("forwards delete", List.of("NAME"), "/forwards/{name}", List.of("reason"), "deletes a forward")
                     .with("DELETE")
                     .confirmed("Delete the forward NAME, with its waiting messages?"),

@@ -5,6 +5,7 @@ import java.net.URI;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.common.http.Urls;
 import org.apache.rocketmq.mqtt.common.http.WebhookSecrets;
@@ -16,18 +17,24 @@ import org.jspecify.annotations.Nullable;
 /**
  * A forward, as users write it.
  *
- * @param batchSize null: 500
+ * @param mode null: the format of release 9dc8cae3, whose callers know no mode
+ * @param batchSize null: 500 in a mode with batches
+ * @param maxRequests null: 1 in a mode with batches, otherwise 100
  * @param secret null: as before, unless the URL changes; empty: none
  * @param token the same
  */
 record ForwardRequest(
         @Nullable String url,
         @Nullable List<@Nullable String> filters,
+        @Nullable String mode,
         @Nullable Integer batchSize,
+        @Nullable Integer maxRequests,
         @Nullable String secret,
         @Nullable String token) {
     private static final int DEFAULT_BATCH = 500;
     private static final int MAX_BATCH = 10_000;
+    private static final int DEFAULT_REQUESTS = 100;
+    private static final int MAX_REQUESTS = 1_000;
     private static final int MAX_FILTERS = 20;
     private static final int MAX_TEXT = 4_096;
 
@@ -39,9 +46,15 @@ record ForwardRequest(
     LongFunction<Forward> forward(String name, @Nullable Forward before, PublishChecks checks) {
         URI receiver = receiver();
         List<TopicFilter> topics = topics(checks);
-        int batch = Objects.requireNonNullElse(batchSize, DEFAULT_BATCH);
-        if (batch < 1 || batch > MAX_BATCH) {
-            throw ApiException.invalid("batchSize", batch, "1.." + MAX_BATCH);
+        Forward.Mode format = format();
+        int batch = Objects.requireNonNullElse(batchSize, format.hasBatches() ? DEFAULT_BATCH : 1);
+        if (batch < 1 || batch > (format.hasBatches() ? MAX_BATCH : 1)) {
+            throw ApiException.invalid(
+                    "batchSize", batch, format.hasBatches() ? "1.." + MAX_BATCH : "1, or the mode batched");
+        }
+        int requests = Objects.requireNonNullElse(maxRequests, format.hasBatches() ? 1 : DEFAULT_REQUESTS);
+        if (requests < 1 || requests > MAX_REQUESTS) {
+            throw ApiException.invalid("maxRequests", requests, "1.." + MAX_REQUESTS);
         }
         Forward same = before != null && before.url().equals(receiver) ? before : null;
         String signing = secret != null ? secret : same == null ? "" : same.secret();
@@ -52,7 +65,17 @@ record ForwardRequest(
         if (bearer.length() > MAX_TEXT || !WebhookSecrets.isToken(bearer)) {
             throw ApiException.invalid("token", "not valid", WebhookSecrets.TOKEN);
         }
-        return version -> new Forward(name, receiver, topics, batch, signing, bearer, version);
+        return version -> new Forward(name, receiver, topics, batch, signing, bearer, version, format, requests);
+    }
+
+    private Forward.Mode format() {
+        return mode == null
+                ? Forward.Mode.LEGACY
+                : Stream.of(Forward.Mode.values())
+                        .filter(each -> each.text().equals(mode))
+                        .findFirst()
+                        .orElseThrow(
+                                () -> ApiException.invalidText("mode", mode, "binary, structured, batched or legacy"));
     }
 
     /** An error does not repeat the URL, which may contain a secret. */

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
@@ -19,6 +20,7 @@ import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
 import org.apache.rocketmq.mqtt.common.http.Urls;
 import org.apache.rocketmq.mqtt.common.internal.Forward;
+import org.apache.rocketmq.mqtt.common.internal.ForwardTarget;
 import org.apache.rocketmq.mqtt.common.internal.Forwarding;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
@@ -36,6 +38,7 @@ public final class ForwardResource {
 
     private final Host host;
     private final StoredForwards stored;
+    private final Supplier<Forwarding> forwarding;
     private final ClientResource clients;
     private final PublishChecks checks;
     private final Nodes nodes;
@@ -54,7 +57,9 @@ public final class ForwardResource {
             String name,
             String url,
             List<String> filters,
+            String mode,
             int batchSize,
+            int maxRequests,
             boolean isSigned,
             boolean hasToken,
             String session,
@@ -77,6 +82,7 @@ public final class ForwardResource {
             GatewayCalls calls) {
         host = calls.host();
         this.stored = stored;
+        this.forwarding = forwarding;
         this.clients = clients;
         this.checks = checks;
         this.nodes = calls.nodes();
@@ -92,6 +98,7 @@ public final class ForwardResource {
                 Route.get("/forwards", Role.VIEWER, this::list),
                 Route.get("/forwards/{name}", Role.VIEWER, this::show),
                 Route.put("/forwards/{name}", Role.ADMIN, this::put),
+                Route.post("/forwards/{name}/test", Role.ADMIN, this::test),
                 Route.delete("/forwards/{name}", Role.ADMIN, this::delete));
     }
 
@@ -128,7 +135,9 @@ public final class ForwardResource {
                 forward.name(),
                 request.caller().role() == Role.ADMIN ? url.toString() : url.getScheme() + "://" + Urls.hostOf(url),
                 forward.filters().stream().map(TopicFilter::value).toList(),
+                forward.mode().text(),
                 forward.batchSize(),
+                forward.maxRequests(),
                 !forward.secret().isEmpty(),
                 !forward.token().isEmpty(),
                 Forward.sessionOf(forward.name()).value(),
@@ -180,7 +189,12 @@ public final class ForwardResource {
                                 ApiException.Code.CONFLICT,
                                 "forwards: " + all.size() + " (expected: fewer than " + MAX_FORWARDS + ")");
                     }
-                    return stored.put(wanted.forward(name, before, checks));
+                    LongFunction<Forward> versioned = wanted.forward(name, before, checks);
+                    if (versioned.apply(0).needsFleets() && !nodes.allSupport(Feature.FLEETS)) {
+                        throw new ApiException(
+                                ApiException.Code.CONFLICT, "mode and maxRequests are " + Feature.NOT_YET);
+                    }
+                    return stored.put(versioned);
                 })
                 .thenCompose(forward -> awaitRunning(forward, 1).thenCompose(running -> describe(forward, request)));
     }
@@ -204,6 +218,12 @@ public final class ForwardResource {
                         task -> {
                             Future<?> unused = host.after(CHECK_PAUSE, task);
                         });
+    }
+
+    /** Only for admins: the answer of a receiver can be confidential. */
+    private CompletionStage<ForwardTarget.Trial> test(Request request) {
+        return find(request)
+                .thenCompose(forward -> forwarding.get().test(forward, ForwardSample.of(forward, request, host)));
     }
 
     /** Its session goes with it, so that a later forward of this name gets no old messages. */

@@ -61,7 +61,7 @@ final class BlockingEndpoint implements HttpEndpoint {
         threads.execute(() -> {
             try {
                 if (!exchange.result.isDone()) {
-                    exchange.run(open());
+                    exchange.run(open(request));
                 }
             } catch (IOException | RuntimeException e) {
                 exchange.result.completeExceptionally(e);
@@ -70,11 +70,12 @@ final class BlockingEndpoint implements HttpEndpoint {
         return exchange.result;
     }
 
-    private HttpURLConnection open() throws IOException {
+    private HttpURLConnection open(HttpRequest request) throws IOException {
         HttpURLConnection connection = (HttpURLConnection) url.toURL().openConnection();
         connection.setInstanceFollowRedirects(false);
         connection.setConnectTimeout(timeoutMillis);
-        connection.setReadTimeout(timeoutMillis);
+        connection.setReadTimeout(
+                request.timeout().map(own -> Math.toIntExact(own.toMillis())).orElse(timeoutMillis));
         if (connection instanceof HttpsURLConnection secure) {
             secure.setHostnameVerifier(VERIFIER);
         }

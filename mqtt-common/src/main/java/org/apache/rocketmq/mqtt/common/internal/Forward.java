@@ -3,24 +3,63 @@ package org.apache.rocketmq.mqtt.common.internal;
 
 import java.net.URI;
 import java.util.List;
+import java.util.Locale;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 
 /**
  * An HTTP receiver and the topics whose messages it gets.
  *
- * @param batchSize most messages in a request; 1: single events instead of batches
+ * @param batchSize most messages in a request
  * @param secret signs the requests; empty: they are not signed
  * @param token bearer token of the requests; empty: they have none
  * @param version differs after each change
+ * @param maxRequests most requests on the way; 1 keeps the order of all messages, and more that of each publisher
  */
 public record Forward(
-        String name, URI url, List<TopicFilter> filters, int batchSize, String secret, String token, long version) {
+        String name,
+        URI url,
+        List<TopicFilter> filters,
+        int batchSize,
+        String secret,
+        String token,
+        long version,
+        Mode mode,
+        int maxRequests) {
     /** Like the session of a shared group, it is kept from clients. No group has an empty name. */
     private static final String SESSION = TopicFilter.SHARED + "/forward/";
 
+    /** How messages become HTTP requests. The metadata stores the order of the constants. */
+    public enum Mode {
+        /** The format of release 9dc8cae3: batches unless their size is 1, and all valid JSON is sent as JSON. */
+        LEGACY,
+        BINARY,
+        STRUCTURED,
+        BATCHED;
+
+        public boolean hasBatches() {
+            return this == LEGACY || this == BATCHED;
+        }
+
+        /** As users write it. */
+        public String text() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
     public Forward {
         filters = List.copyOf(filters);
+    }
+
+    /** A forward that release 9dc8cae3 can run. */
+    public Forward(
+            String name, URI url, List<TopicFilter> filters, int batchSize, String secret, String token, long version) {
+        this(name, url, filters, batchSize, secret, token, version, Mode.LEGACY, 1);
+    }
+
+    /** Whether only gateways with {@code Feature.FLEETS} can read it. */
+    public boolean needsFleets() {
+        return mode != Mode.LEGACY || maxRequests > 1;
     }
 
     /** The id of the stored session with the position of a forward, and of its dead letters. */

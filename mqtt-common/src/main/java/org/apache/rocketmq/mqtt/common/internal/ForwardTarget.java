@@ -1,25 +1,47 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.internal;
 
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.jspecify.annotations.Nullable;
 
-/** The receiver of a {@link Forward}. Safe for any thread; no method blocks. */
+/** The receiver of a {@link Forward}. The session keeps the order and repeats. Safe for any thread; no method blocks. */
 public interface ForwardTarget extends AutoCloseable {
-    /**
-     * Sends messages in their order, and repeats that until the receiver has accepted or refused each. One call at a time.
-     *
-     * @param isWanted false if another node takes over; then the stage fails, unless the present request is the last
-     * @return the messages that the receiver refuses for good
-     */
-    CompletionStage<List<Refused>> send(List<Item> messages, BooleanSupplier isWanted);
+    /** This node has claimed the session of the forward. Not called before a {@link #test}. */
+    default void start(SessionStore.Claim claim) {}
 
-    /** Why the last request failed; null if it did not. */
-    @Nullable
-    String problem();
+    /** False for a message of its filters that is skipped. */
+    default boolean wants(Message message) {
+        return true;
+    }
+
+    /**
+     * Makes one attempt to send messages in their order.
+     *
+     * @param limit after this time, the session cancels the result
+     * @return one answer for the request, or one for each message
+     */
+    CompletionStage<List<Answer>> send(List<Item> messages, Duration limit);
+
+    /** Sends a message that an operator has made up. A receiver that fails is a result, and no fault. */
+    CompletionStage<Trial> test(Item message);
+
+    /** A problem that the answers do not show; null if there is none. */
+    default @Nullable String problem() {
+        return null;
+    }
+
+    /** The session stops as planned, after its last request. It keeps its claim until the result completes. */
+    default CompletionStage<Void> stop() {
+        return CompletableFuture.completedStage(null);
+    }
+
+    /** The forward is deleted. Called before {@link #close}. */
+    default void delete() {}
 
     @Override
     void close();
@@ -27,5 +49,9 @@ public interface ForwardTarget extends AutoCloseable {
     /** @param position in the log of the broker, which identifies the message */
     record Item(Message message, String broker, long position, long storedAtMillis) {}
 
-    record Refused(Item item, String reason) {}
+    /**
+     * @param status null if the receiver did not answer
+     * @param text the beginning of its answer, or why there is none
+     */
+    record Trial(boolean isAccepted, @Nullable Integer status, String text) {}
 }

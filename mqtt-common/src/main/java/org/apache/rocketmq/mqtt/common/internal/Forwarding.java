@@ -12,6 +12,9 @@ public interface Forwarding {
 
     CompletionStage<List<Status>> running();
 
+    /** Sends one message from this node, beside the session of the forward. */
+    CompletionStage<ForwardTarget.Trial> test(Forward forward, ForwardTarget.Item message);
+
     /**
      * @param forwarded messages that the receiver has accepted since this node took the forward over
      * @param behind messages that wait

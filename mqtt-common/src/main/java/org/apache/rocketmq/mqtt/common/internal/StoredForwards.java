@@ -23,15 +23,23 @@ public record StoredForwards(Bookmarks bookmarks) {
 
     private static final Codec<Forward> FORMAT = Codec.versions(
             "forward",
-            List.of(Codec.record(
-                    Forward.class,
-                    Codec.TEXT,
-                    Codec.TEXT.as(URI::create, URI::toString),
-                    Codec.TEXT.as(TopicFilter::new, TopicFilter::value).list(),
-                    Codec.SMALL,
-                    Codec.TEXT,
-                    Codec.TEXT,
-                    Codec.NUMBER)));
+            List.of(
+                    format(Codec.absent(Forward.Mode.LEGACY), Codec.absent(1)),
+                    format(Codec.numbered("mode", List.of(Forward.Mode.values())), Codec.SMALL)));
+
+    private static Codec<Forward> format(Codec<Forward.Mode> mode, Codec<Integer> maxRequests) {
+        return Codec.record(
+                Forward.class,
+                Codec.TEXT,
+                Codec.TEXT.as(URI::create, URI::toString),
+                Codec.TEXT.as(TopicFilter::new, TopicFilter::value).list(),
+                Codec.SMALL,
+                Codec.TEXT,
+                Codec.TEXT,
+                Codec.NUMBER,
+                mode,
+                maxRequests);
+    }
 
     /** By name. */
     public CompletionStage<List<Forward>> load() {

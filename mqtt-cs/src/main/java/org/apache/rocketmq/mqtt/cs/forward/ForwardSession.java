@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.forward;
 
 import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -11,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.Forward;
 import org.apache.rocketmq.mqtt.common.internal.ForwardTarget;
 import org.apache.rocketmq.mqtt.common.internal.Forwarding;
@@ -41,8 +43,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection of a forward to its stored session. It subscribes at QoS 0 and stores a position only when the receiver
- * has had all messages before it, so messages of each QoS are forwarded at least once. Event loop only.
+ * One connection of a forward to its stored session. It subscribes at QoS 0 and stores only what the receiver
+ * has had, so messages of each QoS are forwarded at least once. Event loop only.
  */
 final class ForwardSession implements SessionOwner {
     private static final Logger LOG = LoggerFactory.getLogger(ForwardSession.class);
@@ -58,7 +60,7 @@ final class ForwardSession implements SessionOwner {
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private @Nullable SessionWriter writer;
     private @Nullable SessionDelivery delivery;
-    private @Nullable ForwardBatches batches;
+    private @Nullable ForwardOutlet outlet;
     private @Nullable Future<?> commits;
     private Map<QueueName, QueuePosition> committed = Map.of();
 
@@ -88,6 +90,7 @@ final class ForwardSession implements SessionOwner {
     private void begin(GroupClaim.Acquired owned) {
         SessionWriter opened = loop.commits().open(owned.claimed().claim(), this, owned.unwritten(), this::failed);
         writer = opened;
+        target.start(owned.claimed().claim());
         subscribe(0, owned.claimed().state().after(owned.unwritten()), opened);
     }
 
@@ -131,32 +134,34 @@ final class ForwardSession implements SessionOwner {
     }
 
     private void deliver(SessionState state) {
-        ForwardBatches outlet = new ForwardBatches(forward, target, loop, this);
+        StartPoint now = queues.recentPoint();
+        QueueName direct = queues.peerQueueOf(id); // for dead letters that an operator sends again
+        Map<QueueName, StartPoint> starts = new HashMap<>();
+        Stream.concat(forward.filters().stream().map(queues::queueOf), Stream.of(direct))
+                .forEach(queue -> starts.put(queue, state.positions().getOrDefault(queue, now)));
+        ForwardOutlet opened = new ForwardOutlet(forward, target, new ForwardProgress(starts, state), loop, this);
         SessionDelivery started = new SessionDelivery(
-                loop.delivery(), this, outlet, new Receiver(id, 1, false, false, true, false), SessionWriter.NONE);
-        outlet.takeFrom(started);
-        batches = outlet;
+                loop.delivery(), this, opened, new Receiver(id, 1, false, false, true, false), SessionWriter.NONE);
+        opened.takeFrom(started);
+        outlet = opened;
         delivery = started;
         Absence none = new Absence(loop.host(), queues, this); // never ended, so no message counts as missed
-        StartPoint now = queues.recentPoint();
         for (TopicFilter filter : forward.filters()) {
             QueueName queue = queues.queueOf(filter);
-            started.resume(queue, state.positions().getOrDefault(queue, now), none, Qos.AT_MOST_ONCE)
+            started.resume(queue, starts.getOrDefault(queue, now), none, Qos.AT_MOST_ONCE)
                     .grant(new Subscription(filter, Qos.AT_MOST_ONCE));
         }
-        QueueName direct = queues.peerQueueOf(id); // for dead letters that an operator sends again
-        started.resume(direct, state.positions().getOrDefault(direct, now), none, Qos.AT_MOST_ONCE);
-        started.skipSent(state);
+        started.resume(direct, starts.getOrDefault(direct, now), none, Qos.AT_MOST_ONCE);
         long interval = loop.settings().commitInterval().toMillis();
         commits = executor().scheduleWithFixedDelay(this::commit, 0, interval, TimeUnit.MILLISECONDS);
     }
 
     private void commit() {
         SessionWriter opened = writer;
-        if (batches == null || opened == null) {
+        if (outlet == null || opened == null) {
             return;
         }
-        Map<QueueName, QueuePosition> done = batches.done();
+        Map<QueueName, QueuePosition> done = outlet.done();
         done.forEach((queue, position) -> {
             if (!position.equals(committed.get(queue))) {
                 opened.queueStarted(queue, position.next());
@@ -172,20 +177,23 @@ final class ForwardSession implements SessionOwner {
 
     /** Empty until all new messages are kept for the forward. */
     Optional<Forwarding.Status> status() {
-        return batches == null || ended.isDone() ? Optional.empty() : Optional.of(batches.status());
+        return outlet == null || ended.isDone() ? Optional.empty() : Optional.of(outlet.status());
     }
 
-    /** Waits for the present request, so that the next session does not repeat it. */
+    /** Waits for the present requests, so that the next session does not repeat them. */
     CompletionStage<Void> stop() {
-        if (batches == null) {
+        if (outlet == null) {
             close(End.LEFT);
         } else {
-            batches.stop(() -> close(End.LEFT));
+            outlet.stop(() -> PortCall.call(this, target::stop, stopped -> close(End.LEFT), this::failed));
         }
         return ended;
     }
 
     void abort() {
+        if (!ended.isDone()) {
+            target.delete();
+        }
         close(End.LEFT);
     }
 
@@ -223,8 +231,8 @@ final class ForwardSession implements SessionOwner {
         if (commits != null) {
             commits.cancel(false);
         }
-        if (batches != null && delivery != null) {
-            batches.close();
+        if (outlet != null && delivery != null) {
+            outlet.close();
             delivery.close();
         }
         target.close();

@@ -15,6 +15,7 @@ import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.internal.StoredForwards;
 import org.apache.rocketmq.mqtt.common.port.Duties;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.group.GroupServices;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -83,6 +84,12 @@ public final class Forwarders implements Forwarding {
         return Stages.all(all)
                 .thenApply(done ->
                         all.stream().flatMap(each -> each.join().stream()).toList());
+    }
+
+    @Override
+    public CompletionStage<ForwardTarget.Trial> test(Forward forward, ForwardTarget.Item message) {
+        ForwardTarget target = targets.apply(forward);
+        return PortCall.invoke(() -> target.test(message)).whenComplete((trial, fault) -> target.close());
     }
 
     /** Completes when the present requests have ended, and the positions are on their way to the metadata. */

@@ -6,10 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
+import org.apache.rocketmq.mqtt.common.internal.Answer;
 import org.apache.rocketmq.mqtt.common.internal.Forward;
 import org.apache.rocketmq.mqtt.common.internal.ForwardTarget;
 import org.apache.rocketmq.mqtt.common.internal.Forwarding;
@@ -23,7 +24,6 @@ import org.apache.rocketmq.mqtt.common.port.SingleNode;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.Listener;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class ForwardDeletionTest {
@@ -32,14 +32,14 @@ final class ForwardDeletionTest {
         volatile boolean isClosed;
 
         @Override
-        public CompletionStage<List<Refused>> send(List<Item> messages, BooleanSupplier isWanted) {
+        public CompletionStage<List<Answer>> send(List<Item> messages, Duration limit) {
             asked.complete(null);
             return new CompletableFuture<>();
         }
 
         @Override
-        public @Nullable String problem() {
-            return null;
+        public CompletionStage<Trial> test(Item message) {
+            return new CompletableFuture<>();
         }
 
         @Override

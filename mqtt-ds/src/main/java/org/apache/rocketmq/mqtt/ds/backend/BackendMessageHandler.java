@@ -9,7 +9,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
 
 /** Handles the messages that backend services sent. */
-interface BackendMessageHandler {
+public interface BackendMessageHandler {
 
     /** Selects messages at the broker. Brokers that cannot filter return others, too. */
     PullFilter filter();

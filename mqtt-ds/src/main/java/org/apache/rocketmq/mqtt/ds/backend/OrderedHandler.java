@@ -5,7 +5,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -21,24 +20,10 @@ public final class OrderedHandler implements BackendMessageHandler {
     /** The last message of each queue; completes when it is handled. */
     private final Map<QueueAddress, CompletionStage<Void>> last = new ConcurrentHashMap<>();
 
-    @FunctionalInterface
-    public interface Target {
-        /**
-         * Handles a message, and retries until it succeeds.
-         *
-         * @param isWanted false if another node handles the message; then the stage must fail soon
-         */
-        CompletionStage<Void> handle(MessageExt message, BooleanSupplier isWanted);
-    }
-
-    /** A {@link Target} that is also told whether the message may have been handled before. */
+    /** Handles a message, and retries until it succeeds. {@code again}: a node may have handled it before. */
     @FunctionalInterface
     interface Step {
         CompletionStage<Void> handle(MessageExt message, boolean again, ShardAssignment assignment);
-    }
-
-    public OrderedHandler(String name, Target target) {
-        this(name, (message, again, assignment) -> target.handle(message, assignment::isActive));
     }
 
     OrderedHandler(String name, Step step) {

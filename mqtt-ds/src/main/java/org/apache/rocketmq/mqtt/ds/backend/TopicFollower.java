@@ -54,7 +54,7 @@ public final class TopicFollower implements Duty {
             Cluster cluster,
             TopicDirectory topics,
             Bookmarks bookmarks,
-            OrderedHandler handler,
+            BackendMessageHandler handler,
             Scheduler scheduler,
             Meters meters) {
         this.topic = topic;

@@ -20,7 +20,7 @@ import org.apache.rocketmq.mqtt.common.port.StoredClientEvents;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.Gateways;
 import org.apache.rocketmq.mqtt.ds.backend.LightQueueDispatcher.QueueStore;
-import org.apache.rocketmq.mqtt.ds.backend.OrderedHandler;
+import org.apache.rocketmq.mqtt.ds.backend.ReadAheadHandler;
 import org.apache.rocketmq.mqtt.ds.backend.TopicFollower;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
@@ -88,7 +88,7 @@ public final class EventPublisher implements ClientEvents, AutoCloseable {
                     stores.cluster(),
                     stores.topics(),
                     stores.bookmarks(),
-                    new OrderedHandler(WEBHOOK_DUTY, started),
+                    new ReadAheadHandler(WEBHOOK_DUTY, started),
                     scheduler,
                     meters);
             webhookSender = sender;

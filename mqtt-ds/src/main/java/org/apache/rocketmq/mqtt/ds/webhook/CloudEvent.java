@@ -6,19 +6,22 @@ import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 
 /**
- * An event, or a batch of events, in the structured JSON format of CloudEvents 1.0.
+ * An event of CloudEvents 1.0, or a batch of events, as an HTTP request has it.
  *
  * @param id the same if the event is sent again
  * @param globalId also differs from those of other clusters, which count their events in the same way
  * @param millis when the event happened
+ * @param headers the attributes, in the binary mode
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-record CloudEvent(String id, String globalId, long millis, String contentType, byte[] body) {
+record CloudEvent(
+        String id, String globalId, long millis, String contentType, Map<String, String> headers, byte[] body) {
 
     static final String CONTENT_TYPE = "application/cloudevents+json; charset=utf-8";
 
@@ -58,7 +61,12 @@ record CloudEvent(String id, String globalId, long millis, String contentType, b
             event.add("data", data);
             String globalId = id + "-" + LmqNames.sha256(text).substring(0, HASH_DIGITS);
             return new CloudEvent(
-                    id, globalId, storedAtMillis, CONTENT_TYPE, event.toString().getBytes(StandardCharsets.UTF_8));
+                    id,
+                    globalId,
+                    storedAtMillis,
+                    CONTENT_TYPE,
+                    Map.of(),
+                    event.toString().getBytes(StandardCharsets.UTF_8));
         } catch (JsonParseException | IllegalStateException | NumberFormatException e) {
             throw new GatewayException(Category.REFUSED, "not an event of a gateway: " + text, e);
         }

@@ -2,141 +2,174 @@
 package org.apache.rocketmq.mqtt.ds.webhook;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import org.apache.rocketmq.mqtt.common.internal.Answer;
+import org.apache.rocketmq.mqtt.common.internal.Answer.Kind;
 import org.apache.rocketmq.mqtt.common.internal.Forward;
+import org.apache.rocketmq.mqtt.common.internal.Forward.Mode;
 import org.apache.rocketmq.mqtt.common.internal.ForwardTarget;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.PlainText;
 import org.apache.rocketmq.mqtt.common.port.Meters;
-import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
-import org.jspecify.annotations.Nullable;
+import org.apache.rocketmq.mqtt.ds.webhook.WebhookClient.Result;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the messages of a forward, one request at a time. A batch that the receiver calls invalid is halved until the
- * messages are found that it refuses. A receiver that knows no batches gets single events. Any thread.
+ * The HTTP receiver of a forward. A message that it cannot read in the forward's mode is offered once more as a single
+ * structured event, which all receivers of CloudEvents know. Any thread.
  */
 public final class ForwardWebhook implements ForwardTarget {
     private static final Logger LOG = LoggerFactory.getLogger(ForwardWebhook.class);
-    private static final int TOO_LARGE = 413;
 
-    /** Longer pauses would only let the backlog grow: there is one request, not one for each message. */
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
+    /** Shorter than the time for which callers of the API wait. */
+    private static final Duration TEST_LIMIT = Duration.ofSeconds(10);
 
-    /** After so many requests, a receiver that has refused a size is offered more again. */
-    private static final int REQUESTS_BEFORE_GROWTH = 100;
-    /** Single refusals are faults of their messages. */
-    private static final int REFUSALS_FOR_PROBLEM = 3;
+    private static final Set<Integer> UNREAD_BATCH = Set.of(400, 413, 415, 422);
+    private static final int SERVER_ERROR = 500;
+    private static final int ERRORS_FOR_SINGLE = 4;
+    private static final Set<Integer> UNREAD_BINARY = Set.of(400, 415, 431);
+    /** The end of an outage can look like a receiver that knows no batches, but only once. */
+    private static final int SINGLES_FOR_PROOF = 3;
 
     private final Forward forward;
-    private final Webhook webhook;
-    private final AtomicInteger refusedInARow = new AtomicInteger();
+    private final MessageEvents events;
+    private final WebhookClient client;
+    private final Host host;
+    /** Single events that were accepted in place of a batch. */
+    private final AtomicInteger singles = new AtomicInteger();
 
-    // owned by the one request
-    private int perRequest;
-    private int requests;
-    private boolean usesBatches;
-    private boolean hasAcceptedBatch;
+    private final AtomicInteger errors = new AtomicInteger();
+    private volatile boolean hasAcceptedBatch;
 
-    public ForwardWebhook(Forward forward, Scheduler scheduler, Meters meters, Host host) {
+    public ForwardWebhook(Forward forward, Meters meters, Host host) {
         this.forward = forward;
-        this.perRequest = forward.batchSize();
-        this.usesBatches = forward.batchSize() > 1;
-        this.webhook = new Webhook(
+        this.events = new MessageEvents(forward.name(), forward.mode() == Mode.LEGACY);
+        this.host = host;
+        this.client = new WebhookClient(
                 new WebhookSettings(forward.url(), forward.secret(), false, forward.token()),
-                new Webhook.Purpose(
+                new WebhookClient.Purpose(
                         forward.toString(),
-                        (all, result) -> all.counter("mqtt_forward_requests", "result", result),
+                        result -> meters.counter("mqtt_forward_requests", "result", result),
                         "until the forward is saved again",
-                        LONGEST_PAUSE),
-                scheduler,
-                host::nanos,
-                meters,
+                        "the token or the secret"),
                 host);
     }
 
     @Override
-    public CompletionStage<List<Refused>> send(List<Item> messages, BooleanSupplier isWanted) {
-        List<Refused> refused = new ArrayList<>(0);
-        return sendAll(messages, isWanted, refused).thenApply(done -> refused);
+    public CompletionStage<List<Answer>> send(List<Item> messages, Duration limit) {
+        return post(messages, limit).thenApply(result -> List.of(result.answer()));
     }
 
-    private CompletionStage<Void> sendAll(List<Item> items, BooleanSupplier isWanted, List<Refused> refused) {
-        if (items.size() > perRequest) {
-            return sendInParts(items, perRequest, isWanted, refused);
+    private CompletionStage<Result> post(List<Item> items, Duration limit) {
+        Item first = items.get(0);
+        return switch (forward.mode()) {
+            case STRUCTURED -> structured(first, limit);
+            case BINARY -> binary(first, limit);
+            case BATCHED -> client.send(() -> events.batch(items), limit);
+            case LEGACY -> forward.batchSize() == 1 ? structured(first, limit) : legacyBatch(items, limit);
+        };
+    }
+
+    private CompletionStage<Result> structured(Item item, Duration limit) {
+        return client.send(() -> events.structured(item), limit);
+    }
+
+    private CompletionStage<Result> binary(Item item, Duration limit) {
+        return client.send(() -> events.binary(item), limit)
+                .thenCompose(result -> UNREAD_BINARY.contains(result.status()) && events.isHardInBinaryMode(item)
+                        ? afterPause(result).thenCompose(over -> structured(item, limit))
+                        : CompletableFuture.completedStage(result));
+    }
+
+    /** Many receivers cannot read a batch, and the owner of such a forward has not asked for batches. */
+    private CompletionStage<Result> legacyBatch(List<Item> items, Duration limit) {
+        if (singles.get() >= SINGLES_FOR_PROOF) {
+            return items.size() == 1
+                    ? structured(items.get(0), limit)
+                    : CompletableFuture.completedStage(new Result(Answer.refused("it reads no batches"), null));
         }
-        return post(items, usesBatches, isWanted).thenCompose(status -> {
-            if (Webhook.isAccepted(status)) {
-                hasAcceptedBatch = usesBatches;
-                grow();
-            } else if (items.size() == 1 && usesBatches && !hasAcceptedBatch) {
-                return trySingleEvent(items, isWanted, refused);
-            } else if (items.size() == 1) {
-                refused.add(refusal(items.get(0), status));
-            } else {
-                int half = (items.size() + 1) / 2;
-                perRequest = status == TOO_LARGE ? half : perRequest;
-                return sendInParts(items, half, isWanted, refused);
+        return client.send(() -> events.batch(items), limit).thenCompose(result -> {
+            if (isAccepted(result)) {
+                hasAcceptedBatch = true;
             }
-            return CompletableFuture.completedStage(null);
+            return items.size() == 1 && !hasAcceptedBatch && mayKnowNoBatches(result.status())
+                    ? afterPause(result)
+                            .thenCompose(over -> structured(items.get(0), limit))
+                            .thenApply(single -> insteadOfBatch(result, single))
+                    : CompletableFuture.completedStage(result);
         });
     }
 
-    private CompletionStage<Integer> post(List<Item> items, boolean isBatch, BooleanSupplier isWanted) {
-        return webhook.send(() -> MessageEvents.of(forward.name(), items, isBatch), isWanted)
-                .thenApply(status -> {
-                    if (Webhook.isAccepted(status)) {
-                        refusedInARow.set(0);
-                    }
-                    return status;
-                });
+    /** Status 500 is more often an outage, during which the format should stay. */
+    private boolean mayKnowNoBatches(int status) {
+        return UNREAD_BATCH.contains(status)
+                || (status == SERVER_ERROR && (singles.get() > 0 || errors.incrementAndGet() % ERRORS_FOR_SINGLE == 0));
     }
 
-    private Refused refusal(Item item, int status) {
-        refusedInARow.incrementAndGet();
-        return new Refused(item, "the receiver answered with status " + status);
-    }
-
-    /** Many receivers of CloudEvents cannot read a batch. That must not turn all messages into dead letters. */
-    private CompletionStage<Void> trySingleEvent(List<Item> one, BooleanSupplier isWanted, List<Refused> refused) {
-        return post(one, false, isWanted).thenAccept(status -> {
-            if (Webhook.isAccepted(status)) {
-                usesBatches = false;
-                perRequest = 1;
-                LOG.warn("{} refuses batches, and gets one event in each request (expected: batchSize 1)", forward);
-            } else {
-                refused.add(refusal(one.get(0), status));
-            }
-        });
-    }
-
-    private CompletionStage<Void> sendInParts(
-            List<Item> items, int first, BooleanSupplier isWanted, List<Refused> refused) {
-        return sendAll(items.subList(0, first), isWanted, refused)
-                .thenCompose(done -> sendAll(items.subList(first, items.size()), isWanted, refused));
-    }
-
-    private void grow() {
-        if (usesBatches && ++requests % REQUESTS_BEFORE_GROWTH == 0) {
-            perRequest = Math.min(forward.batchSize(), 2 * perRequest);
+    /** A receiver that reads only batches refuses the single event, which must not make a dead letter. */
+    private Result insteadOfBatch(Result batch, Result single) {
+        if (isAccepted(single) && singles.incrementAndGet() == SINGLES_FOR_PROOF) {
+            LOG.warn(
+                    "{} refuses batches, and gets one event in each request (expected: mode binary or structured)",
+                    forward);
         }
+        return single.answer().kind() == Kind.REFUSED ? batch : single;
+    }
+
+    /** Keeps to the rate that the receiver allows. */
+    private CompletionStage<Void> afterPause(Result result) {
+        Duration pause = result.answer().pause();
+        return pause.isZero() ? CompletableFuture.completedStage(null) : host.delay(pause);
+    }
+
+    private static boolean isAccepted(Result result) {
+        return result.answer().kind() == Kind.ACCEPTED;
     }
 
     @Override
-    public @Nullable String problem() {
-        String failure = webhook.problem();
-        return failure == null && refusedInARow.get() >= REFUSALS_FOR_PROBLEM
-                ? "it has refused the last " + refusedInARow + " messages"
-                : failure;
+    public CompletionStage<Trial> test(Item message) {
+        return host.within(TEST_LIMIT.plusSeconds(1), post(List.of(message), TEST_LIMIT))
+                .handle((result, late) -> {
+                    Reply reply = late == null ? result.reply() : null;
+                    if (reply != null) {
+                        return new Trial(isAccepted(result), reply.status(), shown(reply.text()));
+                    }
+                    String silence = "no answer within " + TEST_LIMIT.toSeconds() + " seconds";
+                    return new Trial(
+                            false, null, late == null ? shown(result.answer().reason()) : silence);
+                });
+    }
+
+    /** Some receivers repeat the request in their answer. */
+    private String shown(String text) {
+        String safe = text;
+        for (String secret : List.of(forward.token(), forward.secret())) {
+            safe = secret.isEmpty() ? safe : withoutCutEnd(safe.replace(secret, "(hidden)"), secret);
+        }
+        return safe.replace('\t', ' ')
+                .lines()
+                .map(line -> PlainText.of(line, '\uFFFD'))
+                .collect(Collectors.joining("\n"));
+    }
+
+    /** The limit for the text can cut a secret in two. */
+    private static String withoutCutEnd(String text, String secret) {
+        for (int length = secret.length(); length >= 8; length--) {
+            if (text.regionMatches(text.length() - length, secret, 0, length)) {
+                return text.substring(0, text.length() - length);
+            }
+        }
+        return text;
     }
 
     @Override
     public void close() {
-        webhook.close();
+        client.close();
     }
 }

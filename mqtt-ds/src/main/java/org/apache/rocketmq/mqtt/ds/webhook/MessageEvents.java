@@ -2,54 +2,86 @@
 package org.apache.rocketmq.mqtt.ds.webhook;
 
 import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
-import com.google.gson.Strictness;
-import com.google.gson.stream.JsonReader;
-import com.google.gson.stream.JsonToken;
 import com.google.gson.stream.JsonWriter;
 import java.io.IOException;
-import java.io.StringReader;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.apache.rocketmq.mqtt.common.internal.AmqpProperty;
 import org.apache.rocketmq.mqtt.common.internal.ForwardTarget.Item;
 import org.apache.rocketmq.mqtt.common.internal.PlainText;
 import org.apache.rocketmq.mqtt.common.model.Message;
-import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.runtime.Sha256;
-import org.jspecify.annotations.Nullable;
 
-/** Writes MQTT messages as CloudEvents 1.0 in JSON: see docs/forwarding.md. */
-final class MessageEvents {
-    static final String BATCH_TYPE = "application/cloudevents-batch+json; charset=utf-8";
+/**
+ * Writes the messages of a forward in the content modes of CloudEvents 1.0: see docs/forwarding.md.
+ *
+ * @param isLegacy whether payloads are written as release 9dc8cae3 did
+ */
+record MessageEvents(String forward, boolean isLegacy) {
+    private static final String BATCH_TYPE = "application/cloudevents-batch+json; charset=utf-8";
     private static final String TYPE = "org.apache.rocketmq.mqtt.message.v1";
+    private static final String EVENT_TYPES = "application/cloudevents";
 
-    /** Deeper JSON is sent as text, since it would make many receivers refuse the whole batch. */
-    private static final int MAX_DEPTH = 50;
+    /** Many servers take only 8 KB of headers. */
+    private static final int MANY_HEADER_BYTES = 4 << 10;
     /** JSON allows them in a string, but an attribute of CloudEvents does not. */
     private static final Pattern CONTROL = Pattern.compile("[\\x7F-\\x9F]");
 
-    private MessageEvents() {}
+    CloudEvent batch(List<Item> items) {
+        return json(items, true);
+    }
 
-    /** @param isBatch false for exactly one message */
-    static CloudEvent of(String forward, List<Item> items, boolean isBatch) {
+    CloudEvent structured(Item item) {
+        return json(List.of(item), false);
+    }
+
+    CloudEvent binary(Item item) {
+        String type = EventData.of(item.message()).type();
+        // With such a type, receivers would take the attributes from the payload, which the device has written.
+        boolean isEventType = type.regionMatches(true, 0, EVENT_TYPES, 0, EVENT_TYPES.length());
+        String sent = isEventType ? "application/octet-stream" : type;
+        Map<String, String> headers = new LinkedHashMap<>();
+        attributes(item, sent).forEach((name, value) -> headers.put("ce-" + name, percentEncoded(value.toString())));
+        return event(item, sent, headers, item.message().payload().bytes());
+    }
+
+    /** Whether a receiver that refuses the message may only be unable to read the request. */
+    boolean isHardInBinaryMode(Item item) {
+        return EventData.of(item.message()).isUnusualBody()
+                || binary(item).headers().toString().length() > MANY_HEADER_BYTES;
+    }
+
+    /** HTTP Protocol Binding for CloudEvents 1.0.2, section 3.1.3.2. */
+    private static String percentEncoded(String value) {
+        StringBuilder encoded = new StringBuilder(value.length());
+        for (byte each : value.getBytes(StandardCharsets.UTF_8)) {
+            if (each > ' ' && each <= '~' && each != '"' && each != '%') {
+                encoded.append((char) each);
+            } else {
+                encoded.append('%').append(HexFormat.of().withUpperCase().toHexDigits(each));
+            }
+        }
+        return encoded.toString();
+    }
+
+    private CloudEvent json(List<Item> items, boolean isBatch) {
         StringWriter text = new StringWriter();
         try (JsonWriter out = new JsonWriter(text)) {
             if (isBatch) {
                 out.beginArray();
             }
             for (Item item : items) {
-                write(out, forward, item);
+                write(out, item);
             }
             if (isBatch) {
                 out.endArray();
@@ -57,115 +89,90 @@ final class MessageEvents {
         } catch (IOException e) {
             throw new UncheckedIOException("writing to memory", e);
         }
-        byte[] body = text.toString().getBytes(StandardCharsets.UTF_8);
-        return new CloudEvent(
-                idOf(items.get(0)),
-                HexFormat.of().formatHex(Sha256.digest().digest(body), 0, 16),
-                items.get(0).storedAtMillis(),
+        return event(
+                items.get(0),
                 isBatch ? BATCH_TYPE : CloudEvent.CONTENT_TYPE,
-                body);
+                Map.of(),
+                text.toString().getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static CloudEvent event(Item first, String type, Map<String, String> headers, byte[] body) {
+        MessageDigest digest = Sha256.digest();
+        headers.values().forEach(value -> digest.update(value.getBytes(StandardCharsets.UTF_8)));
+        String globalId = HexFormat.of().formatHex(digest.digest(body), 0, 16);
+        return new CloudEvent(idOf(first), globalId, first.storedAtMillis(), type, headers, body);
     }
 
     private static String idOf(Item item) {
         return item.broker() + '-' + item.position();
     }
 
-    private static void write(JsonWriter out, String forward, Item item) throws IOException {
-        Message message = item.message();
+    private void write(JsonWriter out, Item item) throws IOException {
+        EventData data = isLegacy ? EventData.legacy(item.message()) : EventData.of(item.message());
         out.beginObject();
-        out.name("specversion").value("1.0");
-        out.name("id").value(idOf(item));
-        out.name("source").value("/forwards/" + forward);
-        out.name("type").value(TYPE);
-        out.name("subject").value(PlainText.of(message.topic().value(), '\uFFFD'));
-        out.name("time").value(Instant.ofEpochMilli(item.storedAtMillis()).toString());
-        if (message.publisher() != null) {
-            out.name("mqttclient").value(PlainText.of(message.publisher().value(), '\uFFFD'));
+        for (Map.Entry<String, Object> each : attributes(item, data.type()).entrySet()) {
+            out.name(each.getKey());
+            if (each.getValue() instanceof String text) {
+                out.value(text);
+            } else {
+                out.jsonValue(each.getValue().toString());
+            }
         }
-        out.name("mqttqos").value(message.qos().level());
-        out.name("mqttretain").value(message.retain());
-        writeProperties(out, message.properties());
-        writeData(out, message);
+        data.writeTo(out);
         out.endObject();
     }
 
-    private static void writeProperties(JsonWriter out, PublishProperties properties) throws IOException {
+    /** All but the type of the data. The values are strings, integers and booleans. */
+    private Map<String, Object> attributes(Item item, String dataType) {
+        Message message = item.message();
+        Map<String, Object> all = new LinkedHashMap<>();
+        all.put("specversion", "1.0");
+        all.put("id", idOf(item));
+        all.put("source", "/forwards/" + forward);
+        all.put("type", TYPE);
+        all.put("subject", plain(message.topic().value()));
+        all.put("time", Instant.ofEpochMilli(item.storedAtMillis()).toString());
+        if (message.publisher() != null) {
+            all.put("mqttclient", plain(message.publisher().value()));
+        }
+        all.put("mqttqos", message.qos().level());
+        all.put("mqttretain", message.retain());
+        PublishProperties properties = message.properties();
+        String declared = properties.contentType();
+        if (!isLegacy && declared != null && !declared.isEmpty() && !declared.equals(dataType)) {
+            all.put("mqttcontenttype", plain(declared));
+        }
         if (properties.responseTopic() != null) {
-            out.name("mqttresponsetopic")
-                    .value(PlainText.of(properties.responseTopic().value(), '\uFFFD'));
+            all.put("mqttresponsetopic", plain(properties.responseTopic().value()));
         }
         if (properties.correlationData() != null) {
-            out.name("mqttcorrelation")
-                    .value(Base64.getEncoder()
+            all.put(
+                    "mqttcorrelation",
+                    Base64.getEncoder()
                             .encodeToString(properties.correlationData().bytes()));
         }
         List<PublishProperties.UserProperty> shown = AmqpProperty.removeFrom(properties.userProperties());
-        if (!shown.isEmpty()) { // attributes cannot be lists
-            JsonArray pairs = new JsonArray();
-            for (PublishProperties.UserProperty each : shown) {
-                JsonArray pair = new JsonArray(2);
-                pair.add(each.name());
-                pair.add(each.value());
-                pairs.add(pair);
-            }
-            out.name("mqttuserproperties")
-                    .value(CONTROL.matcher(pairs.toString())
-                            .replaceAll(found -> "\\\\u00"
-                                    + Integer.toHexString(found.group().charAt(0))));
+        if (!shown.isEmpty()) {
+            all.put("mqttuserproperties", textOf(shown));
         }
+        return all;
     }
 
-    /** Receivers parse the data by its type, so a type is passed on only if the payload fits it. */
-    private static void writeData(JsonWriter out, Message message) throws IOException {
-        String declared = message.properties().contentType();
-        String type = declared == null || !MediaType.isValid(declared) ? null : declared;
-        String text = textOf(message.payload());
-        boolean claimsJson = type != null && MediaType.isJson(type);
-        if (text != null && (type == null || claimsJson) && isJson(text)) {
-            out.name("datacontenttype").value(claimsJson ? type : "application/json");
-            out.name("data").jsonValue(text);
-        } else if (text != null && (type == null || claimsJson || type.startsWith("text/"))) {
-            out.name("datacontenttype").value(type == null || claimsJson ? "text/plain" : type);
-            out.name("data").value(text);
-        } else {
-            out.name("datacontenttype").value(type == null || claimsJson ? "application/octet-stream" : type);
-            out.name("data_base64")
-                    .value(Base64.getEncoder().encodeToString(message.payload().bytes()));
-        }
+    private static String plain(String text) {
+        return PlainText.of(text, '\uFFFD');
     }
 
-    /** Null if it is not UTF-8. */
-    private static @Nullable String textOf(Payload payload) {
-        String text = payload.utf8();
-        return Arrays.equals(text.getBytes(StandardCharsets.UTF_8), payload.bytes()) ? text : null;
-    }
-
-    /** Strictly, because the text becomes part of the request as it is. */
-    private static boolean isJson(String text) {
-        if (text.isEmpty() || "{[-0123456789tf\" \t\r\n".indexOf(text.charAt(0)) < 0) {
-            return false;
+    /** Attributes cannot be lists. */
+    private static String textOf(List<PublishProperties.UserProperty> properties) {
+        JsonArray pairs = new JsonArray();
+        for (PublishProperties.UserProperty each : properties) {
+            JsonArray pair = new JsonArray(2);
+            pair.add(each.name());
+            pair.add(each.value());
+            pairs.add(pair);
         }
-        try (JsonReader in = new JsonReader(new StringReader(text))) {
-            in.setStrictness(Strictness.STRICT);
-            in.setNestingLimit(MAX_DEPTH);
-            JsonElement unused = JsonParser.parseReader(in); // unlike skipping, this checks the strings
-            return !text.isBlank() && in.peek() == JsonToken.END_DOCUMENT;
-        } catch (IOException | JsonParseException e) { // not an error: the payload is other text
-            return false;
-        }
-    }
-
-    /** RFC 2046. MQTT allows any text as a Content Type. */
-    private static final class MediaType {
-        private static final Pattern SYNTAX = Pattern.compile("[\\w.+-]+/[\\w.+-]+( ?;[ -~]{0,200})?");
-        private static final Pattern JSON = Pattern.compile("[^/]+/([^;]*\\+)?json( ?;.*)?", Pattern.CASE_INSENSITIVE);
-
-        static boolean isValid(String type) {
-            return SYNTAX.matcher(type).matches();
-        }
-
-        static boolean isJson(String type) {
-            return JSON.matcher(type).matches();
-        }
+        return CONTROL.matcher(pairs.toString())
+                .replaceAll(
+                        found -> "\\\\u00" + Integer.toHexString(found.group().charAt(0)));
     }
 }

@@ -20,11 +20,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** The mode {@code legacy} writes what release 9dc8cae3 wrote. */
 final class MessageEventsTest {
     private static JsonObject eventOf(Payload payload, @Nullable String contentType) {
         Message message = new Message(new TopicName("a/b"), payload, Qos.AT_LEAST_ONCE, false, new ClientId("c"))
                 .with(new PublishProperties(false, 0, contentType, null, null, List.of()));
-        byte[] body = MessageEvents.of("f", List.of(new ForwardTarget.Item(message, "b", 7, 1_000)), true)
+        byte[] body = new MessageEvents("f", true)
+                .batch(List.of(new ForwardTarget.Item(message, "b", 7, 1_000)))
                 .body();
         JsonArray batch =
                 JsonParser.parseString(new String(body, StandardCharsets.UTF_8)).getAsJsonArray();
@@ -39,7 +41,8 @@ final class MessageEventsTest {
                         new PublishProperties.UserProperty("unit", "K"),
                         new PublishProperties.UserProperty("mqttAmqpProperties", "AAA="))));
 
-        assertThat(MessageEvents.of("f", List.of(new ForwardTarget.Item(message, "b", 7, 1_000)), true)
+        assertThat(new MessageEvents("f", true)
+                        .batch(List.of(new ForwardTarget.Item(message, "b", 7, 1_000)))
                         .body())
                 .asString(StandardCharsets.UTF_8)
                 .contains("unit")

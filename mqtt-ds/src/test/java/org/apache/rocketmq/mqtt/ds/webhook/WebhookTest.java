@@ -13,17 +13,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
-import org.apache.rocketmq.mqtt.ds.DelayedTasks;
+import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 final class WebhookTest {
 
@@ -31,9 +28,8 @@ final class WebhookTest {
             {"id":"12-3","type":"connected","client":"c","epoch":12,"sequence":3,"time":"2026-12-23T23:31:22.123Z",\
             "gateway":"one"}""";
 
-    private final DelayedTasks scheduler = new DelayedTasks();
+    private final ThreadScheduler scheduler = Host.system().newScheduler("test");
     private final CountingMeters meters = new CountingMeters();
-    private final AtomicLong nanos = new AtomicLong();
     private final AtomicBoolean isWanted = new AtomicBoolean(true);
     private Receiver receiver;
     private Webhook webhook;
@@ -48,7 +44,6 @@ final class WebhookTest {
         return new Webhook(
                 new WebhookSettings(receiver.url(), "a secret of the test", requiresPermission),
                 scheduler,
-                nanos::get,
                 meters,
                 Host.system());
     }
@@ -57,6 +52,7 @@ final class WebhookTest {
     void stop() {
         webhook.close();
         receiver.close();
+        scheduler.close();
     }
 
     private CompletableFuture<Void> send(String event) {
@@ -67,18 +63,7 @@ final class WebhookTest {
         MessageExt message = new MessageExt();
         message.setBody(event.getBytes(StandardCharsets.UTF_8));
         message.setStoreTimestamp(storedAtMillis);
-        return webhook.handle(message, isWanted::get).toCompletableFuture();
-    }
-
-    private void awaitRetry() {
-        await().atMost(Duration.ofSeconds(30)).until(() -> !scheduler.isEmpty());
-    }
-
-    /** Waits for the pause after an answer, and lets the time pass. */
-    private void passPause(Duration time) {
-        awaitRetry();
-        nanos.addAndGet(time.toNanos());
-        scheduler.run();
+        return webhook.handle("queue", message, isWanted::get).toCompletableFuture();
     }
 
     private long requests(String result) {
@@ -134,45 +119,13 @@ final class WebhookTest {
         assertThat(receiver.received().get(0).headers()).doesNotContainKey("Authorization");
         webhook.close();
         WebhookSettings settings = new WebhookSettings(receiver.url(), "", false, "t0ken");
-        webhook = new Webhook(settings, scheduler, nanos::get, meters, Host.system());
+        webhook = new Webhook(settings, scheduler, meters, Host.system());
 
         assertThat(send(EVENT)).succeedsWithin(Duration.ofSeconds(30));
 
         assertThat(receiver.questions().get(1).header("Authorization")).isEqualTo("Bearer t0ken");
         assertThat(receiver.received().get(1).header("Authorization")).isEqualTo("Bearer t0ken");
         assertThat(settings.toString()).doesNotContain("t0ken");
-    }
-
-    private void permitRate(String rate) {
-        receiver.answerQuestionWith(
-                new Receiver.Answer(200, WebhookClient.ALLOWED_ORIGIN, "*", AllowedRate.HEADER, rate));
-    }
-
-    @Test
-    void sendsNoMoreRequestsThanTheReceiverAllows() {
-        permitRate("120");
-        assertThat(send(EVENT)).succeedsWithin(Duration.ofSeconds(30));
-        CompletableFuture<Void> second = send(EVENT);
-        CompletableFuture<Void> third = send(EVENT);
-        passPause(Duration.ofMillis(499));
-        assertThat(receiver.received()).hasSize(1);
-
-        passPause(Duration.ofMillis(1));
-        assertThat(second).succeedsWithin(Duration.ofSeconds(30));
-        awaitRetry();
-        assertThat(receiver.received()).hasSize(2);
-
-        passPause(Duration.ofMillis(500));
-        assertThat(third).succeedsWithin(Duration.ofSeconds(30));
-        assertThat(requests("failed")).isZero();
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"*", "0", "fast"})
-    void sendsAtAnyRateWithoutAValidLimit(String rate) {
-        permitRate(rate);
-        assertThat(send(EVENT)).succeedsWithin(Duration.ofSeconds(30));
-        assertThat(send(EVENT)).succeedsWithin(Duration.ofSeconds(30));
     }
 
     @Test
@@ -186,107 +139,39 @@ final class WebhookTest {
     }
 
     @Test
-    void repeatsAnEventUntilItIsAccepted() {
-        receiver.answerWith(503, 302, 200);
-        CompletableFuture<Void> sent = send(EVENT);
-        awaitRetry();
-        assertThat(meters.gauge("mqtt_webhook_lag_ms")).isPositive();
-        assertThat(sent).isNotDone();
-        passPause(Duration.ofSeconds(1));
-        passPause(Duration.ofSeconds(2));
-        assertThat(sent).succeedsWithin(Duration.ofSeconds(30));
-        assertThat(receiver.received()).hasSize(3);
+    void repeatsAnEventUntilItIsAcceptedAndFollowsNoRedirect() {
+        receiver.answerWith(503);
+        receiver.answerWith(new Receiver.Answer(
+                307, "Location", receiver.url().resolve("/other").toString()));
+
+        CompletableFuture<Void> first = send(EVENT);
+        assertThat(send(EVENT.replace("12-3", "12-4"))).succeedsWithin(Duration.ofSeconds(30));
+
+        assertThat(first).isCompleted();
+        assertThat(receiver.received())
+                .extracting(request -> request.header("webhook-id").substring(0, 4))
+                .containsExactly("12-3", "12-3", "12-3", "12-4");
         assertThat(requests("failed")).isEqualTo(2);
-        assertThat(requests("accepted")).isEqualTo(1);
+        assertThat(requests("accepted")).isEqualTo(2);
         assertThat(meters.gauge("mqtt_webhook_lag_ms")).isZero();
     }
 
     @Test
-    void showsTheAgeOfTheOldestWaitingEvent() {
-        receiver.answerWith(500);
-        CompletableFuture<Void> oldest = send(EVENT);
-        awaitRetry();
-        assertThat(send(EVENT, System.currentTimeMillis())).succeedsWithin(Duration.ofSeconds(30));
-
+    void sendsNothingMoreToAReceiverThatHasEndedAndLeavesItsEventsToAnotherGateway() {
+        receiver.answerWith(410);
+        CompletableFuture<Void> sent = send(EVENT);
+        await().atMost(Duration.ofSeconds(30)).until(() -> webhook.problem() != null);
         assertThat(meters.gauge("mqtt_webhook_lag_ms"))
                 .isGreaterThan(Duration.ofDays(1).toMillis());
 
-        passPause(Duration.ofSeconds(1));
-        assertThat(oldest).succeedsWithin(Duration.ofSeconds(30));
-        assertThat(meters.gauge("mqtt_webhook_lag_ms")).isZero();
-    }
-
-    /** An event that the receiver has refused twice, and whose next request is due in more than a second. */
-    private CompletableFuture<Void> refusedTwice() {
-        receiver.answerWith(500, 500);
-        CompletableFuture<Void> sent = send(EVENT);
-        passPause(Duration.ofSeconds(1));
-        awaitRetry();
-        return sent;
-    }
-
-    @Test
-    void repeatsAnEventAtOnceWhenTheReceiverAcceptsAnother() {
-        CompletableFuture<Void> waiting = refusedTwice();
-        assertThat(send(EVENT)).succeedsWithin(Duration.ofSeconds(30));
-
-        scheduler.run();
-
-        assertThat(waiting).succeedsWithin(Duration.ofSeconds(30));
-    }
-
-    @Test
-    void keepsThePausesOfAnEventThatTheReceiverNeverAccepts() {
-        CompletableFuture<Void> waiting = refusedTwice();
-        assertThat(send(EVENT)).succeedsWithin(Duration.ofSeconds(30));
-        receiver.answerWith(500);
-        scheduler.run();
-        awaitRetry();
-        assertThat(send(EVENT)).succeedsWithin(Duration.ofSeconds(30));
-        assertThat(receiver.received()).hasSize(5);
-
-        scheduler.run();
-
-        assertThat(scheduler.isEmpty()).as("it waits again").isFalse();
-        assertThat(waiting).isNotDone();
-    }
-
-    @Test
-    void doesNotFollowRedirects() {
-        receiver.answerWith(new Receiver.Answer(
-                307, "Location", receiver.url().resolve("/other").toString()));
-        CompletableFuture<Void> sent = send(EVENT);
-        awaitRetry();
-        assertThat(receiver.received()).hasSize(1);
-        assertThat(sent).isNotDone();
-    }
-
-    @Test
-    void sendsNoEventBeforeTheReceiverIsReadyForIt() {
-        receiver.answerWith(new Receiver.Answer(429, RetryAfter.HEADER, "120"));
-        CompletableFuture<Void> first = send(EVENT);
-        awaitRetry();
-        CompletableFuture<Void> second = send(EVENT);
-        passPause(Duration.ofSeconds(119));
-        assertThat(receiver.received()).hasSize(1);
-
-        passPause(Duration.ofSeconds(1));
-        assertThat(first).succeedsWithin(Duration.ofSeconds(30));
-        assertThat(second).succeedsWithin(Duration.ofSeconds(30));
-        assertThat(receiver.received()).hasSize(3);
-    }
-
-    @Test
-    void sendsNothingMoreToAReceiverThatHasEnded() {
-        receiver.answerWith(410);
-        CompletableFuture<Void> sent = send(EVENT);
-        passPause(Duration.ofDays(2));
-        assertThat(scheduler.isEmpty()).isFalse();
-        assertThat(receiver.received()).hasSize(1);
-
         isWanted.set(false);
-        scheduler.run();
-        assertThat(sent).isCompletedExceptionally();
+        await().atMost(Duration.ofSeconds(30)).until(sent::isCompletedExceptionally);
+        isWanted.set(true);
+        CompletableFuture<Void> later = send(EVENT);
+
+        await().atMost(Duration.ofSeconds(30)).until(() -> webhook.problem() != null);
+        assertThat(later).isNotDone();
+        assertThat(receiver.received()).hasSize(1);
     }
 
     @Test
@@ -309,46 +194,11 @@ final class WebhookTest {
         webhook = webhook(true);
         receiver.permit("another.example");
         CompletableFuture<Void> sent = send(EVENT);
-        awaitRetry();
-        assertThat(receiver.questions()).hasSize(1);
+        await().atMost(Duration.ofSeconds(30)).until(() -> webhook.problem() != null);
         assertThat(receiver.received()).isEmpty();
 
         receiver.permit(WebhookClient.ORIGIN);
-        passPause(Duration.ofSeconds(1));
         assertThat(sent).succeedsWithin(Duration.ofSeconds(30));
-    }
-
-    @Test
-    void sendsNothingToAReceiverThatPermitsOnlyOthers() {
-        receiver.permit("another.example");
-        CompletableFuture<Void> sent = send(EVENT);
-        awaitRetry();
-        assertThat(receiver.received()).isEmpty();
-        assertThat(sent).isNotDone();
-    }
-
-    @Test
-    void waitsIfTheReceiverIsTooBusyForTheQuestion() {
-        receiver.answerQuestionWith(new Receiver.Answer(429, RetryAfter.HEADER, "120"));
-        CompletableFuture<Void> sent = send(EVENT);
-        passPause(Duration.ofSeconds(119));
-        assertThat(receiver.questions()).hasSize(1);
-        assertThat(receiver.received()).isEmpty();
-
-        passPause(Duration.ofSeconds(1));
-        assertThat(sent).succeedsWithin(Duration.ofSeconds(30));
-        assertThat(receiver.questions()).hasSize(2);
-    }
-
-    @Test
-    void sendsNothingToAReceiverThatAnswersTheQuestionWithGone() {
-        receiver.answerQuestionWith(new Receiver.Answer(410));
-        CompletableFuture<Void> sent = send(EVENT);
-        passPause(Duration.ofDays(2));
-        assertThat(scheduler.isEmpty()).isFalse();
-        assertThat(sent).isNotDone();
-        assertThat(receiver.received()).isEmpty();
-        assertThat(receiver.questions()).hasSize(1);
     }
 
     @Test
@@ -359,14 +209,12 @@ final class WebhookTest {
     }
 
     @Test
-    void leavesTheEventToAnotherGateway() {
-        receiver.answerWith(503);
-        CompletableFuture<Void> sent = send(EVENT);
-        awaitRetry();
+    void sendsNoEventThatAnotherGatewayHasTakenOver() {
         isWanted.set(false);
-        scheduler.run();
-        assertThat(sent).isCompletedExceptionally();
-        assertThat(receiver.received()).hasSize(1);
+        CompletableFuture<Void> sent = send(EVENT);
+
+        await().atMost(Duration.ofSeconds(30)).until(sent::isCompletedExceptionally);
+        assertThat(receiver.received()).isEmpty();
     }
 
     @Test

@@ -9,12 +9,13 @@ import org.apache.rocketmq.mqtt.simulation.history.History;
 import org.apache.rocketmq.mqtt.simulation.history.Message;
 import org.apache.rocketmq.mqtt.simulation.history.Profile;
 
-/** A message that an AMQP consumer rejects becomes a dead letter. Otherwise only one that a live device ignores does. */
+/** A message that an AMQP consumer or the receiver of a forward rejects becomes a dead letter. Otherwise only one that a live device ignores does. */
 record DeadLetterCheck(History history, Excuses excuses, Verdict verdict) {
     void run() {
         for (Message message : history.messages) {
-            if (message.deliveries.stream()
-                    .anyMatch(delivery -> delivery.isRejected() && delivery.acknowledged != NEVER)) {
+            if (message.isRefusedByForward
+                    || message.deliveries.stream()
+                            .anyMatch(delivery -> delivery.isRejected() && delivery.acknowledged != NEVER)) {
                 verdict.await(
                         "dead-letter-missing",
                         message.hasDeadLetter,

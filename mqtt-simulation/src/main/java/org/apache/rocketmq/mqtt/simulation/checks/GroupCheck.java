@@ -50,6 +50,7 @@ record GroupCheck(History history, Excuses excuses, Verdict verdict) {
             if (consumed
                     && (message.qos > 0 || subject.equals("queue"))
                     && message.expirySeconds == 0
+                    && !(message.isRefusedByForward && subject.equals("forward"))
                     && LossCheck.follows(message, founder)) {
                 verdict.await(
                         subject + "-lost",
@@ -80,7 +81,8 @@ record GroupCheck(History history, Excuses excuses, Verdict verdict) {
         String scope = OrderCheck.scope(delivery.message, excuses.limits());
         return switch (group.session.client.protocol()) {
             case AMQP -> delivery.dup ? Optional.empty() : Optional.of(delivery.connection.opened + scope);
-            case HTTP -> Optional.of(scope);
+            case HTTP ->
+                Optional.of(delivery.message.origin == Message.Origin.SERVICE ? delivery.message.topic : scope);
             case MQTT3, MQTT5 ->
                 group.filter.startsWith("$oshare/") && delivery.qos == 1
                         ? Optional.of(delivery.message.topic)

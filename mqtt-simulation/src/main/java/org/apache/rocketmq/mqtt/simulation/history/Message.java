@@ -45,6 +45,9 @@ public final class Message {
     /** Whether a limit for backlogs must keep it from all subscribers. */
     public boolean mustBeDiscarded;
 
+    /** The receiver of a forward got it in a request of its own, and will never accept it. */
+    public boolean isRefusedByForward;
+
     public boolean hasDeadLetter;
     public int expirySeconds;
     public int delaySeconds;

@@ -5,6 +5,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.random.RandomGenerator;
 import org.apache.rocketmq.mqtt.common.internal.Forward;
 import org.apache.rocketmq.mqtt.common.internal.Forwarding;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -12,12 +13,8 @@ import org.apache.rocketmq.mqtt.simulation.cluster.Cluster;
 import org.apache.rocketmq.mqtt.simulation.history.History;
 import org.apache.rocketmq.mqtt.simulation.kernel.Step;
 
-/**
- * An operator adds a forward, with the calls of the REST API.
- *
- * @param silence the receiver answers no request until that long after the step
- */
-record AddForward(Duration at, Duration silence) implements Step {
+/** An operator adds a forward, with the calls of the REST API. */
+record AddForward(Duration at, int batchSize, int maxRequests, ForwardReceiver.Habits habits) implements Step {
     private static final Duration CHECK = Duration.ofMillis(200);
     private static final TopicFilter FILTER = new TopicFilter("a/x/#");
     private static final int BATCH_SIZE = 3;
@@ -26,8 +23,28 @@ record AddForward(Duration at, Duration silence) implements Step {
         this(at, Duration.ZERO);
     }
 
+    /** @param silence the receiver answers no request until that long after the step */
+    AddForward(Duration at, Duration silence) {
+        this(at, BATCH_SIZE, 1, ForwardReceiver.Habits.silentFor(silence));
+    }
+
+    /** Half of the receivers have an outage, and half refuse some messages. */
+    static AddForward random(Duration at, RandomGenerator random, boolean mayBeParallel) {
+        return new AddForward(
+                at,
+                random.nextBoolean() ? 1 : BATCH_SIZE,
+                mayBeParallel && random.nextInt(4) > 0 ? 8 : 1,
+                new ForwardReceiver.Habits(
+                        Duration.ZERO,
+                        Duration.ofMillis(random.nextInt(10_000)),
+                        Duration.ofMillis(random.nextBoolean() ? 0 : random.nextInt(5_000)),
+                        random.nextBoolean() ? ForwardReceiver.Habits.DOWN : ForwardReceiver.Habits.ERROR,
+                        random.nextBoolean() ? 0 : 13,
+                        ForwardReceiver.Habits.INVALID));
+    }
+
     void perform(Cluster cluster, History history) {
-        ForwardReceiver receiver = new ForwardReceiver(cluster.world(), history, FILTER, silence);
+        ForwardReceiver receiver = new ForwardReceiver(cluster.world(), history, FILTER, habits);
         cluster.forwardTo(receiver::targetIn);
         cluster.gateway(0).tell(gateway -> {
             CompletionStage<Void> unused = gateway.devices()
@@ -36,10 +53,12 @@ record AddForward(Duration at, Duration silence) implements Step {
                             "all",
                             URI.create("http://receiver.invalid/"),
                             List.of(FILTER),
-                            BATCH_SIZE,
+                            batchSize,
                             "",
                             "",
-                            version))
+                            version,
+                            Forward.Mode.LEGACY,
+                            maxRequests))
                     .thenRun(() -> awaitRunning(cluster, receiver));
         });
     }
@@ -62,6 +81,7 @@ record AddForward(Duration at, Duration silence) implements Step {
 
     @Override
     public String toString() {
-        return "an operator adds a forward for " + FILTER;
+        return "an operator adds a forward for " + FILTER + " with batches of " + batchSize + " and " + maxRequests
+                + " requests, " + habits;
     }
 }

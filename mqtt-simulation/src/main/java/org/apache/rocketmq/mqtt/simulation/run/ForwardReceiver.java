@@ -3,9 +3,10 @@ package org.apache.rocketmq.mqtt.simulation.run;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
+import org.apache.rocketmq.mqtt.common.internal.Answer;
 import org.apache.rocketmq.mqtt.common.internal.ForwardTarget;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
@@ -18,26 +19,47 @@ import org.apache.rocketmq.mqtt.simulation.history.Subscription;
 import org.apache.rocketmq.mqtt.simulation.history.Times;
 import org.apache.rocketmq.mqtt.simulation.kernel.SimProcess;
 import org.apache.rocketmq.mqtt.simulation.kernel.World;
-import org.jspecify.annotations.Nullable;
 
-/** The HTTP service behind a forward. It accepts all messages, sometimes late. The checks see it as the member of a group. */
+/**
+ * The HTTP service behind a forward. Requests overtake each other on their way to it, and it sometimes answers late. The
+ * checks see it as the member of a group.
+ */
 final class ForwardReceiver {
     private static final Profile PROFILE = Profile.of("receiver", Profile.Protocol.HTTP, 0, Profile.LASTING);
 
     private final World world;
     private final History history;
     private final Subscription subscription;
-    private final long silentUntil;
+    private final Habits habits;
+    private final long createdAt;
 
-    ForwardReceiver(World world, History history, TopicFilter filter, Duration silence) {
+    /**
+     * @param silence it answers no request until that long after its start
+     * @param outage it takes no message from {@code outageAt} after its start on, and gives this answer
+     * @param refusesEach it never accepts a message whose number is a multiple of this; 0: it accepts all
+     * @param refusal its answer to a request with such a message
+     */
+    record Habits(
+            Duration silence, Duration outageAt, Duration outageLasts, Answer outage, int refusesEach, Answer refusal) {
+        static final Answer DOWN = Answer.unavailable("no connection");
+        static final Answer ERROR = Answer.failed("status 500");
+        static final Answer INVALID = Answer.refused("status 400");
+
+        static Habits silentFor(Duration silence) {
+            return new Habits(silence, Duration.ZERO, Duration.ZERO, DOWN, 0, INVALID);
+        }
+    }
+
+    ForwardReceiver(World world, History history, TopicFilter filter, Habits habits) {
         this.world = world;
         this.history = history;
+        this.habits = habits;
         Connection connection = history.newConnection(PROFILE, Connection.UNKNOWN_GATEWAY);
         history.connections.remove(connection); // the rules for the connections of clients do not apply
-        connection.accepted = history.now();
-        silentUntil = history.now() + silence.toNanos();
-        if (!silence.isZero()) {
-            connection.stalls.add(new Connection.Stall(history.now(), silentUntil, true));
+        createdAt = history.now();
+        connection.accepted = createdAt;
+        if (!habits.silence.isZero()) {
+            connection.stalls.add(new Connection.Stall(createdAt, createdAt + habits.silence.toNanos(), true));
         }
         Session session = history.newSession(PROFILE);
         session.attach(connection);
@@ -56,18 +78,26 @@ final class ForwardReceiver {
     ForwardTarget targetIn(SimProcess gateway) {
         return new ForwardTarget() {
             @Override
-            public CompletionStage<List<Refused>> send(List<Item> items, BooleanSupplier isWanted) {
+            public CompletionStage<List<Answer>> send(List<Item> items, Duration limit) {
                 RandomGenerator random = world.random("forward receiver");
-                Duration delay = Duration.ofMillis(1 + random.nextInt(random.nextInt(10) == 0 ? 800 : 10))
-                        .plusNanos(Math.max(0, silentUntil - history.now()));
-                items.forEach(item ->
-                        history.find(item.message().payload().bytes()).ifPresent(message -> receive(message, delay)));
-                return gateway.host().delay(delay).thenApply(answered -> List.of());
+                Duration way = Duration.ofMillis(1 + random.nextInt(5));
+                Duration work = Duration.ofMillis(1 + random.nextInt(random.nextInt(10) == 0 ? 800 : 10))
+                        .plusNanos(Math.max(0, createdAt + habits.silence.toNanos() - history.now()));
+                List<Message> messages = items.stream()
+                        .flatMap(item -> history.find(item.message().payload().bytes()).stream())
+                        .toList();
+                Answer answer = answerTo(messages);
+                if (answer.equals(Answer.ACCEPTED)) {
+                    world.after(way, () -> messages.forEach(message -> receive(message, work)));
+                } else if (answer.equals(habits.refusal) && items.size() == 1 && !isInOutage()) {
+                    messages.forEach(message -> message.isRefusedByForward = true);
+                }
+                return gateway.host().delay(way.plus(work)).thenApply(answered -> List.of(answer));
             }
 
             @Override
-            public @Nullable String problem() {
-                return null;
+            public CompletionStage<Trial> test(Item message) {
+                return CompletableFuture.completedStage(new Trial(!isInOutage(), null, ""));
             }
 
             @Override
@@ -75,6 +105,23 @@ final class ForwardReceiver {
                 // it has no socket
             }
         };
+    }
+
+    private boolean isInOutage() {
+        long since = history.now() - createdAt - habits.outageAt.toNanos();
+        return since >= 0 && since < habits.outageLasts.toNanos();
+    }
+
+    private Answer answerTo(List<Message> messages) {
+        if (isInOutage()) {
+            return habits.outage;
+        }
+        // A message that can expire, or has QoS 0, owes no dead letter.
+        boolean refuses = habits.refusesEach > 0
+                && messages.stream()
+                        .anyMatch(each ->
+                                each.number % habits.refusesEach == 0 && each.qos > 0 && each.expirySeconds == 0);
+        return refuses ? habits.refusal : Answer.ACCEPTED;
     }
 
     private void receive(Message message, Duration untilAnswer) {

@@ -64,7 +64,10 @@ public final class Plans {
         load.forEach(step -> steps.add(new ClientStep(BEGIN.plus(step.at()), step.action())));
         RandomGenerator operator = new SeededRandom(seed, "operator");
         if (operator.nextInt(4) == 0 && variant.features().contains(Feature.TIMETABLES)) {
-            steps.add(new AddForward(BEGIN.plusMillis(operator.nextLong(millis / 3))));
+            steps.add(AddForward.random(
+                    BEGIN.plusMillis(operator.nextLong(millis / 3)),
+                    operator,
+                    variant.features().contains(Feature.FLEETS)));
         }
         return new Plan<>(seed, variant, steps);
     }

@@ -1,0 +1,333 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.common.internal;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeoutException;
+import java.util.function.ToIntFunction;
+import org.apache.rocketmq.mqtt.common.internal.Answer.Kind;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends messages to a receiver until each is accepted or given up: several requests at a time, and the messages of one key
+ * in their order. A message is given up if the receiver refuses it, or if it keeps failing while the receiver accepts
+ * others. Time alone gives up nothing. See ADR 029.
+ *
+ * <p>The thread of its executor owns the state. The caller limits the number of messages.
+ */
+public final class OrderedRequests<T> {
+    private static final int REQUEST_BYTES = 512 << 10;
+    private static final Backoff OUTAGE_PAUSES = new Backoff(100, 5_000);
+    /** Probes are rare, because one overtakes a message if an outage ends just before it. */
+    private static final Duration BETWEEN_PROBES = Duration.ofSeconds(30);
+
+    private static final Duration WAIT_AT_STOP = Duration.ofSeconds(10);
+    /** Single refusals are faults of their messages. */
+    private static final int REFUSALS_FOR_PROBLEM = 3;
+
+    private final Limits<T> limits;
+    private final Receiver<T> receiver;
+    private final Executor owner;
+    private final Host host;
+    private final RequestPace pace;
+    private final Map<Object, RequestLane<T>> lanes = new HashMap<>();
+    /** The lanes that have neither a request nor a pause. */
+    private final Deque<RequestLane<T>> ready = new ArrayDeque<>();
+
+    private int unsent;
+    private int running;
+    private long started;
+    /** The number of the latest request when the receiver last failed for a message that had not failed before. */
+    private long doubtedAt;
+    /** Whether the receiver has accepted a later request than that. */
+    private boolean works;
+
+    private int failingLanes;
+    private int outagePauses;
+    private int probes;
+    private long probedAtNanos;
+    private int refusedInARow;
+    private @Nullable Pause pause;
+    private @Nullable String failure;
+    private @Nullable CompletableFuture<Void> stopped;
+
+    /** @param bytes the size of a message */
+    public record Limits<T>(int requests, int batchSize, ToIntFunction<T> bytes) {}
+
+    /** Called on the thread of the executor. */
+    public interface Receiver<T> {
+        /** One attempt. Completes with one answer for the request, or with one for each message. */
+        CompletionStage<List<Answer>> send(List<T> messages, Duration limit);
+
+        void accepted(T message);
+
+        void givenUp(T message, String reason);
+
+        /** A request has ended, so {@link #wantsMessages} may have changed. */
+        default void answered() {}
+    }
+
+    /** @param isFirst whether no other was on the way when it began */
+    private record Request<T>(RequestLane<T> lane, int size, long number, long startNanos, boolean isFirst) {}
+
+    private record Pause(long endNanos, Future<?> timer) {}
+
+    public OrderedRequests(Limits<T> limits, Receiver<T> receiver, Executor owner, Host host) {
+        this.limits = limits;
+        this.receiver = receiver;
+        this.owner = owner;
+        this.host = host;
+        this.pace = new RequestPace(limits.requests, limits.batchSize);
+    }
+
+    /** The message waits until {@link #flush}. */
+    public void add(Object key, T message) {
+        // A batch has the messages of one lane, so keys share lanes.
+        boolean isShared = limits.batchSize > 1 || limits.requests == 1;
+        RequestLane<T> lane = lanes.computeIfAbsent(
+                isShared ? Math.floorMod(key.hashCode(), limits.requests) : key, RequestLane::new);
+        if (lane.messages.isEmpty()) {
+            ready.add(lane);
+        }
+        lane.messages.add(message);
+        unsent++;
+    }
+
+    /** Whether further messages could be sent soon, or could show that a failing receiver works. */
+    public boolean wantsMessages() {
+        boolean hasFreeRequest = running < pace.requests() && ready.isEmpty() && pause == null;
+        return stopped == null && (unsent < limits.batchSize * pace.requests() || hasFreeRequest);
+    }
+
+    public boolean hasFailingMessages() {
+        return failingLanes > 0;
+    }
+
+    /** Why messages wait or are given up; null if the receiver accepts them. */
+    public @Nullable String problem() {
+        return failure == null && refusedInARow >= REFUSALS_FOR_PROBLEM
+                ? "it has refused the last " + refusedInARow + " messages"
+                : failure;
+    }
+
+    public void flush() {
+        while (stopped == null && pause == null && running < pace.requests() && !ready.isEmpty()) {
+            send(ready.remove());
+        }
+    }
+
+    private void send(RequestLane<T> lane) {
+        List<T> messages = new ArrayList<>();
+        long bytes = 0;
+        for (T each : lane.upcoming(pace.size())) {
+            bytes += limits.bytes.applyAsInt(each);
+            if (bytes > REQUEST_BYTES && !messages.isEmpty()) {
+                break;
+            }
+            messages.add(each);
+        }
+        Request<T> request = new Request<>(lane, messages.size(), ++started, host.nanos(), running == 0);
+        Duration limit = pace.timeLimit(lane.timeouts());
+        running++;
+        unsent -= messages.size();
+        CompletableFuture<List<Answer>> attempt = receiver.send(messages, limit).toCompletableFuture();
+        CompletionStage<?> unused = host.within(limit, attempt).whenComplete((answers, fault) -> {
+            attempt.cancel(true);
+            owner.execute(() -> ended(request, limit, answers, fault));
+        });
+    }
+
+    private void ended(Request<T> request, Duration limit, @Nullable List<Answer> answers, @Nullable Throwable fault) {
+        if (stopped != null && stopped.isDone()) {
+            return;
+        }
+        RequestLane<T> lane = request.lane;
+        failingLanes -= lane.isFailing() ? 1 : 0;
+        if (answers != null) {
+            apply(request, answers, false);
+        } else if (fault != null && Stages.causeOf(fault) instanceof TimeoutException) {
+            apply(request, List.of(Answer.failed("no answer within " + limit.toSeconds() + " seconds")), true);
+        } else if (fault != null) {
+            apply(request, List.of(Answer.unavailable(GatewayException.plainText(fault))), false);
+        }
+        failingLanes += lane.isFailing() ? 1 : 0;
+        if (failingLanes == 0 && outagePauses == 0) {
+            failure = null;
+        }
+        running--;
+        if (stopped != null && running == 0) {
+            stopped.complete(null);
+        }
+        flush();
+        receiver.answered();
+    }
+
+    private void apply(Request<T> request, List<Answer> answers, boolean isTimeout) {
+        List<Answer> open = settle(request, answers);
+        unsent += open.size();
+        Answer decisive = open.isEmpty() ? answers.get(0) : open.get(0);
+        long pauseMillis = decisive.pause().toMillis();
+        if (pauseMillis > 0) {
+            pace.oneAtATime();
+        }
+        if (decisive.kind() == Kind.UNAVAILABLE) {
+            doubt();
+            failure = decisive.reason();
+            request.lane.endProbe(); // after a pause, a probe could overtake a message that is accepted
+            ready.forEach(RequestLane::endProbe);
+            pauseMillis = Math.max(pauseMillis, pause == null ? OUTAGE_PAUSES.pauseMillis(outagePauses++) : 0);
+        } else {
+            outagePauses = 0;
+        }
+        pauseAll(pauseMillis);
+        if (decisive.kind() == Kind.FAILED) {
+            failed(request.lane, open.size(), decisive.reason(), isTimeout);
+            return;
+        }
+        if (decisive.kind() == Kind.REFUSED) {
+            pace.divide(open.size());
+        }
+        proceed(request.lane);
+    }
+
+    /** Removes the messages that are done from their lane, and returns the answers for the others. */
+    private List<Answer> settle(Request<T> request, List<Answer> answers) {
+        boolean isForEach = answers.size() == request.size;
+        List<T> sent = request.lane.upcoming(request.size);
+        List<T> kept = new ArrayList<>(0);
+        List<Answer> open = new ArrayList<>(0);
+        boolean hasAccepted = false;
+        for (int i = 0; i < request.size; i++) {
+            Answer answer = answers.get(isForEach ? i : 0);
+            if (answer.kind() == Kind.ACCEPTED) {
+                hasAccepted = true;
+                refusedInARow = 0;
+                receiver.accepted(sent.get(i));
+            } else if (answer.kind() == Kind.REFUSED && isForEach) {
+                refusedInARow++;
+                receiver.givenUp(sent.get(i), answer.reason());
+            } else {
+                kept.add(sent.get(i));
+                open.add(answer);
+            }
+        }
+        sent.clear();
+        sent.addAll(kept);
+        if (hasAccepted) {
+            works |= request.number > doubtedAt;
+            probes = 0;
+            long nanos = host.nanos() - request.startNanos;
+            if (request.isFirst && request.size == 1) {
+                pace.measured(nanos);
+            }
+            pace.accepted(request.size, running, nanos);
+            request.lane.accepted();
+        } else if (kept.size() < request.size) {
+            request.lane.refused();
+        }
+        return open;
+    }
+
+    private void doubt() {
+        works = false;
+        doubtedAt = started;
+        pace.failed();
+    }
+
+    private void failed(RequestLane<T> lane, int messages, String reason, boolean isTimeout) {
+        failure = reason;
+        if (!lane.hasNextFailedBefore()) {
+            doubt();
+        }
+        if (isTimeout) {
+            pace.timedOut();
+        } else {
+            pace.divide(messages);
+        }
+        boolean wasProbe = lane.isProbing();
+        if (lane.failed(messages == 1, isTimeout, works)) {
+            unsent--;
+            refusedInARow++;
+            receiver.givenUp(lane.messages.remove(0), reason + ", while other messages were accepted");
+            lane.refused();
+            proceed(lane);
+        } else if (lane.isProbing() || (!wasProbe && beginsProbe(lane))) {
+            ready.addFirst(lane);
+        } else {
+            Future<?> unused = after(lane.nextPauseMillis(), () -> ready.add(lane));
+        }
+    }
+
+    private boolean beginsProbe(RequestLane<T> lane) {
+        if (works || !lane.mayProbe() || (probes > 0 && host.nanos() - probedAtNanos < BETWEEN_PROBES.toNanos())) {
+            return false;
+        }
+        probedAtNanos = host.nanos();
+        lane.beginProbe(Integer.lowestOneBit(++probes)); // 1, 2, 1, 4, ...: several messages in a row may fail
+        return true;
+    }
+
+    private void proceed(RequestLane<T> lane) {
+        if (lane.messages.isEmpty()) {
+            lanes.remove(lane.key);
+        } else {
+            ready.add(lane);
+        }
+    }
+
+    private void pauseAll(long millis) {
+        long end = host.nanos() + Duration.ofMillis(millis).toNanos();
+        if (millis > 0 && stopped == null && (pause == null || end - pause.endNanos > 0)) {
+            cancelPause();
+            pause = new Pause(end, after(millis, () -> pause = pause != null && pause.endNanos == end ? null : pause));
+        }
+    }
+
+    private void cancelPause() {
+        if (pause != null) {
+            pause.timer.cancel(false);
+        }
+    }
+
+    private Future<?> after(long millis, Runnable change) {
+        return host.after(
+                Duration.ofMillis(millis),
+                () -> owner.execute(() -> {
+                    change.run();
+                    flush();
+                }));
+    }
+
+    /**
+     * Starts no further request. Completes on the executor when the present ones have ended, or after ten seconds. Later
+     * answers are ignored.
+     */
+    public CompletionStage<Void> stop() {
+        if (stopped == null) {
+            CompletableFuture<Void> end = new CompletableFuture<>();
+            stopped = end;
+            cancelPause();
+            if (running == 0) {
+                end.complete(null);
+            } else {
+                Future<?> unused = after(WAIT_AT_STOP.toMillis(), () -> end.complete(null));
+            }
+        }
+        return stopped;
+    }
+
+    /** Ignores the answers to the present requests. */
+    public void close() {
+        stop().toCompletableFuture().complete(null);
+    }
+}

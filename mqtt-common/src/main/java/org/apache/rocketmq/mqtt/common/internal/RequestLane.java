@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.common.internal;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The messages of {@link OrderedRequests} that keep their order, and how the first of them has failed. A lane has at most
+ * one request on the way, and ends when it is empty.
+ *
+ * <p>If its first message always fails, only a later one can show whether the receiver works. Such a <i>probe</i> follows
+ * at once on the failures of all messages before it, so that it overtakes none that the receiver would accept.
+ */
+final class RequestLane<T> {
+    private static final Backoff PAUSES = new Backoff(100, 5_000);
+    private static final int FAILURES_BEFORE_PROBE = 7;
+    /** So many that a receiver which fails by chance gets its message in the end. */
+    private static final int OWN_FAILURES = 9;
+
+    final Object key;
+    final List<T> messages = new ArrayList<>(2);
+    /** Index of the message that is sent next; above 0 only during a probe. */
+    private int next;
+
+    private int lastProbed;
+    /** So many of the first messages have failed in a request of their own. */
+    private int failedMessages;
+
+    private int failures;
+    private int pauses;
+    private int timeouts;
+    /** Failures while the receiver accepted other messages. They stay after a refusal: the next message may be alike. */
+    private int ownFailures;
+
+    RequestLane(Object key) {
+        this.key = key;
+    }
+
+    /** A view of the messages that the next request may have. */
+    List<T> upcoming(int most) {
+        return messages.subList(next, Math.min(messages.size(), next + (isProbing() ? 1 : most)));
+    }
+
+    boolean isProbing() {
+        return next > 0;
+    }
+
+    boolean isFailing() {
+        return failures > 0;
+    }
+
+    boolean hasNextFailedBefore() {
+        return next < failedMessages;
+    }
+
+    int timeouts() {
+        return isProbing() ? 0 : timeouts;
+    }
+
+    /** To be called when the accepted messages are removed. */
+    void accepted() {
+        if (isProbing()) {
+            failedMessages = next;
+            next = 0;
+        } else {
+            failedMessages = 0;
+            ownFailures = 0;
+            beginNextMessage();
+        }
+    }
+
+    /** To be called when the refused message is removed. */
+    void refused() {
+        failedMessages -= hasNextFailedBefore() ? 1 : 0;
+        if (isProbing()) {
+            next = next < messages.size() ? next : 0;
+        } else {
+            beginNextMessage();
+        }
+    }
+
+    private void beginNextMessage() {
+        failures = 0;
+        pauses = 0;
+        timeouts = 0;
+    }
+
+    /**
+     * @param isAlone whether the request had one message
+     * @param acceptsOthers whether the receiver is known to work
+     * @return whether the first message is to be given up
+     */
+    boolean failed(boolean isAlone, boolean isTimeout, boolean acceptsOthers) {
+        if (isAlone) {
+            failedMessages = Math.max(failedMessages, next + 1);
+        }
+        if (isProbing()) {
+            next = next < lastProbed && next + 1 < messages.size() && !acceptsOthers ? next + 1 : 0;
+            return false;
+        }
+        failures++;
+        timeouts += isTimeout ? 1 : 0;
+        if (isAlone && acceptsOthers && ++ownFailures == 1) {
+            pauses = 0;
+        }
+        return isAlone && acceptsOthers && ownFailures >= OWN_FAILURES;
+    }
+
+    boolean mayProbe() {
+        return failures >= FAILURES_BEFORE_PROBE && failedMessages > 0 && messages.size() > 1;
+    }
+
+    /** @param depth how many messages are tried, until one is accepted */
+    void beginProbe(int depth) {
+        next = 1;
+        lastProbed = depth;
+    }
+
+    void endProbe() {
+        next = 0;
+    }
+
+    long nextPauseMillis() {
+        return PAUSES.pauseMillis(pauses++);
+    }
+}
