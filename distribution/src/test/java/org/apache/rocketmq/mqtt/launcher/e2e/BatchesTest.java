@@ -38,7 +38,7 @@ final class BatchesTest {
             "UNIQ_KEY",
             "mqttKey",
             "mqttDigest",
-            "WAIT",
+            "TRACE_ON",
             "clientId",
             "originMqttTopic",
             "MIN_OFFSET",

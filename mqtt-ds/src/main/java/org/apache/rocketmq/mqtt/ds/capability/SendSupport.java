@@ -12,7 +12,7 @@ import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
  * @param keepsOrder whether it stores all messages of a connection in their order, and refuses none of them for a moment
  * @param largestBatch bytes of a batch; 0 if it should get none
  * @param showsLate whether it acknowledges messages before they can be read: {@code transientStorePoolEnable}
- * @param addedProperties what the broker adds to a single message, but not to those in a batch
+ * @param addedProperties what consumers need, and the broker adds to a single message but not to those in a batch
  * @param largestBody bytes of a message body that it takes with any properties
  */
 public record SendSupport(
@@ -67,7 +67,9 @@ public record SendSupport(
         facts.setting("brokerClusterName").ifPresent(name -> added.put(MessageConst.PROPERTY_CLUSTER, name));
         if (facts.release().map(BrokerVersion::major).orElse(0) >= 5) {
             facts.setting("regionId").ifPresent(region -> added.put(MessageConst.PROPERTY_MSG_REGION, region));
-            facts.setting("traceOn").ifPresent(isOn -> added.put(MessageConst.PROPERTY_TRACE_SWITCH, isOn));
+            facts.setting("traceOn")
+                    .filter("false"::equals) // consumers trace a message without the property
+                    .ifPresent(isOn -> added.put(MessageConst.PROPERTY_TRACE_SWITCH, isOn));
         }
         return Ordered.copyOf(added);
     }

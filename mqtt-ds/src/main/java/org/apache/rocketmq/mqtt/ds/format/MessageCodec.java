@@ -96,7 +96,6 @@ public final class MessageCodec {
     public static Encoded encode(Message message, String uniqueKey) {
         Map<String, String> properties = new LinkedHashMap<>();
         GatewayMark.put(properties, uniqueKey);
-        properties.put("WAIT", "true");
         if (message.publisher() != null) {
             properties.put(MessageProperties.TAGS, MessageProperties.DEVICE_TAG);
             if (message.publisher().value().length() <= MAX_CLIENT_ID_PROPERTY) {

@@ -245,7 +245,6 @@ public record Reference(String id, List<Target> targets, Map<String, Long> queue
         }
         Map<String, String> properties = new LinkedHashMap<>();
         properties.put(MessageProperties.UNIQUE_KEY, keyOf(id));
-        properties.put("WAIT", "true");
         properties.put(MessageProperties.GATEWAY, "1");
         properties.put(MessageProperties.TOPIC, NO_TOPIC);
         properties.put(MessageProperties.REFERENCE_SIZE, Integer.toString(targets.size()));

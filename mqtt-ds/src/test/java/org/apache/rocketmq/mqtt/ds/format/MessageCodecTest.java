@@ -64,6 +64,25 @@ final class MessageCodecTest {
                 .containsEntry("TAGS", "MQTT_COMMON");
     }
 
+    /** Without the property WAIT, a broker waits for its disk and slaves as it is configured. */
+    @Test
+    void aSmallMessageHasOnlyPropertiesThatAreRead() {
+        MessageCodec.Encoded encoded = MessageCodec.encode(
+                message("a/b", Payload.ofUtf8("21.5"), Qos.AT_LEAST_ONCE), MessageClientIDSetter.createUniqID());
+        assertThat(encoded.properties())
+                .containsOnlyKeys(
+                        "UNIQ_KEY",
+                        "mqttGateway",
+                        "mqttKey",
+                        "mqttDigest",
+                        "TAGS",
+                        "clientId",
+                        "qosLevel",
+                        "retain",
+                        "IS_EMPTY_MSG",
+                        "originMqttTopic");
+    }
+
     @Test
     void usesTheRocketMqTopicAndQos1ForAPlainMessage() {
         Message read = decoded(stored("orders", "body", Map.of()));
