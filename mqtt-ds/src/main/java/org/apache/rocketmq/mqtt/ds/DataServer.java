@@ -512,7 +512,11 @@ public final class DataServer implements AutoCloseable {
 
     /** For operators. */
     public MessageArchive archive() {
-        return new MessageFinder(cluster, parents, settings.dispatchTopic());
+        return new MessageFinder(
+                cluster,
+                parents,
+                settings.dispatchTopic(),
+                settings.clientIdUse().choosesQueue());
     }
 
     /** For operators. */

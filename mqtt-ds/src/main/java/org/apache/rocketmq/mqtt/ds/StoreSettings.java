@@ -12,6 +12,7 @@ import org.apache.rocketmq.mqtt.ds.internal.LightQueueBudget;
 import org.apache.rocketmq.mqtt.ds.internal.TopicAccess;
 import org.apache.rocketmq.mqtt.ds.read.ReadSettings;
 import org.apache.rocketmq.mqtt.ds.send.BrokerChoice;
+import org.apache.rocketmq.mqtt.ds.send.ClientIdUse;
 import org.apache.rocketmq.mqtt.ds.send.SendSettings;
 
 /**
@@ -63,7 +64,8 @@ public record StoreSettings(
         int maxFileLightQueues,
         boolean hasPrivateP2p,
         int maxNumberedTopics,
-        TopicAccess topicAccess) {
+        TopicAccess topicAccess,
+        ClientIdUse clientIdUse) {
 
     /** Bytes of a message that brokers can take. */
     public static final int LARGEST_MESSAGE = SendSettings.LARGEST_MESSAGE;
@@ -87,7 +89,7 @@ public record StoreSettings(
         atLeast("refreshInterval in ms", refreshInterval.toMillis(), 1);
     }
 
-    /** With the default limit of numbered topics, and with all topics open. */
+    /** With the default limit of numbered topics, with all topics open, and without a use of the client ID. */
     public StoreSettings(
             List<String> nameServers,
             ClusterAccess access,
@@ -135,7 +137,8 @@ public record StoreSettings(
                 maxFileLightQueues,
                 hasPrivateP2p,
                 TopicRules.DEFAULT_MAX_NUMBERED,
-                TopicAccess.ALL);
+                TopicAccess.ALL,
+                ClientIdUse.NONE);
     }
 
     /** With the default budget of light queues, and without private messages. */
@@ -245,7 +248,8 @@ public record StoreSettings(
                 pendingMemory,
                 awaitSlave,
                 deliverFromMemory,
-                brokerChoice);
+                brokerChoice,
+                clientIdUse);
     }
 
     /** The topics without which the gateway does not start. */

@@ -14,6 +14,7 @@ import org.apache.rocketmq.mqtt.ds.broker.ClusterAccess.Tls;
 import org.apache.rocketmq.mqtt.ds.internal.LightQueueBudget;
 import org.apache.rocketmq.mqtt.ds.internal.TopicAccess;
 import org.apache.rocketmq.mqtt.ds.send.BrokerChoice;
+import org.apache.rocketmq.mqtt.ds.send.ClientIdUse;
 
 /** Builds the settings of a data server, from the default values of the configuration. */
 public final class TestSettings {
@@ -33,6 +34,7 @@ public final class TestSettings {
     private TopicAccess topicAccess = TopicAccess.ALL;
     private int maxFileLightQueues = LightQueueBudget.DEFAULT_IN_FILES;
     private BrokerChoice brokerChoice = BrokerChoice.FIRST_LEVEL;
+    private ClientIdUse clientIdUse = ClientIdUse.NONE;
 
     public TestSettings(String nameServer) {
         this.nameServer = nameServer;
@@ -78,6 +80,11 @@ public final class TestSettings {
         return this;
     }
 
+    public TestSettings clientIdUse(ClientIdUse changed) {
+        clientIdUse = changed;
+        return this;
+    }
+
     public TestSettings awaitingSlave() {
         awaitsSlave = true;
         return this;
@@ -114,6 +121,7 @@ public final class TestSettings {
                 maxFileLightQueues,
                 false,
                 MAX_NUMBERED_TOPICS,
-                topicAccess);
+                topicAccess,
+                clientIdUse);
     }
 }

@@ -28,6 +28,7 @@ import org.apache.rocketmq.mqtt.ds.broker.ClusterAccess;
 import org.apache.rocketmq.mqtt.ds.event.EventPublisher;
 import org.apache.rocketmq.mqtt.ds.internal.TopicAccess;
 import org.apache.rocketmq.mqtt.ds.send.BrokerChoice;
+import org.apache.rocketmq.mqtt.ds.send.ClientIdUse;
 import org.apache.rocketmq.mqtt.ds.webhook.WebhookSettings;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
 
@@ -173,6 +174,7 @@ public record Settings(
         checkWatermarks(checked);
         Optional<InetAddress> unused = checked.address(ListenerKeys.BIND_ADDRESS);
         checkGroup(checked);
+        checkQueueChoice(checked);
         ClusterAccess.Tls brokerTls = ClusterTls.ofBrokers(checked);
         AdminSettings admin = AdminSettings.of(checked, AdminKeys.ADDRESS, AdminKeys.PORT);
         Optional<TlsFiles> metaTls = ClusterTls.ofMetadata(checked);
@@ -327,7 +329,23 @@ public record Settings(
                 checked.get(RocketMqKeys.MAX_FILE_LIGHT_QUEUES),
                 checked.get(AclKeys.PRIVATE_P2P),
                 checked.get(RocketMqKeys.MAX_NUMBERED_TOPICS),
-                topicAccess(checked));
+                topicAccess(checked),
+                clientIdUse(checked));
+    }
+
+    private static ClientIdUse clientIdUse(Validation checked) {
+        return new ClientIdUse(
+                checked.get(RocketMqKeys.QUEUE_BY).equals("publisher"), checked.get(RocketMqKeys.CLIENT_ID_AS_KEY));
+    }
+
+    private static void checkQueueChoice(Validation checked) {
+        if (clientIdUse(checked).choosesQueue()
+                && checked.get(RocketMqKeys.BROKER_BY).equals("topic")) {
+            checked.fault(
+                    RocketMqKeys.QUEUE_BY,
+                    "publisher, but brokerBy=topic spreads a client's topics over the brokers",
+                    "another value of brokerBy");
+        }
     }
 
     private static TopicAccess topicAccess(Validation checked) {

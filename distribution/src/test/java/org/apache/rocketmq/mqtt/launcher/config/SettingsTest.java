@@ -12,6 +12,7 @@ import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.ConnectionLimits;
 import org.apache.rocketmq.mqtt.cs.OverloadSettings;
 import org.apache.rocketmq.mqtt.ds.internal.TopicAccess;
+import org.apache.rocketmq.mqtt.ds.send.ClientIdUse;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,20 @@ final class SettingsTest {
     private static final String SECRET = "sixteen-or-more!";
 
     /** Tests of the MQTT server and plug-ins start from the builder, operators from the keys. */
+    @Test
+    void theClientIdChoosesNoQueueAndIsNoKeyByDefault() {
+        assertThat(TestSettings.load(HOME, Map.of()).store().clientIdUse()).isEqualTo(ClientIdUse.NONE);
+    }
+
+    @Test
+    void refusesQueuesByPublisherWithBrokersByTopic() {
+        Map<String, String> keys = Map.of("MQTT_QUEUE_BY", "publisher", "MQTT_BROKER_BY", "topic");
+        assertThat(TestSettings.faults(() -> TestSettings.load(HOME, keys)))
+                .singleElement()
+                .asString()
+                .contains("MQTT_QUEUE_BY", "another value of brokerBy");
+    }
+
     @Test
     void defaultsOfTheKeysAreThoseOfTheBuilder() {
         ConnectSettings.Builder builder = ConnectSettings.builder();

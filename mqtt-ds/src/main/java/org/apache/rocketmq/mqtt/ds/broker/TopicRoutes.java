@@ -237,6 +237,11 @@ public final class TopicRoutes {
         return !types.getOrDefault(topic, TopicType.ORDINARY).isForBatches();
     }
 
+    /** False before {@link #queues}, and if the gateway's user lacks the right to ask for the type of the topic. */
+    public boolean knowsType(String topic) {
+        return !types.getOrDefault(topic, TopicType.UNKNOWN).equals(TopicType.UNKNOWN);
+    }
+
     /** Whether brokers keep only the last message of each key. False before {@link #queues}. */
     public boolean isCompacted(String topic) {
         return types.getOrDefault(topic, TopicType.ORDINARY).isCompacted();

@@ -29,7 +29,8 @@ import org.apache.rocketmq.mqtt.ds.format.Reference;
  *
  * @param dispatchTopic has the copies and references by which messages of backend services enter light queues
  */
-public record MessageFinder(Cluster cluster, ParentTopics parents, String dispatchTopic) implements MessageArchive {
+public record MessageFinder(Cluster cluster, ParentTopics parents, String dispatchTopic, boolean isQueuedByPublisher)
+        implements MessageArchive {
 
     /** The key in {@link Reference#idOfPart}. */
     private static final Pattern PART = Pattern.compile("([0-9a-fA-F]{32})-([0-9]{1,2})");
@@ -44,7 +45,7 @@ public record MessageFinder(Cluster cluster, ParentTopics parents, String dispat
 
     @Override
     public CompletionStage<Optional<Message>> lastRetained(TopicName topic) {
-        return new RetainedSearch(cluster, parents).find(topic);
+        return new RetainedSearch(cluster, parents, isQueuedByPublisher).find(topic);
     }
 
     @Override

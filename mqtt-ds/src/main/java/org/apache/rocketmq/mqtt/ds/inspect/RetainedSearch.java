@@ -20,17 +20,23 @@ import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 
 /**
- * Finds the last message with the RETAIN flag and a payload that was published to a topic, although it was deleted since.
- * All messages of devices to a topic are in one queue of each broker; the latest ones there are searched. Any thread.
+ * Finds the last message with the RETAIN flag and a payload that was published to a topic, although it was deleted
+ * since. All messages of devices to a topic are in one queue of each broker, unless their publishers choose the queue.
+ * The latest ones there are searched. Any thread.
  */
-record RetainedSearch(Cluster cluster, ParentTopics parents) {
+record RetainedSearch(Cluster cluster, ParentTopics parents, boolean isQueuedByPublisher) {
 
     private static final int MAX_PER_PULL = 32;
 
     /** Brokers that do not support the filter return all messages. */
     private static final PullFilter RETAINED = PullFilter.sql(MessageProperties.RETAIN + " = 'true'");
 
-    private record Candidate(Message message, long storedAtMillis) {}
+    private record Candidate(Message message, Broker broker, long logOffset, long storedAtMillis) {
+
+        boolean follows(Candidate other) {
+            return broker.equals(other.broker) ? logOffset > other.logOffset : storedAtMillis >= other.storedAtMillis;
+        }
+    }
 
     CompletionStage<Optional<Message>> find(TopicName topic) {
         return cluster.openTopics()
@@ -53,19 +59,27 @@ record RetainedSearch(Cluster cluster, ParentTopics parents) {
         if (!broker.hasMaster()) { // its slave may lack the latest message
             return CompletableFuture.failedStage(BrokerQuestion.noAnswer(broker, null));
         }
-        QueueAddress queue = queues.usedAt(broker, topic.value().hashCode());
-        // The name server drops the queues of a dead broker before this gateway knows of its end.
-        return queue == null
-                ? BrokerQuestion.logEnd(cluster, broker).thenApply(answered -> found)
-                : cluster.calls()
-                        .maxOffset(queue)
-                        .thenCompose(end ->
-                                search(topic, queue, Math.max(0, end - MessageArchive.RETAINED_SEARCHED), end, found));
+        QueueAddress ofTopic = queues.usedAt(broker, topic.value().hashCode());
+        if (ofTopic == null) { // the name server drops the queues of a dead broker before this gateway knows of its end
+            return BrokerQuestion.logEnd(cluster, broker).thenApply(answered -> found);
+        }
+        List<QueueAddress> searched = isQueuedByPublisher
+                ? queues.readable().stream()
+                        .filter(queue -> queue.broker().equals(broker))
+                        .toList()
+                : List.of(ofTopic);
+        CompletionStage<List<Candidate>> all = CompletableFuture.completedStage(found);
+        for (QueueAddress queue : searched) {
+            all = all.thenCompose(soFar -> cluster.calls().maxOffset(queue))
+                    .thenCompose(end ->
+                            search(topic, queue, Math.max(0, end - MessageArchive.RETAINED_SEARCHED), end, found));
+        }
+        return all;
     }
 
     /** The others would only use memory. */
     private static void keepNewest(List<Candidate> found, Candidate other) {
-        if (found.isEmpty() || other.storedAtMillis >= found.get(0).storedAtMillis) {
+        if (found.isEmpty() || other.follows(found.get(0))) {
             found.clear();
             found.add(other);
         }
@@ -84,7 +98,10 @@ record RetainedSearch(Cluster cluster, ParentTopics parents) {
                         && message.retain()
                         && !message.payload().isEmpty()
                         && message.topic().equals(topic)) {
-                    keepNewest(found, new Candidate(message, stored.getStoreTimestamp()));
+                    keepNewest(
+                            found,
+                            new Candidate(
+                                    message, queue.broker(), stored.getCommitLogOffset(), stored.getStoreTimestamp()));
                 }
             }
             return search(topic, queue, pulled.next() > from ? pulled.next() : end, end, found);

@@ -89,14 +89,15 @@ final class BurstWriter {
         String id = senders.settings().dispatchTopic()
                 + '.'
                 + senders.cluster().calls().newKey();
-        Map<OrderedSender.Key, List<Outgoing>> bySender = new LinkedHashMap<>();
+        Map<SenderKey, List<Outgoing>> bySender = new LinkedHashMap<>();
         CompletableFuture<?>[] originals = new CompletableFuture<?>[burst.size()];
         for (int i = 0; i < originals.length; i++) {
             Publication.Send send = burst.get(i).original();
             if (send.outgoing().properties.remove(MessageProperties.DISPATCH_LIST) != null) {
                 send.outgoing().properties.put(MessageProperties.REFERENCE, id);
             }
-            bySender.computeIfAbsent(send.sender(), first -> new ArrayList<>(1)).add(send.outgoing());
+            bySender.computeIfAbsent(send.sender().orderKey(), first -> new ArrayList<>(1))
+                    .add(send.outgoing());
             originals[i] = send.outgoing().stored;
         }
         senders.context().batches().sendTogether(() -> bySender.forEach(senders::submitAll));

@@ -22,10 +22,14 @@ public record Layout(BrokerChoice choice, Set<String> brokers) {
         brokers = Ordered.copyOf(new TreeSet<>(brokers));
     }
 
-    /** Null if no queue is writable. */
+    /**
+     * Null if no queue is writable.
+     *
+     * @param queueHash selects the queue at the broker
+     */
     @Nullable
-    QueueAddress home(TopicQueues queues, TopicName topic, @Nullable ClientId publisher) {
-        return queues.home(choice.hashOf(topic, publisher), topic.value().hashCode(), brokers);
+    QueueAddress home(TopicQueues queues, TopicName topic, @Nullable ClientId publisher, int queueHash) {
+        return queues.home(choice.hashOf(topic, publisher), queueHash, brokers);
     }
 
     /** For a message that only one broker may store; null if it has no queue for it. */

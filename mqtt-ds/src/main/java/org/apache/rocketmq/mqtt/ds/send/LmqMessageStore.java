@@ -114,7 +114,13 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
                 directories.nodes(),
                 settings.sendTimeout().toMillis(),
                 directories.placement(),
-                new PropertyRules(directories.topics()::isCompacted, cluster.calls()::queueExists, host::nanos, meters),
+                new PropertyRules(
+                        directories.topics()::isCompacted,
+                        parent ->
+                                cluster.routes().knowsType(directories.topics().storedIn(parent)),
+                        cluster.calls()::queueExists,
+                        host::nanos,
+                        meters),
                 arrivals::recipientsOf,
                 new SendResultLog(meters, host::nanos),
                 replication);
@@ -319,7 +325,7 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
     CompletionStage<Void> storeFor(ClientId client, Message message, QueueName target, Map<String, String> properties) {
         MessageCodec.Encoded encoded = senders.encode(message);
         encoded.properties().putAll(properties);
-        OrderedSender.Key sender = new OrderedSender.Key(settings.retryTopic(), message.topic(), client);
+        SenderKey sender = new SenderKey(settings.retryTopic(), message.topic(), client);
         Publication copy = new Publication(
                 message,
                 List.of(senders.prepare(sender, encoded, List.of(target), null)),
@@ -400,8 +406,9 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
         return id == null ? stored : stored.thenRun(() -> tracer.add(TraceStep.ofStored(publication.message(), id)));
     }
 
-    private static OrderedSender.Key keyOf(String parent, Message message) {
-        return new OrderedSender.Key(parent, message.topic(), message.publisher());
+    private SenderKey keyOf(String parent, Message message) {
+        ClientIdUse use = parent.equals(settings.dispatchTopic()) ? ClientIdUse.NONE : settings.clientIdUse();
+        return new SenderKey(parent, message.topic(), message.publisher(), use);
     }
 
     private void storeInOrder(Publication publication) {
@@ -414,7 +421,7 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
         sequences.add(publisher, publication);
     }
 
-    /** Keeps only the order of the message's topic. */
+    /** Keeps only the order of the message's sender. */
     private void storeAtOnce(Publication publication) {
         if (!publication.failIfWithdrawn()) {
             senders.store(publication).whenComplete((stored, fault) -> publication.finish(fault));

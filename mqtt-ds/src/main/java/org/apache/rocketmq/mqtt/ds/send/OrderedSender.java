@@ -3,26 +3,27 @@ package org.apache.rocketmq.mqtt.ds.send;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.Retry;
-import org.apache.rocketmq.mqtt.common.model.ClientId;
-import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Stored;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the messages of one publisher to one topic in order [MQTT-4.6.0-5], each until it is stored or late. A late
- * message is dropped together with the messages queued after it. Several messages are in flight together if that cannot
- * change their order: see {@link SendAttempts#canLead}. The next ones follow when all of them are answered. Lives while
- * it has messages. Its loop owns it and its messages, and completes their futures in the order of the messages.
+ * Sends the messages of one publisher to one topic in order [MQTT-4.6.0-5], or those to {@linkplain SenderKey#orderKey
+ * all topics}, each until it is stored or late. A late message is dropped together with the messages queued after it.
+ * Several messages are in flight together if that cannot change their order: see {@link SendAttempts#canLead}. The next
+ * ones follow when all of them are answered. Lives while it has messages. Its loop owns it and its messages, and
+ * completes their futures in the order of the messages.
  */
 final class OrderedSender extends Owners.Owner<List<Outgoing>> {
 
@@ -32,47 +33,14 @@ final class OrderedSender extends Owners.Owner<List<Outgoing>> {
     private static final int MOST_IN_FLIGHT = 64;
     private static final long MOST_BYTES_IN_FLIGHT = 1 << 16;
 
-    private final Key key;
+    private final SenderKey key;
     private final SendContext context;
     private final SendAttempts attempts;
     private final ArrayDeque<Outgoing> waiting = new ArrayDeque<>(2); // includes those in flight
-    private final Owners<Key, List<Outgoing>> owners;
+    private final Owners<SenderKey, List<Outgoing>> owners;
     private int failures;
 
-    /** Messages with the same key stay in order. Copies for backend services have no publisher. */
-    record Key(String parent, TopicName topic, @Nullable ClientId publisher) implements Comparable<Key> {
-
-        /**
-         * Topics often end with the ID of their publisher. With the factor 31 of a record, the lowest five bits of all
-         * these keys would be equal.
-         */
-        @Override
-        public int hashCode() {
-            return 2 * topic.hashCode() + Objects.hashCode(publisher);
-        }
-
-        @Override
-        public boolean equals(@Nullable Object other) {
-            return other instanceof Key key
-                    && topic.equals(key.topic)
-                    && parent.equals(key.parent)
-                    && Objects.equals(publisher, key.publisher);
-        }
-
-        /** Keeps hash maps fast when clients choose names with equal hash codes. */
-        @Override
-        public int compareTo(Key other) {
-            int byTopic = topic.compareTo(other.topic);
-            int byParent = byTopic != 0 ? byTopic : parent.compareTo(other.parent);
-            return byParent != 0 ? byParent : text(publisher).compareTo(text(other.publisher));
-        }
-
-        private static String text(@Nullable ClientId client) {
-            return client == null ? "" : client.value();
-        }
-    }
-
-    OrderedSender(Key key, SendContext context, Owners<Key, List<Outgoing>> owners) {
+    OrderedSender(SenderKey key, SendContext context, Owners<SenderKey, List<Outgoing>> owners) {
         super(context.loops().ofCaller());
         this.owners = owners;
         this.key = key;
@@ -85,7 +53,10 @@ final class OrderedSender extends Owners.Owner<List<Outgoing>> {
     void add(List<Outgoing> messages) {
         for (Outgoing each : messages) {
             if (each.needsSearch()) {
-                attempts.searchEarly(each);
+                attempts.of(each).searchEarly(each);
+            }
+            if (each.ownKey() != null) {
+                attempts.of(each).lookUpEarly();
             }
         }
         waiting.addAll(messages);
@@ -97,18 +68,13 @@ final class OrderedSender extends Owners.Owner<List<Outgoing>> {
     /** Sends the oldest message, and others with it if possible. */
     private void sendFrom(Outgoing oldest) {
         oldest.beginTurn();
+        SendAttempts own = attempts.of(oldest);
         if (oldest.isLate()) {
-            drop(oldest, true, attempts.late());
+            drop(oldest, true, own.late());
             return;
         }
-        attempts.queuesFor(oldest)
-                .thenApplyAsync(
-                        found -> {
-                            QueueAddress home = attempts.home(found, oldest);
-                            List<Outgoing> together = together(oldest, home);
-                            return new Flight(together, attempts.start(together, found, home));
-                        },
-                        loop)
+        own.queuesFor(oldest)
+                .thenApplyAsync(found -> start(oldest, own, found), loop)
                 .whenCompleteAsync(
                         (flight, fault) -> {
                             if (fault == null) {
@@ -120,39 +86,53 @@ final class OrderedSender extends Owners.Owner<List<Outgoing>> {
                         loop);
     }
 
-    /** The oldest message, and the ones behind it that may be in flight with it. */
-    private List<Outgoing> together(Outgoing oldest, @Nullable QueueAddress home) {
-        if (waiting.size() == 1 || home == null || !attempts.canLead(oldest, home)) {
-            return List.of(oldest);
+    private Flight start(Outgoing oldest, SendAttempts own, TopicQueues queues) {
+        QueueAddress home = own.home(queues, oldest);
+        if (waiting.size() > 1 && home != null && own.canLead(oldest, home)) {
+            List<Outgoing> messages = new ArrayList<>();
+            List<QueueAddress> homes = new ArrayList<>();
+            gather(oldest, home, messages, homes);
+            if (messages.size() > 1) {
+                return new Flight(messages, homes, attempts.sendTogether(messages, homes));
+            }
         }
-        List<Outgoing> together = new ArrayList<>();
+        return new Flight(List.of(oldest), List.of(), List.of(own.start(oldest, queues, home)));
+    }
+
+    /** Lists the oldest message and the ones behind it that may be in flight with it, and the queue of each. */
+    private void gather(Outgoing oldest, QueueAddress first, List<Outgoing> messages, List<QueueAddress> homes) {
         long bytes = 0;
         for (Outgoing each : waiting) {
             bytes += each.weight();
-            boolean fits = together.size() < MOST_IN_FLIGHT && bytes <= MOST_BYTES_IN_FLIGHT;
-            if (each != oldest
-                    && !(fits
-                            && each.needsLightQueues() == oldest.needsLightQueues()
-                            && attempts.canFollow(each, home))) {
-                break;
+            boolean fits = messages.size() < MOST_IN_FLIGHT && bytes <= MOST_BYTES_IN_FLIGHT;
+            QueueAddress home = each == oldest ? first : fits ? attempts.homeBehind(oldest, first, each) : null;
+            if (home == null) {
+                return;
             }
-            together.add(each);
+            messages.add(each);
+            homes.add(home);
         }
-        return List.copyOf(together);
     }
 
     /** Messages that are in flight together. */
     private static final class Flight {
-
         private final List<Outgoing> messages;
+        private final List<QueueAddress> homes; // empty for a single message
         private final List<CompletionStage<Stored>> results;
         private @Nullable Stored last;
         private int done; // messages from the first one on that are stored or refused for good
         private @Nullable GatewayException failure; // of the message after them
+        private final BitSet failed = new BitSet(0); // that message, and later ones
 
-        Flight(List<Outgoing> messages, List<CompletionStage<Stored>> results) {
+        Flight(List<Outgoing> messages, List<QueueAddress> homes, List<CompletionStage<Stored>> results) {
             this.messages = messages;
+            this.homes = homes;
             this.results = results;
+        }
+
+        /** Whether a message that has failed was for the same queue as this one. */
+        boolean hasOvertaken(int index) {
+            return failed.stream().anyMatch(earlier -> homes.get(earlier).equals(homes.get(index)));
         }
     }
 
@@ -164,7 +144,7 @@ final class OrderedSender extends Owners.Owner<List<Outgoing>> {
                 .whenCompleteAsync(
                         (stored, fault) -> {
                             if (flight.failure != null) {
-                                onResultAfterFailure(message, stored);
+                                onResultAfterFailure(flight, index, stored);
                             } else if (fault == null) {
                                 checkOrder(flight, stored);
                                 flight.done++;
@@ -174,6 +154,7 @@ final class OrderedSender extends Owners.Owner<List<Outgoing>> {
                                 message.stored.completeExceptionally(fault);
                             } else {
                                 flight.failure = GatewayException.of(fault);
+                                flight.failed.set(index);
                             }
                             if (index + 1 < flight.messages.size()) {
                                 awaitResult(flight, index + 1);
@@ -190,13 +171,16 @@ final class OrderedSender extends Owners.Owner<List<Outgoing>> {
     }
 
     /**
-     * An earlier message has to be sent again. This one is sent again behind it, so that the newest message is the last
-     * one in the end, unless subscribers must not get it twice [MQTT-4.3.1-1, MQTT-4.3.3-2].
+     * An earlier message has to be sent again. This one is sent again behind it, so that the newest message of a queue
+     * is the last one in the end, unless subscribers must not get it twice [MQTT-4.3.1-1, MQTT-4.3.3-2].
      */
-    private static void onResultAfterFailure(Outgoing message, @Nullable Stored stored) {
-        if (stored != null && (message.isAtMostOnce || message.key != null)) {
+    private static void onResultAfterFailure(Flight flight, int index, @Nullable Stored stored) {
+        Outgoing message = flight.messages.get(index);
+        if (stored == null) {
+            flight.failed.set(index);
+        } else if (message.isAtMostOnce || message.key != null || !flight.hasOvertaken(index)) {
             message.storedEarly(stored);
-        } else if (stored != null) {
+        } else {
             message.sentAgain();
         }
     }
@@ -204,7 +188,7 @@ final class OrderedSender extends Owners.Owner<List<Outgoing>> {
     private static void checkOrder(Flight flight, Stored stored) {
         Stored last = flight.last;
         if (last != null
-                && last.broker().equals(stored.broker())
+                && Objects.equals(last.queue(), stored.queue())
                 && stored.position() >= 0
                 && stored.position() < last.position()) {
             stored.broker().changedOrder();
@@ -227,9 +211,10 @@ final class OrderedSender extends Owners.Owner<List<Outgoing>> {
     private void onFailure(Outgoing message, GatewayException fault) {
         boolean retry = fault.category() == Category.RETRY;
         if (retry) {
-            LOG.debug("topic={} publisher={} not stored yet: {}", key.topic(), key.publisher(), fault.toString());
+            SenderKey own = attempts.of(message).key();
+            LOG.debug("topic={} publisher={} not stored yet: {}", own.topic(), own.publisher(), fault.toString());
             context.log().retries.increment();
-            context.topics().recheck(key.parent());
+            context.topics().recheck(own.parent());
         }
         if (retry && message.isAtMostOnce && message.isUnanswered()) {
             drop(message, false, fault); // [MQTT-4.3.1-1]

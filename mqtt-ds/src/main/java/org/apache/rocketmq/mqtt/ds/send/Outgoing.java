@@ -89,6 +89,7 @@ final class Outgoing {
     private @Nullable Broker onlyBroker; // set before the sender owns the message
     private @Nullable Broker preferredBroker; // set before the sender owns the message
     private Collection<QueueName> queues = List.of(); // set before the sender owns the message
+    private @Nullable SenderKey ownKey; // set before the sender owns the message
     private Identity identity; // set before the sender owns the message
     private boolean hasOwnKey; // set before the sender owns the message
     private boolean needsSlave = true; // set before the sender owns the message
@@ -168,6 +169,17 @@ final class Outgoing {
     @Nullable
     Broker preferredBroker() {
         return preferredBroker;
+    }
+
+    /** For a message whose sender has other topics too. To be called before the message is added to it. */
+    void keep(SenderKey own) {
+        ownKey = own;
+    }
+
+    /** Null if it is the key of its sender. */
+    @Nullable
+    SenderKey ownKey() {
+        return ownKey;
     }
 
     /** The light queues that the properties name. To be called before the message is added to its sender. */

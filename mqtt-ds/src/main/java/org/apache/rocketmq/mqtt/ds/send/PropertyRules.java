@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -16,19 +17,23 @@ import java.util.function.Predicate;
 import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.SendResult;
+import org.apache.rocketmq.mqtt.ds.format.ClientLabels;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adapts message properties to refusals: messages to a compaction topic get the MQTT topic as their key, and those
- * of QoS 0 leave out the light queues that a broker cannot create, for half a minute. Others must not be acknowledged
- * without them. Any thread. At most {@value #MOST_REFUSED} queues.
+ * Adapts message properties to topics and refusals. Messages to a compaction topic get the MQTT topic as their key, and
+ * others their client ID as {@link ClientIdUse} says. Those of QoS 0 leave out the light queues that a broker cannot
+ * create, for half a minute. Others must not be acknowledged without them. Any thread. At most {@value #MOST_REFUSED}
+ * queues.
  */
 final class PropertyRules {
 
@@ -37,6 +42,7 @@ final class PropertyRules {
     private static final long REFUSED_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final Predicate<String> compacted;
+    private final Predicate<String> hasKnownType;
     private final Function<QueueAddress, CompletionStage<Boolean>> exists;
     private final LongSupplier nanoClock;
     private final LogThrottle throttle;
@@ -46,14 +52,17 @@ final class PropertyRules {
 
     /**
      * @param compacted whether a topic is known to be a compaction topic
+     * @param hasKnownType whether that is certain
      * @param exists asks a broker for a queue without creating it
      */
     PropertyRules(
             Predicate<String> compacted,
+            Predicate<String> hasKnownType,
             Function<QueueAddress, CompletionStage<Boolean>> exists,
             LongSupplier nanoClock,
             Meters meters) {
         this.compacted = compacted;
+        this.hasKnownType = hasKnownType;
         this.exists = exists;
         this.nanoClock = nanoClock;
         this.throttle = new LogThrottle(nanoClock);
@@ -61,10 +70,10 @@ final class PropertyRules {
     }
 
     /** The properties that the broker accepts, as far as is known. */
-    Map<String, String> apply(OrderedSender.Key sender, Broker broker, Outgoing message) {
+    Map<String, String> apply(SenderKey sender, Broker broker, Outgoing message) {
         Map<String, String> properties = message.properties;
-        boolean needsKey = compactionTopics.contains(sender.parent()) || compacted.test(sender.parent());
-        if (!needsKey && refusedQueues.isEmpty()) {
+        boolean needsKey = isCompacted(sender.parent());
+        if (!needsKey && refusedQueues.isEmpty() && sender.use().equals(ClientIdUse.NONE)) {
             return properties; // the usual case
         }
         Map<String, String> accepted = new LinkedHashMap<>(properties);
@@ -73,6 +82,11 @@ final class PropertyRules {
             accepted.put(
                     MessageConst.PROPERTY_KEYS,
                     topic == null ? LmqNames.sha256(sender.topic().value()) : topic);
+        } else {
+            addClientId(sender, accepted);
+        }
+        if (refusedQueues.isEmpty()) {
+            return accepted;
         }
         List<String> named = queuesOf(properties);
         List<String> created = named.stream()
@@ -86,9 +100,39 @@ final class PropertyRules {
         return accepted;
     }
 
+    /** The client that chooses the queue; null if the MQTT topic does. Brokers compact each queue by itself. */
+    @Nullable
+    ClientId groupOf(SenderKey sender) {
+        return sender.use().choosesQueue() && !isCompacted(sender.parent()) ? sender.publisher() : null;
+    }
+
+    private boolean isCompacted(String parent) {
+        return compactionTopics.contains(parent) || compacted.test(parent);
+    }
+
+    /** An unknown compaction topic would accept the key, and then keep only the last message of each client. */
+    private void addClientId(SenderKey sender, Map<String, String> properties) {
+        ClientId client = sender.publisher();
+        if (client != null && sender.use().choosesQueue()) {
+            ClientLabels.putGroup(client, properties);
+        }
+        if (client == null || !sender.use().isKey()) {
+            return;
+        }
+        if (hasKnownType.test(sender.parent())) {
+            ClientLabels.addKey(client, properties);
+        } else if (throttle.isDue(ClientIdUse.class)) {
+            LOG.warn(
+                    "topic={} may be a compaction topic, so its messages do not get the client ID as key (expected: a"
+                            + " broker that tells the gateway's user the configuration of the topic)",
+                    sender.parent());
+        }
+    }
+
     /** Counts the queues that {@link #apply} left out of a stored message. */
     void stored(Map<String, String> wanted, Map<String, String> accepted) {
-        if (wanted != accepted) {
+        if (!Objects.equals(
+                wanted.get(MessageProperties.DISPATCH_LIST), accepted.get(MessageProperties.DISPATCH_LIST))) {
             leftOut.add(queuesOf(wanted).size() - queuesOf(accepted).size());
         }
     }

@@ -28,7 +28,7 @@ record Publication(
         CompletableFuture<Void> done) {
 
     /** One RocketMQ message and its light queues. */
-    record Send(OrderedSender.Key sender, Outgoing outgoing, List<QueueName> queues) {}
+    record Send(SenderKey sender, Outgoing outgoing, List<QueueName> queues) {}
 
     Send original() {
         return sends.get(0);

@@ -51,7 +51,7 @@ final class PublisherSequence extends Owners.Owner<Publication> {
     private int storing;
 
     /** The sender of the messages that are being stored, if further ones may follow them. */
-    private OrderedSender.@Nullable Key openSender;
+    private @Nullable SenderKey openSender;
 
     /** Null if the other gateways know of all stored messages. */
     private @Nullable CompletionStage<Void> knownToPeers;

@@ -92,7 +92,7 @@ final class ReferenceWriter implements ReferenceStore {
     @Override
     public @Nullable Broker homeOf(Message message) {
         TopicQueues queues = senders.context().topics().known(topic());
-        QueueAddress home = queues == null ? null : layout().home(queues, message.topic(), message.publisher());
+        QueueAddress home = queues == null ? null : layout().home(queues, message.topic(), message.publisher(), 0);
         return home != null && senders.allReadReferences() ? home.broker() : null;
     }
 
@@ -360,9 +360,9 @@ final class ReferenceWriter implements ReferenceStore {
         }
     }
 
-    private OrderedSender.Key senderOf(Step step) {
+    private SenderKey senderOf(Step step) {
         Message first = step.entries().get(0).message();
-        return new OrderedSender.Key(topic(), first.topic(), first.publisher());
+        return new SenderKey(topic(), first.topic(), first.publisher());
     }
 
     private String idOf(String key) {
@@ -396,7 +396,7 @@ final class ReferenceWriter implements ReferenceStore {
     @Override
     public CompletionStage<Optional<Found>> find(Broker broker, Sought sought) {
         SendAttempts sender =
-                new SendAttempts(new OrderedSender.Key(topic(), sought.topic(), sought.publisher()), senders.context());
+                new SendAttempts(new SenderKey(topic(), sought.topic(), sought.publisher()), senders.context());
         return searches.run(() -> sender.find(MessageCodec.uniqueKeyOf(sought.key()), broker))
                 .thenCompose(stored -> stored.isEmpty()
                         ? CompletableFuture.completedStage(Optional.<Found>empty())

@@ -132,7 +132,7 @@ final class RouteRequestWriter {
                 ? message.topic()
                 : new TopicName(Integer.toHexString(publisher.value().hashCode()));
         Publication.Send send = senders.prepare(
-                new OrderedSender.Key(senders.settings().notifyRetryTopic(), order, publisher),
+                new SenderKey(senders.settings().notifyRetryTopic(), order, publisher),
                 senders.encode(message),
                 List.of(),
                 once);

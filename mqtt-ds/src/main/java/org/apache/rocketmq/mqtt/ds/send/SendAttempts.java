@@ -2,14 +2,18 @@
 package org.apache.rocketmq.mqtt.ds.send;
 
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -34,13 +38,19 @@ import org.jspecify.annotations.Nullable;
  * message with a key is searched for first, if a broker may have stored it. A failed attempt has the category RETRY if
  * the message can be sent again. Attempts start on the loop of their {@link OrderedSender}.
  */
-record SendAttempts(OrderedSender.Key key, SendContext context) {
+record SendAttempts(SenderKey key, SendContext context) {
 
     /** Characters of a topic in the log. */
     private static final int MOST_SHOWN = 200;
 
     /** Largest size of all properties, in bytes. A smaller message is not refused because of its body. */
     private static final int MAX_PROPERTIES = 32_767;
+
+    /** The attempts for the message's own topic, in a sender that has all topics of a publisher. */
+    SendAttempts of(Outgoing message) {
+        SenderKey own = message.ownKey();
+        return own == null || own.equals(key) ? this : new SendAttempts(own, context);
+    }
 
     /** The queue to send to; null if none is writable. */
     @Nullable
@@ -54,7 +64,7 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
                             && !preferred.hasReachedQuota()
                     ? queues.queueAt(preferred, hash())
                     : null;
-            return there == null ? context.layout().home(queues, key.topic(), key.publisher()) : there;
+            return there == null ? context.layout().home(queues, key.topic(), key.publisher(), hash()) : there;
         }
         QueueAddress queue = only.takesMessages() ? context.layout().queueAt(queues, only, hash()) : null;
         if (queue == null) {
@@ -79,6 +89,13 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
                 }));
         if (result != null) {
             message.searchStarted(new Search(now, result));
+        }
+    }
+
+    /** Otherwise a publisher's new topics would be created one after another. A message learns of a failure at its turn. */
+    void lookUpEarly() {
+        if (context.topics().known(key.parent()) == null) {
+            CompletionStage<TopicQueues> unused = context.topics().resolve(key.parent());
         }
     }
 
@@ -120,7 +137,7 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
     }
 
     /** Whether the message can be sent without a request before it. */
-    boolean canFollow(Outgoing message, QueueAddress home) {
+    private boolean canFollow(Outgoing message, QueueAddress home) {
         return message.canFollow(context.pauses(), context.nodes()) && canLeave(message, home);
     }
 
@@ -138,14 +155,40 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
                 && context.topics().takesBatches(key.parent());
     }
 
-    /** Sends messages together, or one alone. The stages complete in any order. */
-    List<CompletionStage<Stored>> start(List<Outgoing> messages, TopicQueues queues, @Nullable QueueAddress home) {
-        return home == null
-                ? List.of(noWritableQueue())
-                : messages.size() > 1 ? send(messages, home) : List.of(start(messages.get(0), queues, home));
+    /** The queue to which a message can be sent together with the oldest one of its sender; null if it has to wait. */
+    @Nullable
+    QueueAddress homeBehind(Outgoing oldest, QueueAddress homeOfOldest, Outgoing message) {
+        if (message.needsLightQueues() != oldest.needsLightQueues()) {
+            return null;
+        }
+        if (Objects.equals(message.ownKey(), oldest.ownKey())) {
+            return canFollow(message, homeOfOldest) ? homeOfOldest : null;
+        }
+        SendAttempts own = of(message);
+        TopicQueues known = context.topics().known(own.key.parent());
+        QueueAddress home = known == null || message.needsLightQueues() ? null : own.home(known, message);
+        return home != null && own.canLead(message, home) ? home : null;
     }
 
-    private CompletionStage<Stored> start(Outgoing message, TopicQueues queues, QueueAddress home) {
+    /** Sends each message to its queue. The stages have the order of the messages, and complete in any order. */
+    List<CompletionStage<Stored>> sendTogether(List<Outgoing> messages, List<QueueAddress> homes) {
+        Map<QueueAddress, List<Outgoing>> byQueue = new LinkedHashMap<>();
+        for (int i = 0; i < messages.size(); i++) {
+            byQueue.computeIfAbsent(homes.get(i), first -> new ArrayList<>()).add(messages.get(i));
+        }
+        Map<QueueAddress, Iterator<CompletionStage<Stored>>> results = new HashMap<>();
+        byQueue.forEach((home, group) ->
+                results.put(home, of(group.get(0)).send(group, home).iterator()));
+        return homes.stream()
+                .map(home -> Objects.requireNonNull(results.get(home)).next())
+                .toList();
+    }
+
+    /** Sends one message alone. */
+    CompletionStage<Stored> start(Outgoing message, TopicQueues queues, @Nullable QueueAddress home) {
+        if (home == null) {
+            return noWritableQueue();
+        }
         Stored early = message.storedEarly();
         if (early != null) {
             return CompletableFuture.completedStage(early);
@@ -260,8 +303,10 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
         return context.layout().choice().hashOf(key.topic(), key.publisher());
     }
 
+    /** Selects the queue at a broker. */
     private int hash() {
-        return key.topic().value().hashCode();
+        ClientId client = context.rules().groupOf(key);
+        return (client == null ? key.topic().value() : client.value()).hashCode();
     }
 
     private CompletionStage<Stored> sendAlone(Outgoing message, QueueAddress home) {
@@ -301,7 +346,7 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
         for (Outgoing each : messages) {
             each.addKeysFor(home.broker());
             context.placement().place(home.broker(), each.properties);
-            Map<String, String> accepted = context.rules().apply(key, home.broker(), each);
+            Map<String, String> accepted = context.rules().apply(of(each).key, home.broker(), each);
             Recipients recipients = accepted.containsKey(MessageProperties.DISPATCH_LIST)
                     ? context.recipients().apply(each.queues(), home.broker())
                     : Recipients.UNKNOWN;
@@ -317,7 +362,7 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
             CompletionStage<SendResponse> response = batch == null
                     ? context.calls().sends().send(home, contents.get(i), context.sendTimeoutMillis())
                     : batch.thenApply(responses -> responses.get(index));
-            results.add(result(messages.get(i), sent.get(i), response, home));
+            results.add(of(messages.get(i)).result(messages.get(i), sent.get(i), response, home));
         }
         return results;
     }

@@ -13,7 +13,8 @@ public record SendSettings(
         long pendingMemory,
         boolean awaitSlave,
         boolean deliverFromMemory,
-        BrokerChoice brokerChoice) {
+        BrokerChoice brokerChoice,
+        ClientIdUse clientIdUse) {
 
     /** Bytes of a message. Brokers close the shared connection if a frame, with 32 KB of properties, is too large. */
     public static final int LARGEST_MESSAGE =

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 /** Gives RocketMQ messages to their {@link OrderedSender}s, and announces those that are stored. Any thread. */
 record Senders(
         SendContext context,
-        Owners<OrderedSender.Key, List<Outgoing>> ordered,
+        Owners<SenderKey, List<Outgoing>> ordered,
         SendSettings settings,
         Cluster cluster,
         ArrivalListener arrivals,
@@ -54,16 +54,16 @@ record Senders(
     }
 
     /** Prepares a message for some light queues. Its time to be stored begins now. */
-    Send prepare(
-            OrderedSender.Key sender,
-            MessageCodec.Encoded encoded,
-            List<QueueName> queues,
-            @Nullable Once deduplication) {
+    Send prepare(SenderKey sender, MessageCodec.Encoded encoded, List<QueueName> queues, @Nullable Once deduplication) {
         if (!queues.isEmpty()) {
             encoded.properties().put(MessageProperties.DISPATCH_LIST, DispatchLists.join(queues));
         }
         Once hashed = deduplication == null ? null : deduplication.withKey(encoded.assignKey(deduplication.key()));
-        return new Send(sender, outgoing(encoded, hashed).in(queues), queues);
+        Outgoing outgoing = outgoing(encoded, hashed).in(queues);
+        if (sender.use().choosesQueue()) {
+            outgoing.keep(sender);
+        }
+        return new Send(sender, outgoing, queues);
     }
 
     /** A copy of a message that only the given light queues contain. */
@@ -93,8 +93,8 @@ record Senders(
                 : prepareCopy(message, queues, deduplication);
     }
 
-    private OrderedSender.Key senderOfCopies(Message message) {
-        return new OrderedSender.Key(settings.dispatchTopic(), message.topic(), message.publisher());
+    private SenderKey senderOfCopies(Message message) {
+        return new SenderKey(settings.dispatchTopic(), message.topic(), message.publisher());
     }
 
     /** @param deduplication has the unique key of the message */
@@ -137,18 +137,18 @@ record Senders(
 
     CompletionStage<Stored> submit(Reference reference, Outgoing outgoing) {
         TopicName key = new TopicName(Reference.keyOf(reference.id()));
-        return submit(new OrderedSender.Key(Reference.topicOf(reference.id()), key, null), outgoing);
+        return submit(new SenderKey(Reference.topicOf(reference.id()), key, null), outgoing);
     }
 
     /** Stores a message behind the earlier ones of its sender, without an announcement. */
-    CompletionStage<Stored> submit(OrderedSender.Key key, Outgoing message) {
+    CompletionStage<Stored> submit(SenderKey key, Outgoing message) {
         submitAll(key, List.of(message));
         return message.stored;
     }
 
     /** The same for messages that may be sent together. */
-    void submitAll(OrderedSender.Key key, List<Outgoing> messages) {
-        ordered.add(key, messages);
+    void submitAll(SenderKey key, List<Outgoing> messages) {
+        ordered.add(key.orderKey(), messages);
     }
 
     /** Stores and announces a message and its copies. Returns where the original is. */

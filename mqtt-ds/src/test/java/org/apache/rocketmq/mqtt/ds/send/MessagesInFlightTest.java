@@ -15,9 +15,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.common.message.MessageDecoder;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -45,15 +47,18 @@ import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
 import org.apache.rocketmq.remoting.protocol.header.SendMessageResponseHeader;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Messages of one publisher and topic, of which a broker refuses one. The first one makes the others wait. */
+/** Messages of one sender, of which a broker refuses one. The first one makes the others wait. */
 final class MessagesInFlightTest {
 
     private static final TopicName TOPIC = new TopicName("a/b");
+    private static final ClientId PUMP = new ClientId("pump");
     private static final String OTHER = "other";
     private static final String ORDERED = """
             sendMessageThreadPoolNums=1
@@ -75,21 +80,25 @@ final class MessagesInFlightTest {
     private final InMemoryRoutes routes = new InMemoryRoutes();
     private final Cluster cluster =
             new Cluster(List.of(names.address()), TestSettings.OPEN, new InMemoryMetadata(routes), scheduler, meters);
-    private final LmqMessageStore store = new LmqMessageStore(
-            new TestSettings(names.address()).build().forSending(),
-            cluster,
-            new LmqMessageStore.Directories(
-                    new ParentTopics("default", Set.of()),
-                    new TopicDirectory(cluster, false, 1, "default", Set.of(), meters),
-                    new QueueDirectory(routes),
-                    Buckets.inOwnQueues(),
-                    new RecentBursts(),
-                    new InMemoryCluster().join("here", EnumSet.complementOf(EnumSet.of(Feature.REFERENCES)))),
-            scheduler,
-            new PauseDetector(),
-            (queue, at, position, content, source) -> {},
-            Tracer.NONE,
-            meters);
+    private LmqMessageStore store = store(ClientIdUse.NONE);
+
+    private LmqMessageStore store(ClientIdUse use) {
+        return new LmqMessageStore(
+                new TestSettings(names.address()).clientIdUse(use).build().forSending(),
+                cluster,
+                new LmqMessageStore.Directories(
+                        new ParentTopics("default", Set.of()),
+                        new TopicDirectory(cluster, false, 1, "default", Set.of(), meters),
+                        new QueueDirectory(routes),
+                        Buckets.inOwnQueues(),
+                        new RecentBursts(),
+                        new InMemoryCluster().join("here", EnumSet.complementOf(EnumSet.of(Feature.REFERENCES)))),
+                scheduler,
+                new PauseDetector(),
+                (queue, at, position, content, source) -> {},
+                Tracer.NONE,
+                meters);
+    }
 
     private void start(String configuration) throws Exception {
         names.lists("broker-a", Map.of(0L, broker.address())).routes(Map.of("broker-a", broker.address()));
@@ -100,8 +109,17 @@ final class MessagesInFlightTest {
                 .answers(RequestCode.SEND_MESSAGE_V2, request -> answer(List.of(text(request.getBody()))))
                 .answers(RequestCode.SEND_BATCH_MESSAGE, request -> answer(payloadsIn(request.getBody())));
         cluster.start(60_000).toCompletableFuture().get(20, SECONDS);
-        Message first = new Message(new TopicName("a/other"), Payload.ofUtf8(OTHER), Qos.AT_LEAST_ONCE, false, null);
-        store.append(first).toCompletableFuture().get(20, SECONDS); // looks the RocketMQ topic up
+        lookUp("a");
+    }
+
+    private void lookUp(String parent) throws Exception {
+        Message first = new Message(new TopicName(parent), Payload.ofUtf8(OTHER), Qos.AT_LEAST_ONCE, false, null);
+        store.append(first).toCompletableFuture().get(20, SECONDS);
+    }
+
+    private void startByPublisher() throws Exception {
+        store = store(new ClientIdUse(true, false));
+        start("");
     }
 
     @AfterEach
@@ -201,11 +219,45 @@ final class MessagesInFlightTest {
         assertThat(sent).containsExactly("0", "1234");
     }
 
+    @ParameterizedTest
+    @EnumSource(Qos.class)
+    void sendsAllTopicsOfAPublisherInOneBatchIfItChoosesTheQueue(Qos qos) throws Exception {
+        startByPublisher();
+        failures.put("1234", BUSY);
+        allOf(append(qos, PUMP, i -> new TopicName("a/" + i))).get(20, SECONDS);
+        assertThat(sent).containsExactly("0", "1234", "1234");
+    }
+
+    @Test
+    void noOtherTopicOvertakesAMessageThatIsSentAgain() throws Exception {
+        startByPublisher();
+        routes.add(new TopicFilter("a/3"));
+        failures.put("0", BUSY);
+        failures.put("3", BUSY);
+        allOf(append(Qos.AT_LEAST_ONCE, PUMP, i -> new TopicName("a/" + i))).get(20, SECONDS);
+        assertThat(sent).containsExactly("0", "012", "3", "3", "4");
+    }
+
+    @Test
+    void sendsToSeveralQueuesAtOnceAndRepeatsOnlyWhatOneHasRefused() throws Exception {
+        startByPublisher();
+        lookUp("b");
+        failures.put("13", BUSY);
+        allOf(append(Qos.AT_LEAST_ONCE, PUMP, i -> new TopicName((i % 2 == 0 ? "a/" : "b/") + i)))
+                .get(20, SECONDS);
+        assertThat(sent).containsExactlyInAnyOrder("0", "13", "24", "1", "3").endsWith("1", "3");
+        assertThat(String.join("", acknowledged)).isEqualTo("01234");
+    }
+
     private List<CompletableFuture<Void>> append(Qos qos) {
+        return append(qos, null, i -> TOPIC);
+    }
+
+    private List<CompletableFuture<Void>> append(Qos qos, @Nullable ClientId publisher, IntFunction<TopicName> topics) {
         List<CompletableFuture<Void>> appended = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
             String payload = Integer.toString(i);
-            Message message = new Message(TOPIC, Payload.ofUtf8(payload), qos, false, null);
+            Message message = new Message(topics.apply(i), Payload.ofUtf8(payload), qos, false, publisher);
             appended.add((qos == Qos.EXACTLY_ONCE
                             ? store.appendOnce(message, payload, false, () -> true)
                             : store.append(message))

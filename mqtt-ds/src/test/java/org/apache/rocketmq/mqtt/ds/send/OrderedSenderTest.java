@@ -35,18 +35,18 @@ import org.junit.jupiter.api.Test;
 /** The cluster is not connected: all sends fail and are retried. */
 final class OrderedSenderTest {
 
-    private static final OrderedSender.Key KEY = new OrderedSender.Key("parent", new TopicName("parent/x"), null);
+    private static final SenderKey KEY = new SenderKey("parent", new TopicName("parent/x"), null);
 
     private final CountingMeters meters = new CountingMeters();
     private final DelayedTasks delayed = new DelayedTasks();
     private final SendLoops loops = new SendLoops(new EventLoops(), ImmediateEventExecutor.INSTANCE);
-    private final Owners<OrderedSender.Key, List<Outgoing>> senders =
+    private final Owners<SenderKey, List<Outgoing>> senders =
             new Owners<>((key, all) -> new OrderedSender(key, context(), all));
 
     @Test
     void keysOfDevicesWithTheirOwnTopicsUseAllBucketsOfAMap() {
         long buckets = IntStream.range(1000, 2000)
-                .mapToObj(id -> new OrderedSender.Key("plant", new TopicName("plant/" + id), new ClientId("pump" + id)))
+                .mapToObj(id -> new SenderKey("plant", new TopicName("plant/" + id), new ClientId("pump" + id)))
                 .map(key -> key.hashCode() & 15)
                 .distinct()
                 .count();
@@ -130,7 +130,7 @@ final class OrderedSenderTest {
                 new SingleNode("alone"),
                 1_000,
                 Buckets.inOwnQueues(),
-                new PropertyRules(topic -> false, calls::queueExists, System::nanoTime, meters),
+                new PropertyRules(topic -> false, topic -> true, calls::queueExists, System::nanoTime, meters),
                 (queues, broker) -> Recipients.UNKNOWN,
                 new SendResultLog(meters, System::nanoTime),
                 null);

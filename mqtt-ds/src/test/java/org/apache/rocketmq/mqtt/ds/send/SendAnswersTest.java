@@ -18,6 +18,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
@@ -183,6 +184,20 @@ final class SendAnswersTest {
         append(Qos.AT_LEAST_ONCE).get(20, SECONDS);
         append(Qos.AT_LEAST_ONCE).get(20, SECONDS);
         assertThat(sent).extracting(properties -> properties.get("KEYS")).containsExactly(null, "a/b", "a/b");
+    }
+
+    /** This broker does not tell the type of a topic. With a key, it would not refuse the message either. */
+    @Test
+    void keepsTheClientIdFromATopicThatMayBeCompacted() throws Exception {
+        script.add(ScriptedServer.code(ResponseCode.MESSAGE_ILLEGAL, "Required message key is missing"));
+        store(new TestSettings(names.address())
+                        .clientIdUse(new ClientIdUse(true, true))
+                        .build())
+                .append(new Message(TOPIC, Payload.ofUtf8("x"), Qos.AT_LEAST_ONCE, false, new ClientId("pump")))
+                .toCompletableFuture()
+                .get(20, SECONDS);
+        assertThat(sent).extracting(properties -> properties.get("KEYS")).containsExactly(null, "a/b");
+        assertThat(sent.get(1)).doesNotContainKey("__SHARDINGKEY");
     }
 
     @Test

@@ -100,7 +100,11 @@ public record GrpcService(Producer producer, String topic) {
     /** A message with the properties of the order. They include the Correlation Data of MQTT 5.0. */
     private static MessageBuilder copy(MessageView order, String to, String text) {
         MessageBuilder message = SDK.newMessageBuilder().setTopic(to).setBody(text.getBytes(StandardCharsets.UTF_8));
-        order.getProperties().forEach(message::addProperty);
+        order.getProperties().forEach((name, value) -> {
+            if (!name.equals("__SHARDINGKEY")) { // the proxy accepts a message group only in a FIFO topic
+                message.addProperty(name, value);
+            }
+        });
         return message;
     }
 }

@@ -7,6 +7,7 @@ import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.apache.rocketmq.mqtt.simulation.history.Change;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
@@ -30,6 +31,7 @@ record PacketOrderCheck(History history, Excuses excuses, Verdict verdict) {
                                 message.isDirect() && message.isSentOnlyOn(connection) && !message.stored.isEmpty())
                         .toList();
                 storedInOrder(own);
+                groupInOrder(own);
                 willLast(connection, own);
                 plain.forEach(subscription -> ownMessagesFirst(subscription, own));
                 backlogFirst(session, connection);
@@ -46,6 +48,28 @@ record PacketOrderCheck(History history, Excuses excuses, Verdict verdict) {
             if (earlier != null && (earlier.qos == 2 || earlier.qos == message.qos)) {
                 verdict.check(
                         "stored-out-of-order",
+                        earlier.firstStored() < message.firstStored(),
+                        () -> excuses.order().storedLater(earlier, message),
+                        () -> earlier + " was stored after " + message);
+            }
+        }
+    }
+
+    /** With {@code queueBy=publisher}, consumers of RocketMQ have the order of a client across its topics and QoS. */
+    private void groupInOrder(List<Message> own) {
+        Map<List<String>, Message> previous = new HashMap<>();
+        for (Message message : own) {
+            Message.Queue queue = message.queueOfGroup;
+            Message earlier = queue == null
+                    ? null
+                    : previous.put(List.of(queue.topic(), OrderCheck.scope(message, excuses.limits())), message);
+            if (earlier != null) {
+                verdict.check(
+                        "message-group-in-two-queues",
+                        Objects.equals(earlier.queueOfGroup, queue),
+                        () -> earlier + " is in another queue than " + message);
+                verdict.check(
+                        "message-group-out-of-order",
                         earlier.firstStored() < message.firstStored(),
                         () -> excuses.order().storedLater(earlier, message),
                         () -> earlier + " was stored after " + message);

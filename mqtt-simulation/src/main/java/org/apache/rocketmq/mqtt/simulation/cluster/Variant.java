@@ -56,6 +56,10 @@ public record Variant(List<BrokerSetup> brokers, SortedMap<String, String> keys)
         sometimes(random, 35, keys, MOST_ROUTES, "0", "2", "8"); // summaries, at once or during the run
         sometimes(random, 50, keys, "brokerBy", "device");
         sometimes(random, 30, keys, "refreshIntervalMs", "1000"); // changes of brokers take effect under the load
+        sometimes(random, 25, keys, "queueBy", "publisher");
+        if (keys.containsKey("queueBy")) {
+            keys.put("clientIdAsKey", "true");
+        }
         return new Variant(brokers, keys);
     }
 

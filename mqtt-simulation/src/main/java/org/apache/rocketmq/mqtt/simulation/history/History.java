@@ -92,6 +92,13 @@ public final class History {
         }
     }
 
+    /** The copy that was just stored has a message group. */
+    public void grouped(String topic, int queueId, byte[] body) {
+        original(topic, body)
+                .filter(message -> message.queueOfGroup == null)
+                .ifPresent(message -> message.queueOfGroup = new Message.Queue(topic, queueId));
+    }
+
     private static String field(String json, String name) {
         Matcher value = Pattern.compile('"' + name + "\": ?\"([^\"]*)").matcher(json);
         return value.find() ? value.group(1) : "";

@@ -7,6 +7,7 @@ import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** One application message. Its payload begins with its number. */
 public final class Message {
@@ -17,6 +18,8 @@ public final class Message {
     }
 
     public record Attempt(Connection connection, long at) {}
+
+    public record Queue(String topic, int id) {}
 
     public final int number;
     public final Origin origin;
@@ -31,6 +34,9 @@ public final class Message {
 
     /** When those copies were sent that took more than a second to their broker, and were overtaken by another. */
     public final List<Long> lateSends = new ArrayList<>();
+
+    /** The consume queue of its first copy, if that has a message group. */
+    public @Nullable Queue queueOfGroup;
 
     public boolean retain;
     /** An empty message removes a retained one. It has no number on the wire, so its deliveries are unknown. */

@@ -35,6 +35,10 @@ public final class StoredMessage {
         return message.getTopic();
     }
 
+    public int queueId() {
+        return message.getQueueId();
+    }
+
     public Map<String, String> properties() {
         return message.getProperties();
     }

@@ -175,6 +175,9 @@ public final class Run {
                     Duration.ofMillis(message.sentMillis() - Machine.START_MILLIS)
                             .toNanos());
             history.stored(message.topic(), message.properties(), message.body());
+            if (message.properties().containsKey("__SHARDINGKEY")) {
+                history.grouped(message.topic(), message.queueId(), message.body());
+            }
         });
         rocketMq.onLost((message, isLost) -> history.lost(message.topic(), message.body(), isLost));
         cluster.metadata().onLeaseEnd(history.leaseEnds::add);

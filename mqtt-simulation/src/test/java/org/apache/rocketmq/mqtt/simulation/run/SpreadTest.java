@@ -79,6 +79,21 @@ final class SpreadTest {
                 .hasSizeGreaterThan(2);
     }
 
+    @Test
+    void eachPublisherKeepsItsOrderForConsumersOfRocketMq() {
+        keys.put("queueBy", "publisher");
+        at(5_000, new Action.Subscribe(READER, "a/+/0", 1, List.of()));
+        List<String> topics = IntStream.range(0, 48)
+                .mapToObj(i -> "a/car-" + i % 8 + "/" + i % 3)
+                .toList();
+        for (int qos = 0; qos <= 2; qos++) {
+            at(7_000, new Action.Publish(WRITER, content(topics, 2 - qos)));
+        }
+
+        assertThat(assertNoFindings(4).counts())
+                .containsEntry("message-group-out-of-order judged", 3L * topics.size() - 8);
+    }
+
     @ParameterizedTest
     @CsvSource({"V4_9, 0", "V5, 1"})
     void theOrderOutlastsADrainAndItsEnd(Flavour version, int broker) {
