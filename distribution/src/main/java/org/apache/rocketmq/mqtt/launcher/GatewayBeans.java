@@ -615,7 +615,7 @@ class GatewayBeans {
 
         AmqpSettings amqp =
                 new AmqpSettings(settings.amqp().maxQueues(), settings.amqp().consumerTimeout(), Version.text());
-        AmqpProtocol protocol = new AmqpProtocol(host, amqp, bookmarks, metadata.clients(), ports.meters());
+        AmqpProtocol protocol = new AmqpProtocol(host, amqp, bookmarks, metadata.clients(), ports);
         server.serve(Listening.forAmqp(settings.amqp()), protocol);
         server.serveQueues(protocol.forQueues());
         Listening.start(server, settings);

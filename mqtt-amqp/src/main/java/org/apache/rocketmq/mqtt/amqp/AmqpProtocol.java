@@ -11,8 +11,8 @@ import org.apache.rocketmq.mqtt.amqp.topology.QueueDirectory;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
-import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.connect.ConnectMeters;
 import org.apache.rocketmq.mqtt.cs.connect.ServiceLogin;
 import org.apache.rocketmq.mqtt.cs.group.QueueProtocol;
@@ -24,12 +24,11 @@ public final class AmqpProtocol implements Protocol {
     private final AmqpServices services;
     private final QueueProtocol forQueues;
 
-    public AmqpProtocol(
-            Host host, AmqpSettings settings, Bookmarks bookmarks, ClientDirectory sessions, Meters meters) {
+    public AmqpProtocol(Host host, AmqpSettings settings, Bookmarks bookmarks, ClientDirectory sessions, Ports ports) {
         this.services = new AmqpServices(
-                new Exchanges(host, bookmarks),
+                new Exchanges(host, bookmarks, ports.routes(), ports.nodes()),
                 new QueueDirectory(host, sessions, settings.maxQueues()),
-                new AmqpMeters(meters),
+                new AmqpMeters(ports.meters()),
                 settings.consumerTimeout(),
                 settings.version());
         this.forQueues = new DeadLetterRouting(services.exchanges(), host);

@@ -54,6 +54,8 @@ abstract class AmqpFixture {
     private static final String RULES = """
             deny both user=service topic=closed/#
             deny both user=service topic=$amqp/amq.default/closed/#
+            deny both user=service topic=$amqp/guarded/closed/#
+            deny both user=service topic=plant.7/#
             allow subscribe topic=$SYS/brokers/+/clients/#
             allow replay
             allow both

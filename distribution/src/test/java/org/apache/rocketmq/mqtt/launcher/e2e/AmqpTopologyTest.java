@@ -127,10 +127,8 @@ final class AmqpTopologyTest extends AmqpFixture {
 
     @Test
     void refusesWhatIsNotBuiltAndNamesTheAlternative() {
-        assertThatThrownBy(() -> open(factory()).exchangeDeclare(first, "fanout"))
-                .hasStackTraceContaining("binding key #");
-        assertThatThrownBy(() -> open(factory()).queueBind(first, "amq.match", "", Map.of("x-match", "any")))
-                .hasStackTraceContaining("words of the key");
+        assertThatThrownBy(() -> open(factory()).exchangeDeclare(first, "x-delayed-message"))
+                .hasStackTraceContaining("$delayed/SECONDS");
         assertThatThrownBy(() -> open(factory()).queueDeclare("", false, true, true, Map.of("x-consumer-timeout", 5)))
                 .hasStackTraceContaining("reply-code=406")
                 .hasStackTraceContaining("amqpConsumerTimeoutSeconds");

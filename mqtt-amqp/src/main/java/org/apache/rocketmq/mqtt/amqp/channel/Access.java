@@ -1,13 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.amqp.channel;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.amqp.codec.AmqpException;
 import org.apache.rocketmq.mqtt.amqp.codec.ReplyCode;
 import org.apache.rocketmq.mqtt.amqp.mapping.Addresses;
+import org.apache.rocketmq.mqtt.common.internal.Binding;
+import org.apache.rocketmq.mqtt.common.internal.ExchangeTopics;
+import org.apache.rocketmq.mqtt.common.internal.FilterComparison;
 import org.apache.rocketmq.mqtt.common.internal.NamedQueues;
-import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
+import org.apache.rocketmq.mqtt.common.model.DottedFilters;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -39,18 +45,27 @@ record Access(Permissions permissions, Person person) {
     /** @param allowed filters that the rules have allowed; the queue may have had others before, or have others now */
     boolean mayReceive(TopicName topic, List<TopicFilter> allowed) {
         for (TopicFilter filter : allowed) {
-            if (filter.matches(topic)) {
+            if (filter.matches(topic) && !DottedFilters.isOne(filter)) {
                 return true;
             }
         }
         return permissions.maySubscribe(person, new TopicFilter(topic.value()), Qos.AT_LEAST_ONCE);
     }
 
-    void receive(TopicName topic, NamedQueues.Status queue) {
+    /**
+     * Returns false for a message that is kept from this user. The words of a binding can match topics that the rules
+     * tell apart, and a refusal would let one such message of a device close the channel again and again.
+     */
+    boolean receive(TopicName topic, NamedQueues.Status queue) {
         readAll(queue);
-        if (!mayReceive(topic, queue.definition().filters())) {
-            read(new TopicFilter(topic.value()));
+        List<TopicFilter> filters = queue.definition().filters();
+        if (mayReceive(topic, filters)) {
+            return true;
+        } else if (filters.stream().anyMatch(filter -> filter.matches(topic))) {
+            return false;
         }
+        read(new TopicFilter(topic.value()));
+        return true;
     }
 
     void read(TopicFilter filter) {
@@ -58,11 +73,54 @@ record Access(Permissions permissions, Person person) {
     }
 
     void readAll(NamedQueues.Status queue) {
-        queue.definition().filters().forEach(this::read);
+        queue.definition().filters().stream()
+                .filter(each -> !DottedFilters.isOne(each))
+                .forEach(this::read);
     }
 
     boolean mayReadAll(List<TopicFilter> filters) {
-        return filters.stream().allMatch(filter -> permissions.maySubscribe(person, filter, Qos.AT_LEAST_ONCE));
+        return filters.stream().allMatch(filter -> DottedFilters.isOne(filter) || mayRead(filter));
+    }
+
+    private boolean mayRead(TopicFilter filter) {
+        return permissions.maySubscribe(person, filter, Qos.AT_LEAST_ONCE);
+    }
+
+    /** Keeps a binding of {@code amq.topic} to the topics that this user may read, because dots can be in any level. */
+    Binding limited(Binding binding) {
+        if (!binding.source().equals(Addresses.TOPIC_EXCHANGE)
+                || !(binding.condition() instanceof Binding.Key key)
+                || key.pattern().startsWith("$")
+                || mayRead(new TopicFilter("#"))) {
+            return binding;
+        }
+        List<TopicFilter> readable = new ArrayList<>();
+        for (TopicFilter each : Addresses.areasOf(binding.filter())) {
+            if (readable.stream().noneMatch(wider -> FilterComparison.covers(wider, each))
+                    && (each.equals(binding.filter()) || mayRead(each))) { // the caller checks the filter itself
+                readable.add(each);
+            }
+        }
+        return binding.with(new Binding.Key(key.pattern(), readable));
+    }
+
+    /** A link reads its source and writes to its destination. */
+    void link(Binding link) {
+        bind(link.filter());
+        TopicFilter written =
+                new TopicFilter(ExchangeTopics.below(Objects.requireNonNull(link.destination()), link.cover()));
+        Stream.concat(
+                        Stream.of(written),
+                        permissions.rightsToCompare(person, person).stream()
+                                .flatMap(named ->
+                                        Stream.ofNullable(FilterComparison.intersection(named.topics(), written))))
+                .distinct()
+                .forEach(part ->
+                        publish(new TopicName(part.value().replace('+', '~').replace('#', '~')), Qos.AT_LEAST_ONCE));
+    }
+
+    void publish(TopicName topic, Qos qos) {
+        check(permissions.publish(person, topic, qos, false), "publish to", topic.value());
     }
 
     void use(String queue, QueueAction action) {
@@ -72,13 +130,11 @@ record Access(Permissions permissions, Person person) {
                 "queue '" + queue + "'");
     }
 
-    /** The mapping of the binding key has refused all other special filters. */
+    /** The mapping of the binding key has refused all special filters. See {@link #limited} for those with dots. */
     void bind(TopicFilter filter) {
-        if (QueueDefinition.isMark(filter)) {
-            throw ReplyCode.PRECONDITION_FAILED.because(
-                    filter.firstLevel() + "/ is not for bindings (expected: a plain topic filter)");
+        if (!DottedFilters.isOne(filter)) {
+            read(filter);
         }
-        read(filter);
     }
 
     /** Publishers and consumers both declare their exchange, so either right is enough. */

@@ -226,15 +226,16 @@ public final class AmqpChannel {
             return exchanges.declare(declare);
         } else if (method instanceof AMQImpl.Exchange.Delete delete) {
             return exchanges.delete(delete);
+        } else if (method instanceof AMQImpl.Exchange.Bind bind) {
+            return exchanges.bind(bind);
+        } else if (method instanceof AMQImpl.Exchange.Unbind unbind) {
+            return exchanges.unbind(unbind);
         }
         throw refusalOf(method.protocolMethodName());
     }
 
     private static AmqpException refusalOf(String method) {
         return switch (method) {
-            case "exchange.bind", "exchange.unbind" ->
-                ReplyCode.NOT_IMPLEMENTED.because(
-                        "bindings between exchanges (expected: bind the queue to each exchange)");
             case "basic.recover", "basic.recover-async" ->
                 ReplyCode.NOT_IMPLEMENTED.because("requeue=false (expected: requeue=true)");
             case "channel.flow" ->

@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Owns the consumers of one channel, and lets them send while the client has room. Event loop only. */
 final class ConsumeFlow {
+    private static final String UNREADABLE = "the access rules keep its topic from an AMQP consumer";
+
     private final ConnectionContext connection;
     private final Queues queues;
     private final ChannelOutput output;
@@ -186,7 +188,11 @@ final class ConsumeFlow {
         if (next == null) {
             return false;
         } else if (!queues.access.mayReceive(next.head().topic(), consumer.allowed)) {
-            checkBindings(consumer, status -> queues.access.receive(next.head().topic(), status));
+            checkBindings(consumer, status -> {
+                if (!queues.access.receive(next.head().topic(), status) && consumer.takeBack(next)) {
+                    consumer.member().bury(next, UNREADABLE);
+                }
+            });
             return false;
         }
         Message whole = next.content().get();
@@ -256,7 +262,11 @@ final class ConsumeFlow {
                 output.send(new Basic.GetEmpty(""));
                 return CompletableFuture.completedStage(null);
             }
-            GroupMessage message = allowed(got.message(), member, status);
+            GroupMessage message = got.message();
+            if (!isAllowed(message, member, status)) {
+                member.bury(message, UNREADABLE);
+                return get(method, queue, member);
+            }
             return message.content()
                     .find(connection.session().owner().executor())
                     .whenComplete((found, fault) -> {
@@ -289,10 +299,9 @@ final class ConsumeFlow {
         return deliveries.answerGet(member, message, found.get(), !method.getNoAck(), QueueFlow.waitingIn(status));
     }
 
-    private GroupMessage allowed(GroupMessage message, QueueMember member, NamedQueues.Status queue) {
+    private boolean isAllowed(GroupMessage message, QueueMember member, NamedQueues.Status queue) {
         try {
-            queues.access.receive(message.head().topic(), queue);
-            return message;
+            return queues.access.receive(message.head().topic(), queue);
         } catch (AmqpException e) {
             member.giveBack(message);
             throw e;

@@ -1,82 +1,178 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.amqp.channel;
 
+import com.rabbitmq.client.LongString;
 import com.rabbitmq.client.impl.AMQImpl;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.amqp.codec.ReplyCode;
 import org.apache.rocketmq.mqtt.amqp.topology.Exchange;
-import org.apache.rocketmq.mqtt.amqp.topology.Exchanges;
+import org.apache.rocketmq.mqtt.amqp.topology.Topology;
+import org.apache.rocketmq.mqtt.common.internal.Binding;
 import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
-import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.QueueAction;
-import org.apache.rocketmq.mqtt.cs.group.QueueRequest;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 
 /** Answers the methods of the class {@code exchange}. */
 record ExchangeFlow(Queues queues, AmqpServices services, ChannelOutput output) {
+    private static final String ALTERNATE = "alternate-exchange";
+    private static final int MAX_NAME_BYTES = 255;
+
     private static void refuseReserved(String name) {
         if (Names.isReserved(name)) {
             throw ReplyCode.ACCESS_REFUSED.because("exchange name '" + name + "' contains reserved prefix 'amq.*'");
         }
     }
 
+    private CompletionStage<Topology> latest() {
+        return queues.onLoop(services.exchanges().latest());
+    }
+
+    private void requireConditions(String what) {
+        if (!services.exchanges().hasConditions()) {
+            throw ReplyCode.PRECONDITION_FAILED.because(what + " " + Feature.NOT_YET);
+        }
+    }
+
     CompletionStage<?> declare(AMQImpl.Exchange.Declare method) {
         String name = Names.ofExchange(method.getExchange());
         CompletionStage<?> declared = method.getPassive()
-                ? queues.onLoop(services.exchanges().require(name))
+                ? latest().thenApply(topology -> topology.require(name))
                 : declare(name, wantedBy(method));
         return declared.thenRun(() -> output.answer(method.getNowait(), new AMQImpl.Exchange.DeclareOk()));
     }
 
     private static Exchange wantedBy(AMQImpl.Exchange.Declare method) {
-        String type = method.getType();
-        if (!type.equals("topic") && !type.equals("direct")) {
-            throw ReplyCode.NOT_IMPLEMENTED.because(
-                    "exchange type '" + type + "' (expected: " + Exchange.alternativeTo(type) + ")");
-        } else if (method.getInternal()) {
-            throw ReplyCode.NOT_IMPLEMENTED.because(
-                    "internal exchanges (expected: bind queues to an ordinary exchange)");
+        Map<String, Object> arguments = Objects.requireNonNullElse(method.getArguments(), Map.of());
+        Exchange.Type type = typeOf(method.getType());
+        BindingArguments.refuseExtensions(arguments.keySet());
+        Object alternate = arguments.get(ALTERNATE);
+        if (alternate != null && !(alternate instanceof LongString text && text.length() <= MAX_NAME_BYTES)) {
+            throw ReplyCode.PRECONDITION_FAILED.because(
+                    "invalid " + ALTERNATE + " (expected: the name of an exchange)");
         }
-        Arguments.allowNone(method.getArguments());
-        return new Exchange(type.equals("topic"), method.getDurable(), method.getAutoDelete());
+        return new Exchange(
+                type,
+                method.getDurable(),
+                method.getAutoDelete(),
+                method.getInternal(),
+                alternate == null ? null : Names.withoutLineBreaks(alternate.toString()));
     }
 
-    private CompletionStage<?> declare(String name, Exchange wanted) {
-        return queues.onLoop(services.exchanges().find(name))
-                .thenCompose(found -> {
-                    if (found.isPresent()) {
-                        return CompletableFuture.completedStage(found.get());
-                    }
-                    refuseReserved(name);
-                    queues.access.declareExchange(name);
-                    return queues.reserve(QuotaKind.EXCHANGES, Exchanges.bookmarkOf(name))
-                            .thenCompose(reserved ->
-                                    queues.onLoop(services.exchanges().declare(name, wanted)));
-                })
-                .thenAccept(present -> {
-                    if (!present.equals(wanted)) {
-                        throw ReplyCode.PRECONDITION_FAILED.because("inequivalent arg for exchange '" + name + "': "
-                                + wanted + " (expected: " + present + ")");
-                    }
-                });
+    private static Exchange.Type typeOf(String name) {
+        String expected = name.equals("x-delayed-message")
+                ? "amq.topic with the key $delayed/SECONDS/TOPIC"
+                : "direct, topic, fanout or headers";
+        return Stream.of(Exchange.Type.values())
+                .filter(type -> type.toString().equals(name))
+                .findFirst()
+                .orElseThrow(() -> ReplyCode.PRECONDITION_FAILED.because(
+                        "unknown exchange type '" + name + "' (expected: " + expected + ")"));
     }
 
-    /** The bindings go first, so that a client can repeat the method after a failure. */
+    private CompletionStage<Void> declare(String name, Exchange wanted) {
+        return latest().thenCompose(seen -> exists(seen, name, wanted) && !seen.isPending()
+                ? CompletableFuture.completedStage(null)
+                : queues.topology.change(topology -> exists(topology, name, wanted)
+                        ? CompletableFuture.completedStage(Map.of())
+                        : create(topology, name, wanted)));
+    }
+
+    /** @throws AmqpException if the exchange was declared differently */
+    private static boolean exists(Topology topology, String name, Exchange wanted) {
+        Exchange present = topology.find(name);
+        if (present != null && !present.equals(wanted)) {
+            throw ReplyCode.PRECONDITION_FAILED.because(
+                    "inequivalent arg for exchange '" + name + "': " + wanted + " (expected: " + present + ")");
+        }
+        return present != null;
+    }
+
+    private CompletionStage<Map<String, Long>> create(Topology topology, String name, Exchange wanted) {
+        refuseReserved(name);
+        if (!wanted.isBasic()) {
+            requireConditions("an exchange with " + wanted + " is");
+        }
+        queues.access.declareExchange(name);
+        Map<String, Long> change =
+                topology.declare(name, wanted, services.exchanges().hasConditions());
+        if (wanted.alternate() != null) {
+            queues.access.link(new Binding(name, wanted.alternate(), new Binding.Unrouted()));
+        }
+        return queues.reserve(QuotaKind.EXCHANGES, Topology.bookmarkOf(name)).thenApply(reserved -> change);
+    }
+
     CompletionStage<?> delete(AMQImpl.Exchange.Delete method) {
         String name = Names.ofExchange(method.getExchange());
         refuseReserved(name);
         queues.access.readExchange(name);
-        return queues.onLoop(services.queues().bindingsOf(name))
-                .thenCompose(bindings -> {
-                    if (method.getIfUnused() && !bindings.isEmpty()) {
-                        throw ReplyCode.PRECONDITION_FAILED.because("exchange '" + name + "' in use");
-                    }
-                    bindings.forEach(each -> queues.access.use(each.queue(), QueueAction.DELETE));
-                    return Stages.all(bindings.stream()
-                            .map(each -> queues.member(each.queue()).ask(new QueueRequest.Unbind(each.filter())))
-                            .toList());
-                })
-                .thenCompose(unbound -> queues.onLoop(services.exchanges().delete(name)))
+        return queues.topology
+                .delete(name, topology -> method.getIfUnused() ? requireUnused(topology, name) : mayEndWith(name))
                 .thenRun(() -> output.answer(method.getNowait(), new AMQImpl.Exchange.DeleteOk()));
+    }
+
+    private CompletionStage<Boolean> requireUnused(Topology topology, String name) {
+        return queues.topology.isUsed(topology, name).thenCompose(isUsed -> {
+            if (isUsed) {
+                throw ReplyCode.PRECONDITION_FAILED.because("exchange '" + name + "' in use");
+            }
+            return mayEndWith(name);
+        });
+    }
+
+    private CompletionStage<Boolean> mayEndWith(String exchange) {
+        return checkQueues(binding -> Topology.endsWith(exchange, binding)).thenApply(checked -> true);
+    }
+
+    /** The removal of a binding counts as a deletion for each queue behind it. */
+    private CompletionStage<Void> checkQueues(Predicate<Binding> isRemoved) {
+        return queues.topology
+                .queuesWith(ways -> ways.stream().anyMatch(isRemoved))
+                .thenAccept(names -> names.forEach(each -> queues.access.use(each, QueueAction.DELETE)));
+    }
+
+    CompletionStage<?> bind(AMQImpl.Exchange.Bind method) {
+        String source = Names.ofExchange(method.getSource());
+        String destination = Names.ofExchange(method.getDestination());
+        requireConditions("bindings between exchanges are");
+        return queues.topology
+                .change(topology -> {
+                    topology.require(destination);
+                    Binding link = queues.access.limited(BindingArguments.bindingOf(
+                            topology, source, destination, method.getRoutingKey(), method.getArguments()));
+                    Map<String, Long> change = topology.link(link);
+                    queues.access.link(link);
+                    return CompletableFuture.completedStage(change);
+                })
+                // The gateway that has stored the same link may have failed before it told the others.
+                .thenCompose(stored -> queues.onLoop(services.exchanges().announce()))
+                .thenRun(() -> output.answer(method.getNowait(), new AMQImpl.Exchange.BindOk()));
+    }
+
+    /** As in RabbitMQ, it is no error if the binding or its exchanges do not exist. */
+    CompletionStage<?> unbind(AMQImpl.Exchange.Unbind method) {
+        String source = Names.ofExchange(method.getSource());
+        String destination = Names.ofExchange(method.getDestination());
+        List<Binding> removed = new ArrayList<>();
+        return queues.topology
+                .change(topology -> {
+                    removed.clear();
+                    if (topology.find(source) == null) {
+                        return CompletableFuture.completedStage(Map.of());
+                    }
+                    Binding link = BindingArguments.bindingOf(
+                            topology, source, destination, method.getRoutingKey(), method.getArguments());
+                    queues.access.link(link);
+                    topology.links().stream().filter(link::isSameAs).forEach(removed::add);
+                    return checkQueues(link::isSameAs).thenApply(checked -> topology.remove(link::isSameAs));
+                })
+                .thenCompose(done -> queues.topology.deleteUnusedSources(removed))
+                .thenRun(() -> output.answer(method.getNowait(), new AMQImpl.Exchange.UnbindOk()));
     }
 }

@@ -4,16 +4,20 @@ package org.apache.rocketmq.mqtt.amqp.channel;
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.impl.AMQImpl;
 import com.rabbitmq.client.impl.AMQImpl.Basic;
+import java.util.List;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.amqp.codec.AmqpException;
 import org.apache.rocketmq.mqtt.amqp.codec.Command;
 import org.apache.rocketmq.mqtt.amqp.codec.ReplyCode;
-import org.apache.rocketmq.mqtt.amqp.mapping.Addresses;
 import org.apache.rocketmq.mqtt.amqp.mapping.AmqpMessage;
 import org.apache.rocketmq.mqtt.amqp.topology.Exchanges;
+import org.apache.rocketmq.mqtt.amqp.topology.Routed;
+import org.apache.rocketmq.mqtt.amqp.topology.Topology;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.Message;
-import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.session.ServiceSession;
 import org.jspecify.annotations.Nullable;
@@ -63,25 +67,20 @@ final class PublishFlow {
      */
     @Nullable
     CompletionStage<?> publish(Basic.Publish method, Command.@Nullable Content content, @Nullable String replyQueue) {
-        return accept(method, content, replyQueue, message -> store(message, method.getMandatory()));
+        return accept(method, content, replyQueue, (sent, routed) -> store(sent, routed, method.getMandatory()));
     }
 
     /** Refuses what {@link #publish} refuses, but stores nothing. */
     @Nullable
     CompletionStage<?> check(Basic.Publish method, Command.@Nullable Content content, @Nullable String replyQueue) {
-        return accept(method, content, replyQueue, sent -> {
-            Message message = converted(sent);
-            if (!message.topic().equals(DeniedReplies.TOPIC)) {
-                connection.queues().access.publish(message);
-            }
-        });
+        return accept(method, content, replyQueue, (sent, routed) -> {});
     }
 
     private @Nullable CompletionStage<?> accept(
             Basic.Publish method,
             Command.@Nullable Content content,
             @Nullable String replyQueue,
-            Consumer<AmqpMessage> next) {
+            BiConsumer<AmqpMessage, Routed> next) {
         if (content == null) {
             throw ReplyCode.PRECONDITION_FAILED.because("message is too large (expected: at most maxPacketSizeInByte="
                     + session.settings().maxPacketSize() + ")");
@@ -95,11 +94,46 @@ final class PublishFlow {
                 content.body().bytes());
 
         Exchanges exchanges = connection.services().exchanges();
-        if (!connection.host().hasExchanges() || exchanges.isKnown(message.exchange())) {
-            next.accept(message);
+        long now = session.host().millis();
+        Routed known = AmqpException.checked(() -> connection.host().hasExchanges()
+                ? exchanges.routeNow(message, session.id(), now, method.getMandatory())
+                : new Routed(null, List.of(connection.host().toMessage(message, session.id(), now)), true, List.of()));
+        if (known != null) {
+            next.accept(message, allowed(message, known));
             return null;
         }
-        return connection.queues().onLoop(exchanges.require(message.exchange())).thenRun(() -> next.accept(message));
+        return connection
+                .queues()
+                .onLoop(exchanges.route(message, session.id(), now))
+                .handle((routed, fault) -> {
+                    if (fault != null) {
+                        throw Stages.causeOf(fault) instanceof IllegalArgumentException invalid
+                                ? ReplyCode.PRECONDITION_FAILED.because(String.valueOf(invalid.getMessage()))
+                                : new CompletionException(Stages.causeOf(fault));
+                    }
+                    next.accept(message, allowed(message, routed));
+                    return routed;
+                });
+    }
+
+    /** The rules also apply in each exchange to which a message is passed on. */
+    private Routed allowed(AmqpMessage sent, Routed routed) {
+        if (routed.messages().isEmpty()) {
+            throw Topology.notFound(sent.exchange());
+        } else if (routed.exchange() != null && routed.exchange().isInternal()) {
+            throw ReplyCode.ACCESS_REFUSED.because("cannot publish to internal exchange '" + sent.exchange() + "'");
+        } else if (!isDeniedReply(routed)) {
+            Access access = connection.queues().access;
+            routed.messages().forEach(access::publish);
+            routed.passedTo()
+                    .forEach(topic ->
+                            access.publish(topic, routed.messages().get(0).qos()));
+        }
+        return routed;
+    }
+
+    private static boolean isDeniedReply(Routed routed) {
+        return routed.messages().get(0).topic().equals(DeniedReplies.TOPIC);
     }
 
     /** Consumers trust {@code user-id}, so that of an anonymous client is removed. */
@@ -124,54 +158,60 @@ final class PublishFlow {
         return properties.builder().replyTo(replyQueue).build();
     }
 
-    private Message converted(AmqpMessage sent) {
-        return AmqpException.checked(() ->
-                connection.host().toMessage(sent, session.id(), session.host().millis()));
-    }
-
-    private void store(AmqpMessage sent, boolean isMandatory) {
-        Message message = converted(sent);
+    private void store(AmqpMessage sent, Routed routed, boolean isMandatory) {
         long number = confirms ? ++lastNumber : 0;
-        if (message.topic().equals(DeniedReplies.TOPIC)) {
+        if (isDeniedReply(routed)) {
             session.permissions()
                     .unsupported(
                             session.id(),
-                            message.topic().value(),
+                            DeniedReplies.TOPIC.value(),
                             "this user may not publish to the reply address of the request");
             confirm(number); // many clients close the channel after a nack
-            return;
-        }
-        connection.queues().access.publish(message);
-        if (isMandatory && isUnroutable(message.topic())) {
+        } else if (isMandatory && !routed.isRouted()) {
             connection.services().meters().returned.increment();
             if (output.send(new Basic.Return(AMQP.NO_ROUTE, "NO_ROUTE", sent.exchange(), sent.routingKey()), sent)) {
                 confirm(number);
             } else {
                 refuse(number);
             }
-            return;
+        } else {
+            storing++;
+            Copies copies = new Copies(number, routed.messages().size());
+            for (Message each : routed.messages()) {
+                session.publish(each, confirms || isTransactional, copies::ended, copies::failed);
+            }
         }
-        storing++;
-        session.publish(
-                message,
-                confirms || isTransactional,
-                () -> {
-                    confirm(number);
-                    finished();
-                },
-                fault -> {
-                    if (number == 0 && GatewayException.of(fault).quota() != null) {
-                        onError.accept(ReplyCode.PRECONDITION_FAILED.because(GatewayException.plainText(fault)));
-                    } else {
-                        refuse(number);
-                    }
-                    finished();
-                });
     }
 
-    /** Topics of devices always have a route: RocketMQ keeps their messages for its own consumers. */
-    private boolean isUnroutable(TopicName topic) {
-        return !Addresses.isOfDevices(topic.value()) && !session.mayHaveReceivers(topic);
+    /** Answers a message when the store has finished its copies, one for each routing key. */
+    private final class Copies {
+        private final long number;
+        private int left;
+        private @Nullable Throwable failure;
+
+        Copies(long number, int count) {
+            this.number = number;
+            this.left = count;
+        }
+
+        void failed(Throwable fault) {
+            failure = fault;
+            ended();
+        }
+
+        void ended() {
+            if (--left > 0) {
+                return;
+            }
+            if (failure == null) {
+                confirm(number);
+            } else if (number == 0 && GatewayException.of(failure).quota() != null) {
+                onError.accept(ReplyCode.PRECONDITION_FAILED.because(GatewayException.plainText(failure)));
+            } else {
+                refuse(number);
+            }
+            finished();
+        }
     }
 
     /** One for each message, because the SDK of ApsaraMQ for MQTT ignores the flag {@code multiple}. */

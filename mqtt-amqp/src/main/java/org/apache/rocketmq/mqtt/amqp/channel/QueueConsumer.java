@@ -121,6 +121,11 @@ final class QueueConsumer {
         waiting.remove();
     }
 
+    /** Returns whether the message was still waiting. The caller then answers it. */
+    boolean takeBack(GroupMessage message) {
+        return waiting.remove(message) && held.remove(message.source());
+    }
+
     void settled(GroupMessage message) {
         held.remove(message.source());
     }

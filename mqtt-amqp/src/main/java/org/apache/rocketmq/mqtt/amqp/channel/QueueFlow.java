@@ -2,14 +2,12 @@
 package org.apache.rocketmq.mqtt.amqp.channel;
 
 import com.rabbitmq.client.impl.AMQImpl.Queue;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.rocketmq.mqtt.amqp.codec.AmqpException;
 import org.apache.rocketmq.mqtt.amqp.codec.ReplyCode;
-import org.apache.rocketmq.mqtt.amqp.mapping.Addresses;
-import org.apache.rocketmq.mqtt.amqp.topology.Exchange;
+import org.apache.rocketmq.mqtt.common.internal.Binding;
 import org.apache.rocketmq.mqtt.common.internal.NamedQueues;
-import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.QueueAction;
 import org.apache.rocketmq.mqtt.cs.group.QueueRequest;
 
@@ -69,11 +67,9 @@ final class QueueFlow {
         String key = keyOf(method.getQueue(), method.getRoutingKey());
         String source = Names.ofExchange(method.getExchange());
 
-        return queues.onLoop(connection.services().exchanges().require(source))
-                .thenCompose(exchange -> {
-                    Arguments.allowNone(method.getArguments());
-                    return queues.bind(name, filterOf(source, exchange, key));
-                })
+        return queues.onLoop(connection.services().exchanges().latest())
+                .thenCompose(topology -> queues.bindings.bind(
+                        topology, name, BindingArguments.bindingOf(topology, source, null, key, method.getArguments())))
                 .thenRun(() -> output.answer(method.getNowait(), new Queue.BindOk()));
     }
 
@@ -81,19 +77,22 @@ final class QueueFlow {
         String name = resolve(method.getQueue());
         String key = keyOf(method.getQueue(), method.getRoutingKey());
         String source = Names.ofExchange(method.getExchange());
-        return queues.onLoop(connection.services().exchanges().find(source))
-                .thenCompose(exchange -> exchange.isEmpty()
-                        ? CompletableFuture.completedStage(null)
-                        : queues.unbind(name, filterOf(source, exchange.get(), key)))
+        return queues.onLoop(connection.services().exchanges().latest())
+                .thenCompose(topology -> {
+                    if (topology.find(source) == null) {
+                        return CompletableFuture.completedStage(null);
+                    }
+                    Binding binding = BindingArguments.bindingOf(topology, source, null, key, method.getArguments());
+                    return queues.bindings
+                            .unbind(topology, name, binding)
+                            .thenCompose(wasBound ->
+                                    queues.topology.deleteUnusedSources(wasBound ? List.of(binding) : List.of()));
+                })
                 .thenRun(() -> output.send(new Queue.UnbindOk()));
     }
 
     private String keyOf(String queue, String key) {
         return queue.isEmpty() && key.isEmpty() ? lastDeclared : key;
-    }
-
-    private static TopicFilter filterOf(String name, Exchange exchange, String key) {
-        return AmqpException.checked(() -> Addresses.filterOf(name, exchange.isTopic(), key));
     }
 
     CompletionStage<?> purge(Queue.Purge method) {

@@ -6,10 +6,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import org.apache.rocketmq.mqtt.amqp.codec.AmqpException;
 import org.apache.rocketmq.mqtt.amqp.codec.ReplyCode;
 import org.apache.rocketmq.mqtt.amqp.mapping.Addresses;
-import org.apache.rocketmq.mqtt.amqp.topology.Exchange;
+import org.apache.rocketmq.mqtt.common.internal.Binding;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.NamedQueues.Status;
 import org.apache.rocketmq.mqtt.common.internal.QueueIds;
@@ -41,6 +42,8 @@ public final class Queues {
     private final AmqpServices services;
     private final OpenQueues open;
     final Access access;
+    final QueueBindings bindings;
+    final TopologyChanges topology;
     private int consumers;
 
     public Queues(ServiceSession session, AmqpServices services) {
@@ -48,6 +51,12 @@ public final class Queues {
         this.services = services;
         this.open = new OpenQueues(session);
         this.access = new Access(session.permissions(), session.client().person());
+        this.bindings = new QueueBindings(this, services.exchanges());
+        this.topology = new TopologyChanges(this, services);
+    }
+
+    Executor loop() {
+        return session.owner().executor();
     }
 
     <T> CompletionStage<T> onLoop(CompletionStage<T> stage) {
@@ -70,7 +79,7 @@ public final class Queues {
         return Optional.ofNullable(answer.status()).orElseThrow(() -> notFound(name));
     }
 
-    private static AmqpException notFound(String name) {
+    static AmqpException notFound(String name) {
         return ReplyCode.NOT_FOUND.because("no queue '" + name + "'");
     }
 
@@ -199,31 +208,7 @@ public final class Queues {
     }
 
     CompletionStage<Void> bind(String name, TopicFilter filter) {
-        access.bind(filter);
-        return require(name)
-                .thenCompose(found -> member(name).ask(new QueueRequest.Bind(filter)))
-                .thenAccept(answer -> {
-                    if (answer.result() == Result.OVER_LIMIT) {
-                        throw ReplyCode.PRECONDITION_FAILED.because("too many bindings of queue '" + name
-                                + "' (expected: wildcards, or a higher maxSubscriptionsPerClient)");
-                    } else if (answer.result() == Result.NOT_FOUND) {
-                        throw notFound(name);
-                    }
-                });
-    }
-
-    /** Does nothing if there is no such binding. */
-    CompletionStage<Void> unbind(String name, TopicFilter filter) {
-        access.read(filter);
-        access.use(name, QueueAction.DELETE);
-        return find(name)
-                .thenCompose(found ->
-                        found.filter(queue -> queue.definition().bindings().contains(filter))
-                                        .isEmpty()
-                                ? CompletableFuture.completedStage(null)
-                                : member(name)
-                                        .ask(new QueueRequest.Unbind(filter))
-                                        .thenCompose(done -> deleteUnusedExchanges(List.of(filter))));
+        return onLoop(services.exchanges().latest()).thenCompose(seen -> bindings.bind(seen, name, Binding.of(filter)));
     }
 
     /** Checks no rights. */
@@ -233,29 +218,20 @@ public final class Queues {
             if (isDeleted || (answer.result() == Result.NOT_FOUND && request.only() == null)) {
                 open.forget(name);
             }
-            return deleteUnusedExchanges(
-                            isDeleted ? statusIn(answer, name).definition().bindings() : List.of())
+            if (!isDeleted) {
+                return CompletableFuture.completedStage(answer);
+            }
+            List<Binding> removed = statusIn(answer, name).definition().ways().stream()
+                    .filter(Binding::isOfQueue)
+                    .toList();
+            boolean isAwaited = request.only() == null || removed.stream().anyMatch(Binding::mattersToPublishers);
+            return onLoop(
+                            isAwaited
+                                    ? services.exchanges().announceDeletedQueue()
+                                    : CompletableFuture.<Void>completedStage(null))
+                    .thenCompose(known -> topology.deleteUnusedSources(removed))
                     .thenApply(done -> answer);
         });
-    }
-
-    private CompletionStage<Void> deleteUnusedExchanges(List<TopicFilter> removed) {
-        return onLoop(Stages.all(removed.stream()
-                .map(Addresses::exchangeOf)
-                .distinct()
-                .map(this::deleteIfUnused)
-                .toList()));
-    }
-
-    private CompletionStage<?> deleteIfUnused(String exchange) {
-        return services.exchanges()
-                .find(exchange)
-                .thenCompose(found -> found.filter(Exchange::isAutoDelete).isEmpty()
-                        ? CompletableFuture.completedStage(false)
-                        : services.queues().bindingsOf(exchange).thenApply(List::isEmpty))
-                .thenCompose(isUnused -> isUnused
-                        ? services.exchanges().delete(exchange).thenRun(() -> {})
-                        : CompletableFuture.completedStage(null));
     }
 
     /** {@link #consumerEnded} must follow. */

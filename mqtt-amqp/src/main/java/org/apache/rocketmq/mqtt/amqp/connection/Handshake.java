@@ -68,7 +68,7 @@ public final class Handshake extends ChannelInboundHandlerAdapter implements Ser
             "direct_reply_to",
             true,
             "exchange_exchange_bindings",
-            false,
+            true,
             "consumer_priorities",
             false);
 

@@ -1,7 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.amqp.mapping;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.Binding;
 import org.apache.rocketmq.mqtt.common.internal.DelayedTopic;
+import org.apache.rocketmq.mqtt.common.internal.ExchangeTopics;
+import org.apache.rocketmq.mqtt.common.internal.PercentEscapes;
 import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.internal.SpecialTopics;
 import org.apache.rocketmq.mqtt.common.model.SystemTopics;
@@ -9,70 +16,96 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Converts exchanges and keys to MQTT topics and back. The exchange {@code amq.topic} has the topics of devices. Each
- * other exchange has the topics {@code $amqp/EXCHANGE/KEY}, with a level for each word of the key.
- */
+/** Converts exchanges and keys to the {@linkplain ExchangeTopics topics of exchanges} and back. */
 public final class Addresses {
+    public static final String TOPIC_EXCHANGE = ExchangeTopics.OF_DEVICES;
 
-    public static final String TOPIC_EXCHANGE = "amq.topic";
-
-    private static final String ROOT = "$amqp/";
-    private static final String DEFAULT_LEVEL = "amq.default";
-    private static final String QUEUES = ROOT + DEFAULT_LEVEL + '/';
-    private static final String SPECIAL_IN_TOPICS = "/+#";
+    private static final String QUEUES = ExchangeTopics.below("", "") + '/';
 
     /** Begins a key of the default exchange that names an MQTT topic. Clients cannot declare a queue of this name. */
     private static final String REPLY_TOPIC = "amq.reply-topic.";
+
+    private static final int MOST_JOINED = 6;
 
     private Addresses() {}
 
     /**
      * The topic of a published message.
      *
-     * @throws IllegalArgumentException if MQTT cannot express the key
+     * @throws IllegalArgumentException if the key names a topic to which clients cannot publish
      */
     public static TopicName topicOf(String exchange, String routingKey) {
         if (exchange.equals(TOPIC_EXCHANGE)) {
-            return deviceTopic(routingKey.indexOf('/') >= 0 ? routingKey : routingKey.replace('.', '/'));
+            String text = namesTopic(routingKey) ? routingKey : routingKey.replace('.', '/');
+            return deviceTopic(
+                    TopicName.fault(text) == null
+                            ? text
+                            : ExchangeTopics.below(exchange, PercentEscapes.escape(text, "+#")));
         }
         if (exchange.isEmpty() && routingKey.startsWith(REPLY_TOPIC)) {
             return deviceTopic(PercentEscapes.unescape(
                     routingKey.substring(REPLY_TOPIC.length()).replace('.', '/')));
         }
-        return new TopicName(below(exchange, levelsOf(routingKey)));
+        return new TopicName(ExchangeTopics.below(exchange, ExchangeTopics.levelsOf(routingKey)));
+    }
+
+    private static boolean namesTopic(String keyOfDevices) {
+        return keyOfDevices.indexOf('/') >= 0;
+    }
+
+    /** Whether bindings and consumers would take the topic of a key for another key. */
+    static boolean hidesKey(TopicName topic, String routingKey) {
+        return !topic.isReserved()
+                && (namesTopic(routingKey) || !deviceKeyOf(topic.value()).equals(routingKey));
     }
 
     /**
-     * The filter of a binding.
+     * The condition of a binding of a direct or topic exchange.
      *
      * @param isTopicExchange whether the words {@code *} and {@code #} are wildcards
-     * @throws IllegalArgumentException if MQTT cannot express the key
+     * @throws IllegalArgumentException if the key names topics to which clients cannot subscribe
      */
+    public static Binding.Condition conditionOf(String exchange, boolean isTopicExchange, String bindingKey) {
+        String levels = ExchangeTopics.levelsOf(bindingKey);
+        Binding.Key key = new Binding.Key(isTopicExchange ? patternOf(levels) : levels);
+        if (!exchange.equals(TOPIC_EXCHANGE)) {
+            return key;
+        }
+        boolean isFilter =
+                namesTopic(bindingKey) && key.pattern().equals(levels) && TopicFilter.fault(bindingKey) == null;
+        TopicFilter filter = deviceFilter(isFilter ? bindingKey : ExchangeTopics.below(exchange, key.cover()));
+        return isFilter ? new Binding.Topics(filter) : key;
+    }
+
+    /** The filter that covers a {@linkplain #conditionOf condition}. */
     public static TopicFilter filterOf(String exchange, boolean isTopicExchange, String bindingKey) {
-        if (exchange.equals(TOPIC_EXCHANGE)) {
-            return deviceFilter(bindingKey.indexOf('/') >= 0 ? bindingKey : patternOf(bindingKey, false));
-        }
-        return new TopicFilter(below(exchange, isTopicExchange ? patternOf(bindingKey, true) : levelsOf(bindingKey)));
+        return new Binding(exchange, null, conditionOf(exchange, isTopicExchange, bindingKey)).filter();
     }
 
-    /** The exchange of a filter from {@link #filterOf}; empty for the default exchange. */
-    public static String exchangeOf(TopicFilter binding) {
-        return exchangeOf(binding.value());
-    }
-
-    static String exchangeOf(String topic) {
-        if (isOfDevices(topic)) {
-            return TOPIC_EXCHANGE;
+    /**
+     * Filters that rules are likely to allow, and whose topics can have the words of a filter: its first levels, also
+     * joined by dots. The wider ones come first, and the filter itself is among them.
+     */
+    public static List<TopicFilter> areasOf(TopicFilter filter) {
+        List<String> levels = List.of(filter.value().split("/", -1));
+        List<String> areas = new ArrayList<>();
+        List<String> spellings = new ArrayList<>(List.of(filter.value()));
+        for (int i = 1; i <= Math.min(levels.size(), MOST_JOINED) && !"+#".contains(levels.get(i - 1)); i++) {
+            String joined = String.join(".", levels.subList(0, i));
+            areas.add(String.join("/", levels.subList(0, i)) + "/#");
+            areas.add(joined + "/#");
+            spellings.add(
+                    Stream.concat(Stream.of(joined), levels.stream().skip(i)).collect(Collectors.joining("/")));
         }
-        int end = topic.indexOf('/', ROOT.length());
-        String level = topic.substring(ROOT.length(), end < 0 ? topic.length() : end);
-        return level.equals(DEFAULT_LEVEL) ? "" : PercentEscapes.unescape(level);
+        return Stream.concat(areas.stream(), spellings.stream())
+                .distinct()
+                .map(TopicFilter::new)
+                .toList();
     }
 
     /** Whether a topic or filter belongs to {@code amq.topic}. */
     public static boolean isOfDevices(String topic) {
-        return !topic.startsWith(ROOT);
+        return ExchangeTopics.isOfDevices(topic);
     }
 
     /** The key of a topic in its exchange. It can be too long for a short string. */
@@ -80,10 +113,7 @@ public final class Addresses {
         if (isOfDevices(topic)) {
             return deviceKeyOf(topic);
         }
-        int slash = topic.indexOf('/', ROOT.length());
-        return slash < 0
-                ? ""
-                : PercentEscapes.unescape(topic.substring(slash + 1).replace('/', '.'));
+        return PercentEscapes.unescape(ExchangeTopics.levelsIn(topic).replace('/', '.'));
     }
 
     /** The topic for a {@code reply-to}: a queue, or {@code EXCHANGE/KEY} as Spring AMQP writes it. */
@@ -160,42 +190,13 @@ public final class Addresses {
     }
 
     private static IllegalArgumentException otherExchange() {
-        return new IllegalArgumentException("a key below " + ROOT
+        return new IllegalArgumentException("a key below " + ExchangeTopics.ROOT
                 + " belongs to another exchange (expected: the name of that exchange and its key)");
     }
 
-    /** An empty key has no words, and so no level: {@code #} matches it, and {@code *} does not. */
-    private static String below(String exchange, String levels) {
-        String level = switch (exchange) {
-            case "" -> DEFAULT_LEVEL;
-            case DEFAULT_LEVEL -> "amq%2Edefault";
-            case "p2p" -> "p%32p"; // otherwise the key would address a client
-            default -> PercentEscapes.escape(exchange, SPECIAL_IN_TOPICS);
-        };
-        return levels.isEmpty() ? ROOT + level : ROOT + level + '/' + levels;
-    }
-
-    private static String levelsOf(String key) {
-        return PercentEscapes.escape(key, SPECIAL_IN_TOPICS).replace('.', '/');
-    }
-
-    private static String patternOf(String bindingKey, boolean escapes) {
-        String[] words = bindingKey.split("\\.", -1);
-        for (int i = 0; i < words.length; i++) {
-            String word = words[i];
-            if (word.equals("*")) {
-                words[i] = "+";
-            } else if (word.equals("#")) {
-                if (i < words.length - 1) {
-                    throw new IllegalArgumentException(
-                            "# before the last word of a binding key (expected: * for each word, or # at the end)");
-                }
-            } else if (escapes) {
-                words[i] = levelsOf(word);
-            } else if (word.equals("+")) {
-                throw new IllegalArgumentException("+ in a binding key (expected: *, or an MQTT filter with /)");
-            }
-        }
-        return String.join("/", words);
+    private static String patternOf(String levels) {
+        return Stream.of(levels.split("/", -1))
+                .map(level -> level.equals("*") ? "+" : level.equals("%23") ? "#" : level)
+                .collect(Collectors.joining("/"));
     }
 }

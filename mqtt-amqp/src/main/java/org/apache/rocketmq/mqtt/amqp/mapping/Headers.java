@@ -5,6 +5,7 @@ import com.rabbitmq.client.AMQP.BasicProperties;
 import java.util.Map;
 import java.util.Set;
 import org.apache.rocketmq.mqtt.common.internal.AmqpProperty;
+import org.apache.rocketmq.mqtt.common.internal.RoutedMessage;
 
 /** The headers that have a meaning for the gateway. They never become user properties, or the reverse. */
 final class Headers {
@@ -17,15 +18,20 @@ final class Headers {
     static final String QOS = "x-mqtt-qos";
     static final String RETAIN = "x-mqtt-retain";
 
+    // further routing keys; consumers get only the first header
+    static final String CC = "CC";
+    static final String BCC = "BCC";
+
     // to consumers; they have no effect if a service copies them into its own message
-    static final String TOPIC = "originMqttTopic";
-    static final String CLIENT_ID = "clientId";
+    static final String TOPIC = RoutedMessage.TOPIC_HEADER;
+    static final String CLIENT_ID = RoutedMessage.CLIENT_HEADER;
     static final String PUBLISHED_QOS = "x-mqtt-publish-qos";
     static final String PUBLISHED_RETAIN = "x-mqtt-publish-retain";
 
     static final Set<String> OF_DELIVERIES = Set.of(TOPIC, CLIENT_ID, PUBLISHED_QOS, PUBLISHED_RETAIN);
 
-    private static final Set<String> OTHERS = Set.of(REPLY_TOPIC, CORRELATION, QOS, RETAIN, AmqpProperty.NAME);
+    private static final Set<String> OTHERS =
+            Set.of(REPLY_TOPIC, CORRELATION, QOS, RETAIN, AmqpProperty.NAME, AmqpProperty.ROUTING);
 
     private Headers() {}
 

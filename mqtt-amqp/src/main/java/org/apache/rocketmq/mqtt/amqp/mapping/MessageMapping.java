@@ -2,6 +2,9 @@
 package org.apache.rocketmq.mqtt.amqp.mapping;
 
 import com.rabbitmq.client.AMQP.BasicProperties;
+import java.util.List;
+import org.apache.rocketmq.mqtt.common.internal.ExchangeTopics;
+import org.apache.rocketmq.mqtt.common.internal.RoutingNote;
 import org.apache.rocketmq.mqtt.common.internal.ServiceIds;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
@@ -48,9 +51,10 @@ public final class MessageMapping {
         boolean choosesId = message.publisher() != null && ServiceIds.serviceOf(message.publisher()) != null;
 
         String topic = message.topic().value();
+        List<String> keys = RoutingNote.of(message).keys();
         return new AmqpMessage(
-                ShortStrings.truncate(Addresses.exchangeOf(topic)),
-                ShortStrings.truncate(Addresses.routingKeyOf(topic)),
+                ShortStrings.truncate(ExchangeTopics.exchangeOf(topic)),
+                ShortStrings.truncate(keys.isEmpty() ? Addresses.routingKeyOf(topic) : keys.get(0)),
                 DeliveredProperties.of(message, choosesId ? null : idOf(source), nowMillis),
                 message.payload().bytes());
     }

@@ -32,12 +32,8 @@ final class PublishedProperties {
     private final Map<String, Object> headers;
 
     PublishedProperties(BasicProperties sent) {
-        this.sent = sent;
-        this.headers = Headers.of(sent);
-        if (headers.get("CC") instanceof List || headers.get("BCC") instanceof List) {
-            throw new IllegalArgumentException(
-                    "routing by the headers CC and BCC (expected: a binding for each queue)");
-        }
+        this.sent = Headers.of(sent).get(Headers.BCC) instanceof List ? without(Headers.BCC, sent) : sent;
+        this.headers = Headers.of(this.sent);
     }
 
     Qos qos() {
@@ -111,12 +107,13 @@ final class PublishedProperties {
     }
 
     private BasicProperties withoutReceiptRequest() {
-        if (!headers.containsKey(ReceiptRequest.PROPERTY)) {
-            return sent;
-        }
-        Map<String, Object> others = new HashMap<>(headers);
-        others.remove(ReceiptRequest.PROPERTY);
-        return sent.builder().headers(others).build();
+        return headers.containsKey(ReceiptRequest.PROPERTY) ? without(ReceiptRequest.PROPERTY, sent) : sent;
+    }
+
+    private static BasicProperties without(String header, BasicProperties all) {
+        Map<String, Object> others = new HashMap<>(Headers.of(all));
+        others.remove(header);
+        return all.builder().headers(others).build();
     }
 
     private boolean hasDeliveryMode(int mode) {
@@ -158,7 +155,7 @@ final class PublishedProperties {
     }
 
     /** The value of a header as RabbitMQ gives it to MQTT clients; null for tables, arrays and binary data. */
-    private static @Nullable String textOf(@Nullable Object value) {
+    static @Nullable String textOf(@Nullable Object value) {
         if (value instanceof LongString bytes) {
             String text = bytes.toString();
             return isText(text) && Arrays.equals(text.getBytes(UTF_8), bytes.getBytes()) ? text : null;
@@ -173,7 +170,7 @@ final class PublishedProperties {
     }
 
     /** MQTT clients may close their connection when they get a control character. */
-    private static boolean isText(@Nullable String text) {
+    static boolean isText(@Nullable String text) {
         return text != null && MqttText.fault(text) == null;
     }
 }

@@ -1,33 +1,73 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.amqp.topology;
 
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /**
- * What the declaration of an exchange chooses. An exchange is only a part of the topic space: light queues do the routing.
+ * What the declaration of an exchange chooses.
  *
- * @param isTopic whether binding keys have wildcards; otherwise the type is {@code direct}
  * @param isDurable only compared with later declarations: all exchanges survive a restart
+ * @param isInternal whether only other exchanges and dead letters lead to it
+ * @param alternate the exchange for messages that no binding takes; it need not exist
  */
-public record Exchange(boolean isTopic, boolean isDurable, boolean isAutoDelete) {
-    static Exchange of(long stored) {
-        return new Exchange((stored & 1) != 0, (stored & 2) != 0, (stored & 4) != 0);
+public record Exchange(
+        Type type,
+        boolean isDurable,
+        boolean isAutoDelete,
+        boolean isInternal,
+        @Nullable String alternate) {
+
+    public enum Type {
+        DIRECT(0),
+        TOPIC(1),
+        FANOUT(16),
+        HEADERS(17);
+
+        private static final int BITS = 17;
+
+        private final int stored;
+
+        Type(int stored) {
+            this.stored = stored;
+        }
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    static Exchange builtIn(Type type) {
+        return new Exchange(type, true, false, false, null);
+    }
+
+    static Exchange of(long stored, @Nullable String alternate) {
+        Type type = Stream.of(Type.values())
+                .filter(each -> each.stored == (stored & Type.BITS))
+                .findFirst()
+                .orElseThrow();
+        return new Exchange(type, (stored & 2) != 0, (stored & 4) != 0, (stored & 8) != 0, alternate);
     }
 
     long stored() {
-        return (isTopic ? 1 : 0) | (isDurable ? 2 : 0) | (isAutoDelete ? 4 : 0);
+        return type.stored | (isDurable ? 2 : 0) | (isAutoDelete ? 4 : 0) | (isInternal ? 8 : 0);
+    }
+
+    /** Whether bindings compare their keys with those of messages. */
+    public boolean usesKeys() {
+        return type == Type.DIRECT || type == Type.TOPIC;
+    }
+
+    /** Whether release 9dc8cae3 knows such exchanges. */
+    public boolean isBasic() {
+        return usesKeys() && !isInternal && alternate == null;
     }
 
     @Override
     public String toString() {
-        return "type=" + (isTopic ? "topic" : "direct") + " durable=" + isDurable + " auto_delete=" + isAutoDelete;
-    }
-
-    /** What a client can use in place of another type of exchange. */
-    public static String alternativeTo(String type) {
-        return switch (type) {
-            case "fanout" -> "a topic exchange with the binding key #";
-            case "headers", "match" -> "a topic exchange, with the values as words of the key";
-            case "x-delayed-message" -> "amq.topic with the key $delayed/SECONDS/TOPIC";
-            default -> "a declared direct or topic exchange";
-        };
+        return "type=" + type + " durable=" + isDurable + " auto_delete=" + isAutoDelete
+                + (isInternal ? " internal=true" : "") + (alternate == null ? "" : " alternate-exchange=" + alternate);
     }
 }

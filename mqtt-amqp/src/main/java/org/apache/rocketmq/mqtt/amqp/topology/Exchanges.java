@@ -1,120 +1,209 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.amqp.topology;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apache.rocketmq.mqtt.amqp.codec.ReplyCode;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.amqp.mapping.Addresses;
 import org.apache.rocketmq.mqtt.amqp.mapping.AmqpMessage;
 import org.apache.rocketmq.mqtt.amqp.mapping.MessageMapping;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.RouteLookup;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
+import org.apache.rocketmq.mqtt.common.port.Nodes;
+import org.apache.rocketmq.mqtt.common.port.RouteTable;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the declared exchanges as bookmarks in the metadata, and remembers them for publishers. Any thread. */
+/**
+ * Keeps the {@link Topology} in the metadata, and a copy for publishers. A gateway that changes it adds a route for a
+ * moment. That waits for all gateways, and makes each read the topology before its next message. Any thread.
+ */
 public final class Exchanges {
-
     private static final Logger LOG = LoggerFactory.getLogger(Exchanges.class);
-    private static final String PREFIX = "amqp/exchange/";
-    private static final int MOST = 1_000;
 
-    /** How long publishers may use an exchange that was deleted at another gateway. */
+    private static final String NOTICE = "$queue-mark/exchanges/";
+
+    /** Gateways of earlier releases add no such route, and one without a lease can miss it. */
     private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(2);
-
-    private static final Exchange DIRECT = new Exchange(false, true, false);
-    private static final Map<String, Exchange> BUILT_IN =
-            Map.of("", DIRECT, "amq.direct", DIRECT, Addresses.TOPIC_EXCHANGE, new Exchange(true, true, false));
 
     private final Host host;
     private final Bookmarks bookmarks;
-    private final AtomicLong loadedAt;
-    private final Set<String> known = ConcurrentHashMap.newKeySet();
+    private final RouteTable routes;
+    private final Nodes nodes;
+    private final Router router;
 
-    public Exchanges(Host host, Bookmarks bookmarks) {
+    private final AtomicLong notices = new AtomicLong();
+    private final AtomicLong reads = new AtomicLong();
+    private final AtomicLong refreshedAt;
+    private final AtomicReference<Copy> copy = new AtomicReference<>(new Copy(new Topology(Map.of()), 0, -1, false));
+    private final AtomicReference<CompletionStage<?>> lastChange =
+            new AtomicReference<>(CompletableFuture.completedStage(null));
+
+    /**
+     * @param read the number of the read
+     * @param notices how many had arrived when it began
+     * @param isVersioned false if gateways of earlier releases may change exchanges and leave the version
+     */
+    private record Copy(Topology topology, long read, long notices, boolean isVersioned) {}
+
+    public Exchanges(Host host, Bookmarks bookmarks, RouteTable routes, Nodes nodes) {
         this.host = host;
-        this.loadedAt = new AtomicLong(host.nanos());
         this.bookmarks = bookmarks;
-    }
+        this.routes = routes;
+        this.nodes = nodes;
+        this.router = new Router(routes, nodes, new ListedBindings());
+        this.refreshedAt = new AtomicLong(host.nanos());
+        routes.listen(new RouteTable.RouteListener() {
+            @Override
+            public void added(TopicFilter filter) {
+                if (filter.value().startsWith(NOTICE)) {
+                    notices.incrementAndGet();
+                    Future<?> unused = host.after(Duration.ZERO, Exchanges.this::refresh);
+                }
+                router.listed().count(filter, 1);
+            }
 
-    public static String bookmarkOf(String name) {
-        return PREFIX + name;
-    }
-
-    /** Answers from memory, so that publishers never wait for the metadata twice. If false, {@link #find} decides. */
-    public boolean isKnown(String name) {
-        if (BUILT_IN.containsKey(name)) {
-            return true;
-        }
-        long now = host.nanos();
-        long before = loadedAt.get();
-        if (now - before > FRESH_NANOS && loadedAt.compareAndSet(before, now)) {
-            CompletionStage<?> unused = load().exceptionally(fault -> {
-                LOG.debug("exchanges were not read, the known ones stay", fault);
-                return Map.of();
-            });
-        }
-        return known.contains(PREFIX + name);
-    }
-
-    private CompletionStage<Map<String, Long>> load() {
-        return bookmarks.load(PREFIX).thenApply(all -> {
-            known.retainAll(all.keySet());
-            known.addAll(all.keySet());
-            return all;
+            @Override
+            public void removed(TopicFilter filter) {
+                router.listed().count(filter, -1);
+            }
         });
+        refresh();
+    }
+
+    /** Whether all gateways know conditions of bindings, and exchanges that are not {@link Exchange#isBasic}. */
+    public boolean hasConditions() {
+        return nodes.allSupport(Feature.FLEETS);
+    }
+
+    private void refresh() {
+        CompletionStage<?> unused = latest().whenComplete((read, fault) -> {
+            if (fault != null) {
+                LOG.debug("exchanges were not read, the known ones stay", fault);
+            }
+        });
+    }
+
+    /** Has all changes that were stored before this call. */
+    public CompletionStage<Topology> latest() {
+        long read = reads.incrementAndGet();
+        long noticed = notices.get();
+        boolean isVersioned = hasConditions();
+        Copy before = Objects.requireNonNull(copy.get());
+        CompletionStage<Boolean> isSame = before.isVersioned
+                ? bookmarks
+                        .load(Topology.VERSION)
+                        .thenApply(found ->
+                                found.getOrDefault(Topology.VERSION, -1L) == before.topology.valueOf(Topology.VERSION))
+                : CompletableFuture.completedStage(false);
+        return isSame.thenCompose(same -> same
+                        ? CompletableFuture.completedStage(before.topology)
+                        : bookmarks.load(Topology.PREFIX).thenApply(Topology::new))
+                .thenApply(topology -> {
+                    Copy next = new Copy(topology, read, noticed, isVersioned);
+                    copy.updateAndGet(present -> present != null && present.read > read ? present : next);
+                    return topology;
+                });
     }
 
     public CompletionStage<Optional<Exchange>> find(String name) {
-        if (BUILT_IN.containsKey(name)) {
-            return CompletableFuture.completedStage(Optional.of(BUILT_IN.get(name)));
+        return latest().thenApply(topology -> Optional.ofNullable(topology.find(name)));
+    }
+
+    /**
+     * Routes a message without waiting. Checks no rights.
+     *
+     * @param isMandatory whether the caller needs {@link Routed#isRouted}
+     * @return null if only {@link #route} can tell
+     * @throws IllegalArgumentException if a key or a property is not valid
+     */
+    public @Nullable Routed routeNow(AmqpMessage sent, ClientId publisher, long nowMillis, boolean isMandatory) {
+        long now = host.nanos();
+        long before = refreshedAt.get();
+        if (now - before > FRESH_NANOS && refreshedAt.compareAndSet(before, now)) {
+            refresh();
         }
-        String key = PREFIX + name;
-        return bookmarks.load(key).thenApply(found -> {
-            known.addAll(found.keySet());
-            return Optional.ofNullable(found.get(key)).map(Exchange::of);
-        });
+        Copy known = Objects.requireNonNull(copy.get());
+        boolean isCurrent = known.notices == notices.get();
+        // These two have no alternate exchange, and must work without metadata.
+        boolean isFixed = sent.exchange().isEmpty() || sent.exchange().equals(Addresses.TOPIC_EXCHANGE);
+        return isFixed || (isCurrent && known.topology.find(sent.exchange()) != null)
+                ? router.route(
+                        known.topology,
+                        isCurrent,
+                        sent,
+                        MessageMapping.toMessage(sent, publisher, nowMillis),
+                        isMandatory)
+                : null;
     }
 
-    /** Checks no rights. Fails with an {@link IllegalArgumentException} if the key or a property is not valid. */
+    /** Checks no rights. Fails with an {@link IllegalArgumentException} if a key or a property is not valid. */
     public CompletionStage<Routed> route(AmqpMessage sent, ClientId publisher, long nowMillis) {
-        return find(sent.exchange())
-                .thenApply(found -> found.isEmpty()
-                        ? new Routed(null, List.of(), false)
-                        : new Routed(found.get(), List.of(MessageMapping.toMessage(sent, publisher, nowMillis)), true));
-    }
-
-    /** Fails with an {@link AmqpException} if there is no such exchange. */
-    public CompletionStage<Exchange> require(String name) {
-        return find(name)
-                .thenApply(found -> found.orElseThrow(() -> ReplyCode.NOT_FOUND.because("no exchange '" + name
-                        + "' (expected: " + Exchange.alternativeTo(name.replace("amq.", "")) + ")")));
-    }
-
-    /** Returns the exchange with this name, which may have been declared differently before. */
-    public CompletionStage<Exchange> declare(String name, Exchange wanted) {
-        String key = PREFIX + name;
-        return load().thenCompose(all -> {
-            if (all.containsKey(key)) {
-                return CompletableFuture.completedStage(Exchange.of(all.get(key)));
-            } else if (all.size() >= MOST) {
-                throw ReplyCode.PRECONDITION_FAILED.because("too many exchanges (expected: at most " + MOST + ")");
-            }
-            return bookmarks
-                    .saveIf(Map.of(key, -1L), Map.of(key, wanted.stored()))
-                    .thenCompose(isFirst -> isFirst ? CompletableFuture.completedStage(wanted) : require(name));
+        return CompletableFuture.completedStage(sent).thenCompose(same -> {
+            Routed known = routeNow(sent, publisher, nowMillis, true);
+            return known != null
+                    ? CompletableFuture.completedStage(known)
+                    : latest().thenApply(topology -> topology.find(sent.exchange()) == null
+                            ? new Routed(null, List.of(), false, List.of())
+                            : router.route(
+                                    topology, true, sent, MessageMapping.toMessage(sent, publisher, nowMillis), true));
         });
     }
 
-    public CompletionStage<?> delete(String name) {
-        return bookmarks.saveIf(Map.of(), Map.of(PREFIX + name, -1L)).thenRun(() -> known.remove(PREFIX + name));
+    /** Whether a pending topology can differ from what queues follow. To be asked after {@link #announce}. */
+    public boolean mayAffectQueues(Topology pending) {
+        return !pending.isPendingOnlyForListed()
+                || router.listed().exchanges().stream().anyMatch(name -> pending.find(name) == null);
+    }
+
+    /** Whether any queue is bound to an exchange that {@link Topology#isListed}. */
+    public CompletionStage<Boolean> hasListedQueue(String exchange) {
+        return RouteLookup.of(routes)
+                .requireLatest()
+                .thenApply(known -> router.listed().exchanges().contains(exchange));
+    }
+
+    /** Starts the changes of this gateway one after another, so that they need not be repeated for each other. */
+    public <T> CompletionStage<T> inOrder(Supplier<CompletionStage<T>> change, Executor loop) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        return Objects.requireNonNull(lastChange.getAndSet(done))
+                .thenComposeAsync(earlier -> change.get(), loop)
+                .whenComplete((result, fault) -> done.complete(null));
+    }
+
+    /** Returns false if the topology has changed since it was read. */
+    public CompletionStage<Boolean> save(Topology read, Map<String, Long> change) {
+        Map<String, Long> all = new TreeMap<>(change);
+        all.put(Topology.VERSION, host.newUuid().getLeastSignificantBits() & Long.MAX_VALUE);
+        Map<String, Long> expected = new TreeMap<>();
+        all.keySet().forEach(name -> expected.put(name, read.valueOf(name)));
+        return bookmarks.saveIf(expected, all);
+    }
+
+    /** Completes when the publishers of all gateways follow the stored topology. */
+    public CompletionStage<Void> announce() {
+        TopicFilter notice = new TopicFilter(NOTICE + host.newUuid());
+        return routes.add(notice).thenRun(() -> routes.removeForGood(notice));
+    }
+
+    /** Completes when the publishers of all gateways know that a deleted queue has no bindings. */
+    public CompletionStage<Void> announceDeletedQueue() {
+        return RouteLookup.of(routes).knownToAll();
     }
 }

@@ -3,27 +3,29 @@ package org.apache.rocketmq.mqtt.amqp.topology;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.amqp.codec.ReplyCode;
-import org.apache.rocketmq.mqtt.amqp.mapping.Addresses;
+import org.apache.rocketmq.mqtt.common.internal.Binding;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
 import org.apache.rocketmq.mqtt.common.internal.QueueIds;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
-import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the stored sessions of all queues, without claiming them. Any thread. */
 public final class QueueDirectory {
     private static final int PAGE = 1_000;
+    private static final int READ_TOGETHER = 32;
     private static final int LEASE_WAIT_SECONDS = 30;
     private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -72,28 +74,27 @@ public final class QueueDirectory {
                 });
     }
 
-    public record Binding(String queue, TopicFilter filter) {}
-
-    /** Reads all queues, one after another. */
-    public CompletionStage<List<Binding>> bindingsOf(String exchange) {
+    /** The names of the queues whose {@link QueueDefinition#ways} pass a test. Reads all queues, a few at a time. */
+    public CompletionStage<List<String>> withWays(Predicate<List<Binding>> test) {
         return all(null, new ArrayList<>()).thenCompose(all -> {
-            List<Binding> found = new ArrayList<>();
+            Set<String> found = new ConcurrentSkipListSet<>();
             CompletionStage<Void> read = CompletableFuture.completedStage(null);
-            for (ClientId id : all) {
-                read = read.thenCompose(before -> sessions.find(id))
-                        .thenAccept(session -> session.ifPresent(stored -> addBindings(stored, exchange, found)));
+            for (int from = 0; from < all.size(); from += READ_TOGETHER) {
+                List<ClientId> some = all.subList(from, Math.min(all.size(), from + READ_TOGETHER));
+                read = read.thenCompose(before -> Stages.all(some.stream()
+                        .map(id -> sessions.find(id)
+                                .thenAccept(session -> session.ifPresent(stored -> add(stored, test, found))))
+                        .toList()));
             }
-            return read.thenApply(done -> found);
+            return read.thenApply(done -> List.copyOf(found));
         });
     }
 
-    private static void addBindings(ClientDirectory.Found session, String exchange, List<Binding> found) {
+    private static void add(ClientDirectory.Found session, Predicate<List<Binding>> test, Set<String> found) {
         QueueDefinition queue = QueueDefinition.of(session.state());
         String name = QueueIds.nameOf(session.entry().client());
-        if (queue != null && name != null) {
-            queue.bindings().stream()
-                    .filter(filter -> Addresses.exchangeOf(filter).equals(exchange))
-                    .forEach(filter -> found.add(new Binding(name, filter)));
+        if (queue != null && name != null && test.test(queue.ways())) {
+            found.add(name);
         }
     }
 

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.amqp.topology;
 
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,5 +12,6 @@ import org.jspecify.annotations.Nullable;
  * @param exchange null if there is no such exchange
  * @param messages to be stored in this order: one for each routing key, and none without an exchange
  * @param isRouted false if it is certain that no queue takes the message
+ * @param passedTo the topics that its keys have in the further exchanges which it reaches
  */
-public record Routed(@Nullable Exchange exchange, List<Message> messages, boolean isRouted) {}
+public record Routed(@Nullable Exchange exchange, List<Message> messages, boolean isRouted, List<TopicName> passedTo) {}

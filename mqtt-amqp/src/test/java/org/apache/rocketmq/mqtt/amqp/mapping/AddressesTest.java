@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import org.apache.rocketmq.mqtt.common.internal.ExchangeTopics;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.junit.jupiter.api.Test;
@@ -30,7 +31,7 @@ class AddressesTest {
     })
     void mapsKeysToTopicsAndBack(String exchange, String key, String topic) {
         assertThat(Addresses.topicOf(exchange, key).value()).isEqualTo(topic);
-        assertThat(Addresses.exchangeOf(topic)).isEqualTo(exchange);
+        assertThat(ExchangeTopics.exchangeOf(topic)).isEqualTo(exchange);
         assertThat(Addresses.routingKeyOf(topic)).isEqualTo(key);
     }
 
@@ -45,7 +46,7 @@ class AddressesTest {
 
             assertThat(topic.addressee()).isNull();
             assertThat(binding).isEqualTo(TopicFilter.exactly(topic));
-            assertThat(Addresses.exchangeOf(binding)).isEqualTo(exchange);
+            assertThat(ExchangeTopics.exchangeOf(binding.value())).isEqualTo(exchange);
             assertThat(Addresses.routingKeyOf(topic.value())).isEqualTo(key);
         }
     }
@@ -78,10 +79,8 @@ class AddressesTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "",
-                "#.a",
-                "a.+",
-                "a#",
+                "$queue-mark.#",
+                "$dotted.*.a",
                 "$amqp.#",
                 "$amqp/amq.default/q",
                 "$share/g/$amqp/#",
@@ -96,7 +95,7 @@ class AddressesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "a.#", "a\n", "$amqp.logs.a", "$delayed.1.$amqp.logs.a", "$delayed.x"})
+    @ValueSource(strings = {"$amqp.logs.a", "$delayed.1.$amqp.logs.a", "$delayed.x"})
     void refusesKeysOfDevices(String key) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Addresses.topicOf("amq.topic", key))

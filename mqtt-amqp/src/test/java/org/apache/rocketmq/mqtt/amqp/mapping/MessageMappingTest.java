@@ -148,8 +148,7 @@ class MessageMappingTest {
                 persistent().expiration("9".repeat(20)),
                 header("x-mqtt-qos", 3),
                 header("x-mqtt-retain", "yes"),
-                header("x-reply-to-topic", "a.#"),
-                header("CC", List.of("q")),
+                header("x-reply-to-topic", "$amqp.logs.a"),
                 header("h", "x".repeat(50_000)));
     }
 

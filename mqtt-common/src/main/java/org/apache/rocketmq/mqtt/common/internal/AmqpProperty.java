@@ -13,18 +13,28 @@ public final class AmqpProperty {
 
     public static final String NAME = "mqttAmqpProperties";
 
+    /** A second property of this kind, with a {@link RoutingNote}. */
+    public static final String ROUTING = "mqttAmqpRouting";
+
     private AmqpProperty() {}
 
-    /** Returns the same list if it does not have the property. */
+    /** Returns the same list if it has neither property. */
     public static List<UserProperty> removeFrom(List<UserProperty> properties) {
-        return valueIn(properties) == null
+        return valueIn(properties) == null && valueIn(properties, ROUTING) == null
                 ? properties
-                : properties.stream().filter(each -> !each.name().equals(NAME)).toList();
+                : properties.stream()
+                        .filter(each ->
+                                !each.name().equals(NAME) && !each.name().equals(ROUTING))
+                        .toList();
     }
 
     public static @Nullable String valueIn(List<UserProperty> properties) {
+        return valueIn(properties, NAME);
+    }
+
+    static @Nullable String valueIn(List<UserProperty> properties, String name) {
         for (int i = 0; i < properties.size(); i++) {
-            if (properties.get(i).name().equals(NAME)) {
+            if (properties.get(i).name().equals(name)) {
                 return properties.get(i).value();
             }
         }

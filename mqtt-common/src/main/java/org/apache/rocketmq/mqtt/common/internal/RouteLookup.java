@@ -73,6 +73,11 @@ public interface RouteLookup {
     /** Like {@link #catchUp}, for work that cannot continue without metadata. Fails with RETRY. */
     CompletionStage<Void> requireLatest();
 
+    /** Completes when each node with a lease has all changes up to this call. Fails with RETRY. */
+    default CompletionStage<Void> knownToAll() {
+        return requireLatest();
+    }
+
     /** Completes when the routes of a topic are known. Fails with RETRY. */
     default CompletionStage<Void> require(TopicName topic) {
         return knows(topic) ? CompletableFuture.completedStage(null) : requireLatest();

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.apache.rocketmq.mqtt.common.model.DottedFilters;
 import org.apache.rocketmq.mqtt.common.model.SystemTopics;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
@@ -84,6 +85,8 @@ public final class SpecialTopics {
             return DelayedTopic.PREFIX + " is for publishers (expected: the filter without it)";
         } else if (ReplayFilter.isOne(text)) {
             return filter.firstLevel() + "/ begins a replay (expected: a subscription of one client)";
+        } else if (DottedFilters.isOne(filter) || QueueDefinition.isMark(filter)) {
+            return filter.firstLevel() + "/ is for AMQP queues (expected: another filter)";
         } else if (PRIVATE_QUEUES.matcher(text).lookingAt()) {
             return "AMQP queues with generated names are private (expected: a filter outside $amqp/amq.default/amq/gen/)";
         }

@@ -75,12 +75,15 @@ public record TopicFilter(String value) implements Comparable<TopicFilter> {
         return c == '+' || c == '#';
     }
 
-    /** Whether the filter matches a topic (MQTT 3.1.1 sections 4.7.1 and 4.7.2). Allocates no memory. */
+    /** Whether the filter matches a topic (MQTT 3.1.1 sections 4.7.1 and 4.7.2). Allocates no memory for filters of clients. */
     public boolean matches(TopicName topic) {
         if (topic.isReserved() && startsWithWildcard()) {
             return false; // [MQTT-4.7.2-1]
         }
-        String t = topic.value();
+        return DottedFilters.isOne(this) ? DottedFilters.matches(this, topic) : matchesLevels(value, topic.value());
+    }
+
+    static boolean matchesLevels(String value, String t) {
         int f = 0;
         int i = 0;
         while (true) {

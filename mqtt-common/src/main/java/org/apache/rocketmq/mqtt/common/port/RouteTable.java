@@ -21,6 +21,11 @@ public interface RouteTable {
 
     void remove(TopicFilter filter);
 
+    /** Like {@link #remove}, for a subscriber that will not return soon, so that the filter needs no grace time. */
+    default void removeForGood(TopicFilter filter) {
+        remove(filter);
+    }
+
     /** Calls {@code found} once for each distinct filter that matches the topic. */
     void match(TopicName topic, Consumer<TopicFilter> found);
 

@@ -2,8 +2,11 @@
 package org.apache.rocketmq.mqtt.common.topic;
 
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.model.DottedFilters;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 
@@ -22,6 +25,7 @@ public final class FilterIndex {
 
     private final HashedMultiset exact;
     private final WildcardTrie wildcards;
+    private final WildcardTrie dotted;
 
     /** How often each wildcard filter was added after the first time. Used by the writing thread only. */
     private final Map<TopicFilter, Integer> repeats = new HashMap<>();
@@ -33,6 +37,7 @@ public final class FilterIndex {
     FilterIndex(TextHash hash) {
         this.exact = new HashedMultiset(hash);
         this.wildcards = new WildcardTrie(hash);
+        this.dotted = new WildcardTrie(hash);
     }
 
     /**
@@ -47,11 +52,20 @@ public final class FilterIndex {
             found.accept(TopicFilter.exactly(topic));
         }
         wildcards.match(topic, found);
+        if (dotted.size() > 0 && DottedFilters.apply(topic)) {
+            Set<TopicFilter> candidates = new LinkedHashSet<>();
+            DottedFilters.spellingsOf(topic).forEach(each -> dotted.match(each, candidates::add));
+            candidates.stream().filter(each -> each.matches(topic)).forEach(found);
+        }
+    }
+
+    private WildcardTrie trieOf(TopicFilter filter) {
+        return DottedFilters.isOne(filter) ? dotted : wildcards;
     }
 
     /** The number of distinct filters. Filters without wildcards that have the same hash count as one. */
     public int size() {
-        return exact.size() + wildcards.size();
+        return exact.size() + wildcards.size() + dotted.size();
     }
 
     /** @return false if the index already contained the filter, or one without wildcards and with the same hash */
@@ -59,7 +73,7 @@ public final class FilterIndex {
         if (!filter.hasWildcard()) {
             return exact.add(filter.value());
         }
-        boolean isNew = wildcards.add(filter);
+        boolean isNew = trieOf(filter).add(filter);
         if (!isNew) {
             repeats.merge(filter, 1, Integer::sum);
         }
@@ -81,6 +95,6 @@ public final class FilterIndex {
             repeats.compute(filter, (key, count) -> repeated == 1 ? null : repeated - 1);
             return false;
         }
-        return wildcards.remove(filter);
+        return trieOf(filter).remove(filter);
     }
 }

@@ -10,6 +10,7 @@ import static org.apache.rocketmq.mqtt.common.internal.PeerCodecs.listOf;
 
 import java.util.Arrays;
 import java.util.List;
+import org.apache.rocketmq.mqtt.common.internal.Binding;
 import org.apache.rocketmq.mqtt.common.internal.Codec;
 import org.apache.rocketmq.mqtt.common.internal.NamedQueues;
 import org.apache.rocketmq.mqtt.common.internal.PeerCodecs;
@@ -60,6 +61,7 @@ final class GroupProtocol {
             .add(3, QueueRequest.Declare.class, QueueSettings.FORMAT, PeerCodecs.FILTER)
             .add(4, QueueRequest.Bind.class, PeerCodecs.FILTER)
             .add(5, QueueRequest.Unbind.class, PeerCodecs.FILTER)
+            .add(20, QueueRequest.Rebind.class, TEXT, Binding.FORMAT.list(), Binding.FORMAT.list())
             .add(6, QueueRequest.Purge.class)
             .add(7, QueueRequest.Delete.class, FLAG, FLAG, QueueSettings.FORMAT.optional())
             .add(8, QueueRequest.Get.class)

@@ -25,6 +25,8 @@ public record QueueAnswer(Result result, NamedQueues.@Nullable Status status) {
         EMPTY,
         /** Too many bindings, or unacknowledged messages. */
         OVER_LIMIT,
+        /** The bindings are not those that the member has seen. */
+        CHANGED,
         /** No gateway holds the queue at present. */
         AGAIN
     }

@@ -2,10 +2,15 @@
 package org.apache.rocketmq.mqtt.cs.group;
 
 import java.util.Map;
+import org.apache.rocketmq.mqtt.common.internal.BindingGraph;
 import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
 import org.apache.rocketmq.mqtt.common.internal.QueueIds;
+import org.apache.rocketmq.mqtt.common.internal.RoutedMessage;
+import org.apache.rocketmq.mqtt.common.internal.RoutingNote;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.DottedFilters;
+import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -17,8 +22,19 @@ import org.apache.rocketmq.mqtt.cs.deliver.OutgoingMessage;
  *
  * @param starts from where each filter is read
  * @param direct the light queue with dead letters that an operator sends again
+ * @param isPlain see {@link QueueDefinition#isPlain}
  */
-record QueueContent(QueueDefinition definition, Map<TopicFilter, StartPoint> starts, QueueName direct) {
+record QueueContent(
+        QueueDefinition definition,
+        Map<TopicFilter, StartPoint> starts,
+        QueueName direct,
+        BindingGraph ways,
+        boolean isPlain) {
+
+    QueueContent(QueueDefinition definition, Map<TopicFilter, StartPoint> starts, QueueName direct) {
+        this(definition, starts, direct, new BindingGraph(definition.allPeriods()), definition.isPlain());
+    }
+
     boolean includes(OutgoingMessage outgoing) {
         Delivery.Queued source = (Delivery.Queued) outgoing.source();
         TopicName topic = outgoing.message().topic();
@@ -28,9 +44,25 @@ record QueueContent(QueueDefinition definition, Map<TopicFilter, StartPoint> sta
         } else if (DeadLetterTrail.hasLeft(outgoing.message(), direct)) {
             return false;
         }
-        return definition.gaps().isEmpty()
-                || outgoing.isRepeated()
-                || definition.filters().stream().anyMatch(filter -> filter.matches(topic) && wasBound(filter, source));
+        return outgoing.isRepeated()
+                || ((definition.gaps().isEmpty() || wasRead(topic, source))
+                        && meetsCondition(outgoing.message(), source));
+    }
+
+    private boolean wasRead(TopicName topic, Delivery.Queued at) {
+        return definition.filters().stream().anyMatch(filter -> filter.matches(topic) && wasBound(filter, at));
+    }
+
+    /** Of a message with several keys, the queue takes the first copy that it reads. */
+    private boolean meetsCondition(Message message, Delivery.Queued at) {
+        RoutingNote note = RoutingNote.of(message);
+        if (isPlain && note.isEmpty() && !DottedFilters.apply(message.topic())) {
+            return true;
+        }
+        return ways.leads(new RoutedMessage(message, note), at.broker(), at.place())
+                && note.copies().stream()
+                        .takeWhile(copy -> !copy.equals(message.topic()))
+                        .noneMatch(earlier -> wasRead(earlier, at));
     }
 
     private boolean wasBound(TopicFilter filter, Delivery.Queued at) {

@@ -1,8 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.group;
 
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.Binding;
 import org.apache.rocketmq.mqtt.common.internal.QueueSettings;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.runtime.Sha256;
 import org.jspecify.annotations.Nullable;
 
 /** What a member asks of a named queue. The gateway that holds the queue answers with a {@link QueueAnswer}. */
@@ -20,6 +29,42 @@ public sealed interface QueueRequest {
 
     /** The messages that wait stay in the queue. */
     record Unbind(TopicFilter filter) implements QueueRequest {}
+
+    /**
+     * Changes the {@linkplain QueueDefinition#ways ways} to the queue, if they are as the member has seen them. When it is
+     * done, publishers at all gateways know them.
+     */
+    record Rebind(String digest, List<Binding> removed, List<Binding> added) implements QueueRequest {
+
+        public static Rebind of(List<Binding> seen, List<Binding> wanted) {
+            return new Rebind(digestOf(seen), without(seen, wanted), without(wanted, seen));
+        }
+
+        public boolean isEmpty() {
+            return removed.isEmpty() && added.isEmpty();
+        }
+
+        /** Null if the ways are not those that the member has seen. */
+        @Nullable
+        List<Binding> applyTo(List<Binding> ways) {
+            return digestOf(ways).equals(digest)
+                    ? Stream.concat(without(ways, removed).stream(), added.stream())
+                            .toList()
+                    : null;
+        }
+
+        private static List<Binding> without(List<Binding> all, List<Binding> some) {
+            Set<Binding> left = new LinkedHashSet<>(all);
+            some.forEach(left::remove);
+            return List.copyOf(left);
+        }
+
+        private static String digestOf(List<Binding> ways) {
+            MessageDigest digest = Sha256.digest();
+            ways.stream().map(Binding.FORMAT::encode).sorted(Arrays::compare).forEach(digest::update);
+            return Base64.getEncoder().encodeToString(digest.digest());
+        }
+    }
 
     record Purge() implements QueueRequest {}
 

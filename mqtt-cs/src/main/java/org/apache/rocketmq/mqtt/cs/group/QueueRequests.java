@@ -13,8 +13,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.Binding;
 import org.apache.rocketmq.mqtt.common.internal.NamedQueues;
 import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
+import org.apache.rocketmq.mqtt.common.internal.RouteLookup;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.cs.PortCall;
@@ -28,7 +30,7 @@ import org.apache.rocketmq.mqtt.cs.group.QueueAnswer.Result;
  */
 final class QueueRequests implements GroupRules {
     /** The session is read and written as a whole. */
-    private static final int MAX_CHARACTERS = 256 << 10;
+    private static final int MAX_CHARACTERS = 1 << 20;
 
     /** Up to this backlog, the answer to a get has a count instead of an estimate. */
     private static final int SHORT_BACKLOG = 32;
@@ -39,7 +41,7 @@ final class QueueRequests implements GroupRules {
     private final Map<GroupMember, Asked> latest = new LinkedHashMap<>();
     private final Set<GroupMember> dismissed = new HashSet<>();
     private CompletableFuture<?> last;
-    private List<QueueDefinition.Gap> passedBefore = List.of();
+    private List<QueueDefinition.Span> passedBefore = List.of();
     private boolean isClosed;
 
     // for the expiry of an unused queue
@@ -148,6 +150,8 @@ final class QueueRequests implements GroupRules {
             return queue.bindings().contains(unbind.filter())
                     ? change(unbind.filter(), now -> queue.unbound(unbind.filter(), now))
                     : estimated(Result.DONE);
+        } else if (request instanceof QueueRequest.Rebind rebind) {
+            return rebind(queue, rebind);
         } else if (request instanceof QueueRequest.Purge) {
             return paused(() -> count().thenCompose(waiting -> purge(queue, waiting)));
         } else if (request instanceof QueueRequest.Delete delete) {
@@ -193,12 +197,37 @@ final class QueueRequests implements GroupRules {
         if (queue.bindings().contains(filter)) {
             return estimated(Result.DONE);
         }
+        return isFull(queue, queue.bindings().size())
+                ? estimated(Result.OVER_LIMIT)
+                : change(filter, now -> queue.bound(filter, now));
+    }
+
+    private boolean isFull(QueueDefinition queue, long bindings) {
         int characters = Stream.concat(queue.filters().stream(), queue.marks().stream())
                 .mapToInt(each -> each.value().length())
                 .sum();
-        boolean isFull = queue.bindings().size() > session.loop.settings().maxSubscriptionsPerClient()
-                || characters > MAX_CHARACTERS;
-        return isFull ? estimated(Result.OVER_LIMIT) : change(filter, now -> queue.bound(filter, now));
+        return bindings > session.loop.settings().maxSubscriptionsPerClient() || characters > MAX_CHARACTERS;
+    }
+
+    /** The exchanges limit the bindings between them, so only those of the queue itself can be too many. */
+    private CompletionStage<QueueAnswer> rebind(QueueDefinition queue, QueueRequest.Rebind request) {
+        List<Binding> ways = request.applyTo(queue.ways());
+        if (ways == null || request.isEmpty()) {
+            return estimated(ways == null ? Result.CHANGED : Result.DONE);
+        } else if (ownIn(ways) > ownIn(queue.ways()) && isFull(queue, ownIn(queue.ways()))) {
+            return estimated(Result.OVER_LIMIT);
+        }
+        boolean isAwaited = Stream.concat(request.added().stream(), request.removed().stream())
+                .anyMatch(Binding::mattersToPublishers);
+        return paused(() -> session.follow(ways))
+                .thenCompose(stored -> isAwaited
+                        ? RouteLookup.of(session.loop.ports().routes()).knownToAll()
+                        : CompletableFuture.<Void>completedStage(null))
+                .thenComposeAsync(known -> isClosed ? QueueAnswer.again() : estimated(Result.DONE), session.executor());
+    }
+
+    private static long ownIn(List<Binding> ways) {
+        return ways.stream().filter(Binding::isOfQueue).count();
     }
 
     private CompletionStage<QueueAnswer> change(TopicFilter filter, Function<StartPoint, QueueDefinition> changed) {
@@ -328,8 +357,8 @@ final class QueueRequests implements GroupRules {
 
     /** Forgets the gaps that were passed a second ago too: another gateway may just have stored an earlier message. */
     private void forgetGaps() {
-        List<QueueDefinition.Gap> passed = last.isDone() ? session.passedGaps() : List.of();
-        List<QueueDefinition.Gap> certain =
+        List<QueueDefinition.Span> passed = last.isDone() ? session.passedHistory() : List.of();
+        List<QueueDefinition.Span> certain =
                 passed.stream().filter(passedBefore::contains).toList();
         passedBefore = passed;
         if (!certain.isEmpty()) {

@@ -13,8 +13,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.apache.rocketmq.mqtt.common.internal.Binding;
+import org.apache.rocketmq.mqtt.common.internal.BindingGraph;
+import org.apache.rocketmq.mqtt.common.internal.BindingPeriod;
 import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
 import org.apache.rocketmq.mqtt.common.internal.QueueDefinition.Gap;
+import org.apache.rocketmq.mqtt.common.internal.QueueDefinition.Span;
 import org.apache.rocketmq.mqtt.common.internal.QueuePolicy;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
@@ -343,6 +347,19 @@ final class QueueSession extends GroupSession {
         return addRoute(filter).thenCompose(added -> now(filter)).thenCompose(now -> store(changed.apply(now), now));
     }
 
+    /** Follows other bindings from the present end of the logs on. */
+    CompletionStage<Void> follow(List<Binding> ways) {
+        QueueDefinition before = Objects.requireNonNull(definition());
+        List<TopicFilter> added = BindingGraph.filtersOf(ways).stream()
+                .filter(filter -> !subscriptions.containsKey(filter))
+                .toList();
+        return Stages.all(added.stream()
+                        .map(filter -> addRoute(filter).thenCompose(done -> queues.routeAdded(filter)))
+                        .toList())
+                .thenComposeAsync(done -> now((added.isEmpty() ? before.filters() : added).get(0)), executor())
+                .thenCompose(now -> store(before.following(ways, now), now));
+    }
+
     private CompletionStage<StartPoint> now(TopicFilter filter) {
         return queues.startPoint(filter)
                 .thenApplyAsync(
@@ -394,7 +411,7 @@ final class QueueSession extends GroupSession {
     private void remove(TopicFilter filter) {
         unsubscribe(filter);
         if (routed.remove(filter)) {
-            loop.ports().routes().remove(filter);
+            loop.ports().routes().removeForGood(filter); // publishers take a route for a queue
         }
     }
 
@@ -425,7 +442,7 @@ final class QueueSession extends GroupSession {
                 add(filter, from);
             });
             restartDirect(notBefore(Objects.requireNonNull(direct), now));
-            return store(definition.without(definition.gaps()), now);
+            return store(definition.without(definition.history()), now);
         });
     }
 
@@ -444,19 +461,22 @@ final class QueueSession extends GroupSession {
         return store(null, StartPoint.EARLIEST);
     }
 
-    /** The gaps before which no known message waits. */
-    List<Gap> passedGaps() {
+    /** The gaps and former bindings before whose end no known message waits. */
+    List<Span> passedHistory() {
         return content == null
                 ? List.of()
-                : content.definition().gaps().stream().filter(this::isPassed).toList();
+                : content.definition().history().stream().filter(this::isPassed).toList();
     }
 
-    private boolean isPassed(Gap gap) {
-        QueueSubscription subscription = subscriptions.get(gap.filter());
-        return subscription != null && subscription.hasPassed(Objects.requireNonNullElse(gap.until(), gap.from()));
+    private boolean isPassed(Span span) {
+        if (span instanceof Gap gap) {
+            QueueSubscription subscription = subscriptions.get(gap.filter());
+            return subscription != null && subscription.hasPassed(Objects.requireNonNullElse(gap.until(), gap.from()));
+        }
+        return span instanceof BindingPeriod period && period.until() != null && hasPassed(period.until());
     }
 
-    CompletionStage<Void> forget(List<Gap> passed) {
+    CompletionStage<Void> forget(List<Span> passed) {
         return store(Objects.requireNonNull(definition()).without(passed), StartPoint.EARLIEST);
     }
 

@@ -2,7 +2,6 @@
 package org.apache.rocketmq.mqtt.cs.session;
 
 import io.netty.channel.Channel;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -13,8 +12,6 @@ import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
-import org.apache.rocketmq.mqtt.common.model.TopicFilter;
-import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.TraceStep;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.ClientEvents;
@@ -136,16 +133,6 @@ public final class ServiceSession {
     public boolean reaches(String gateway) {
         return gateway.equals(node.ports().nodes().self())
                 || node.ports().peers().isLinked(gateway);
-    }
-
-    /**
-     * False if it is certain that no queue or subscription gets messages of a topic. Filters that begin with {@code $} have
-     * no summary, so for their topics no route is assumed.
-     */
-    public boolean mayHaveReceivers(TopicName topic) {
-        List<TopicFilter> found = new ArrayList<>(1);
-        node.ports().routes().match(topic, found::add);
-        return !found.isEmpty() || !node.ports().nodes().isLeaseSure();
     }
 
     /**

@@ -189,6 +189,15 @@ final class MetaRouteTable implements RouteTable, RouteCopy {
     /** An unknown filter only causes a warning, because the caller must be able to close its session. */
     @Override
     public void remove(TopicFilter filter) {
+        remove(filter, graceMillis > 0);
+    }
+
+    @Override
+    public void removeForGood(TopicFilter filter) {
+        remove(filter, false);
+    }
+
+    private void remove(TopicFilter filter, boolean hasGrace) {
         synchronized (routes) {
             Route known = routes.get(filter);
             if (known == null || known.count == 0) {
@@ -200,10 +209,10 @@ final class MetaRouteTable implements RouteTable, RouteCopy {
                 return;
             }
             int number = ++known.graceNumber;
-            if (graceMillis == 0) {
-                endGrace(filter, known, number);
-            } else {
+            if (hasGrace) {
                 grace.add(() -> endGrace(filter, known, number));
+            } else {
+                endGrace(filter, known, number);
             }
         }
     }
@@ -324,6 +333,11 @@ final class MetaRouteTable implements RouteTable, RouteCopy {
     @Override
     public CompletionStage<Void> requireLatest() {
         return catchUp.require();
+    }
+
+    @Override
+    public CompletionStage<Void> knownToAll() {
+        return requireLatest().thenCompose(done -> meta.knownToAll());
     }
 
     @Override

@@ -15,6 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.apache.rocketmq.mqtt.common.internal.Answer;
 import org.apache.rocketmq.mqtt.common.internal.ClaimBarrier;
 import org.apache.rocketmq.mqtt.common.internal.DrainedWills;
 import org.apache.rocketmq.mqtt.common.internal.LargeSessions;
@@ -22,6 +23,7 @@ import org.apache.rocketmq.mqtt.common.internal.LateEnds;
 import org.apache.rocketmq.mqtt.common.internal.OperatorClaims;
 import org.apache.rocketmq.mqtt.common.internal.OwnedSessions;
 import org.apache.rocketmq.mqtt.common.internal.PackedWrites;
+import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
 import org.apache.rocketmq.mqtt.common.internal.SessionParking;
 import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -209,13 +211,17 @@ final class MetaSessionStore
                         .thenCompose(outcome -> meta.known(outcome).thenApply(here -> notTaken(outcome))));
     }
 
-    /** The filters for which this node will need a route. That of a shared subscription belongs to its group. */
+    /**
+     * The filters for which this node will need a route. That of a shared subscription belongs to its group, and that of
+     * a queue's mark must end with the mark.
+     */
     private List<TopicFilter> routesOf(List<SessionChange> changes) {
         List<TopicFilter> filters = new ArrayList<>(1);
         if (nodes.allSupport(Feature.ROUTES_WITH_SESSION)) {
             for (SessionChange change : changes) {
                 if (change instanceof SessionChange.Subscribed subscribed
-                        && !subscribed.filter().isShared()) {
+                        && !subscribed.filter().isShared()
+                        && !QueueDefinition.isMark(subscribed.filter())) {
                     filters.add(subscribed.filter());
                 }
             }

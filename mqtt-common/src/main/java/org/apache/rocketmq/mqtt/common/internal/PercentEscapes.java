@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.amqp.mapping;
+package org.apache.rocketmq.mqtt.common.internal;
 
 import java.util.HexFormat;
 
 /** Writes characters as {@code %XX}, with their code point in hex. */
-final class PercentEscapes {
+public final class PercentEscapes {
 
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
     private PercentEscapes() {}
 
     /** Escapes the given ASCII characters, {@code %} and control characters. */
-    static String escape(String text, String special) {
+    public static String escape(String text, String special) {
         StringBuilder escaped = new StringBuilder(text.length());
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
@@ -25,7 +25,7 @@ final class PercentEscapes {
     }
 
     /** A {@code %} without two digits stays, because devices can write any topic. */
-    static String unescape(String text) {
+    public static String unescape(String text) {
         if (text.indexOf('%') < 0) {
             return text;
         }

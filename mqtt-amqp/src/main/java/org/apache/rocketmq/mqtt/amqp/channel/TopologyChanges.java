@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.amqp.channel;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.apache.rocketmq.mqtt.amqp.topology.Exchange;
+import org.apache.rocketmq.mqtt.amqp.topology.Exchanges;
+import org.apache.rocketmq.mqtt.amqp.topology.Topology;
+import org.apache.rocketmq.mqtt.common.internal.Binding;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
+
+/**
+ * Changes exchanges and their links for one connection, and lets the queues follow. If a gateway fails in between, the
+ * next change finishes that work first. Event loop only; stages complete there.
+ */
+record TopologyChanges(Queues queues, AmqpServices services) {
+
+    /** @param plan chooses the change, which may be empty; it is called again if another change was faster */
+    CompletionStage<Void> change(Function<Topology, CompletionStage<Map<String, Long>>> plan) {
+        return queues.onLoop(services.exchanges().inOrder(() -> attempt(plan), queues.loop()));
+    }
+
+    private CompletionStage<Void> attempt(Function<Topology, CompletionStage<Map<String, Long>>> plan) {
+        return settled()
+                .thenCompose(topology -> plan.apply(topology).thenCompose(change -> {
+                    if (change.isEmpty()) {
+                        return CompletableFuture.completedStage(null);
+                    }
+                    return queues.onLoop(services.exchanges().save(topology, change))
+                            .thenCompose(isSaved -> isSaved ? settled().thenRun(() -> {}) : attempt(plan));
+                }));
+    }
+
+    /** Publishers stop counting on a link before the queues leave it, and begin after the queues follow it. */
+    private CompletionStage<Topology> settled() {
+        Exchanges exchanges = services.exchanges();
+        return queues.onLoop(exchanges.latest()).thenCompose(topology -> {
+            if (!topology.isPending()) {
+                return CompletableFuture.completedStage(topology);
+            }
+            return queues.onLoop(exchanges.announce())
+                    .thenCompose(known -> exchanges.mayAffectQueues(topology)
+                            ? queuesWith(ways -> !Set.copyOf(ways).equals(Set.copyOf(topology.waysTo(ways))))
+                            : CompletableFuture.completedStage(List.<String>of()))
+                    .thenCompose(names -> Stages.all(
+                            names.stream().map(queues.bindings::update).toList()))
+                    .thenCompose(updated -> exchanges.save(topology, topology.settle()))
+                    .thenCompose(isFirst -> exchanges.announce())
+                    .thenCompose(known -> settled());
+        });
+    }
+
+    CompletionStage<List<String>> queuesWith(Predicate<List<Binding>> ways) {
+        return queues.onLoop(services.queues().withWays(ways));
+    }
+
+    /** Whether an exchange is the source of any binding. */
+    CompletionStage<Boolean> isUsed(Topology topology, String exchange) {
+        Predicate<Binding> isOfExchange = each -> each.source().equals(exchange) && !each.isAlternate();
+        if (topology.links().stream().anyMatch(isOfExchange)) {
+            return CompletableFuture.completedStage(true);
+        }
+        return topology.isListed(exchange)
+                ? queues.onLoop(services.exchanges().hasListedQueue(exchange))
+                : queuesWith(ways -> ways.stream().anyMatch(isOfExchange)).thenApply(names -> !names.isEmpty());
+    }
+
+    /** @param mayDelete is asked only if the exchange exists */
+    CompletionStage<Void> delete(String name, Function<Topology, CompletionStage<Boolean>> mayDelete) {
+        List<Binding> removed = new ArrayList<>();
+        return change(topology -> {
+                    removed.clear();
+                    return topology.find(name) == null
+                            ? CompletableFuture.completedStage(Map.of())
+                            : mayDelete.apply(topology).thenApply(may -> {
+                                if (!may) {
+                                    return Map.of();
+                                }
+                                topology.links().stream()
+                                        .filter(link -> Topology.endsWith(name, link))
+                                        .forEach(removed::add);
+                                return topology.delete(name);
+                            });
+                })
+                .thenCompose(done -> deleteUnusedSources(removed));
+    }
+
+    /** Deletes the auto-delete exchanges that have lost their last binding. Checks no rights. */
+    CompletionStage<Void> deleteUnusedSources(List<Binding> removed) {
+        List<String> sources = removed.stream()
+                .map(Binding::source)
+                .filter(name -> !name.isEmpty() && !Names.isReserved(name))
+                .distinct()
+                .toList();
+        if (sources.isEmpty()) {
+            return CompletableFuture.completedStage(null);
+        }
+        return queues.onLoop(services.exchanges().latest())
+                .thenCompose(seen -> Stages.all(sources.stream()
+                        .filter(name -> isAutoDelete(seen, name))
+                        .map(name -> delete(
+                                name,
+                                topology -> isUsed(topology, name)
+                                        .thenApply(used -> !used && isAutoDelete(topology, name))))
+                        .toList()));
+    }
+
+    private static boolean isAutoDelete(Topology topology, String name) {
+        Exchange exchange = topology.find(name);
+        return exchange != null && exchange.isAutoDelete();
+    }
+}

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.amqp.topology;
+
+import java.util.Collections;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.rocketmq.mqtt.common.internal.Binding;
+import org.apache.rocketmq.mqtt.common.internal.BindingPeriod;
+import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
+import org.apache.rocketmq.mqtt.common.internal.RoutedMessage;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+
+/**
+ * The bindings of all queues, for publishers. They are marks of the queues' sessions, and so routes, which each gateway
+ * has. One thread at a time changes them, and any thread reads.
+ */
+final class ListedBindings {
+    private final Map<String, OfExchange> byExchange = new ConcurrentHashMap<>();
+
+    /** How many marks have each condition. */
+    private record OfExchange(Map<String, Integer> plainKeys, Map<Binding, Integer> others) {}
+
+    /** @param more 1 for a new route, -1 for a removed one */
+    void count(TopicFilter route, int more) {
+        BindingPeriod period = QueueDefinition.periodIn(route);
+        if (period == null
+                || period.until() != null
+                || period.binding().isEnding()
+                || !period.binding().mattersToPublishers()) {
+            return;
+        }
+        Binding binding = period.binding();
+        OfExchange all = byExchange.computeIfAbsent(
+                binding.source(), name -> new OfExchange(new ConcurrentHashMap<>(), new ConcurrentHashMap<>()));
+        if (binding.condition() instanceof Binding.Key key && TopicName.fault("/" + key.pattern()) == null) {
+            add(all.plainKeys, key.pattern(), more);
+        } else {
+            add(all.others, new Binding(binding.source(), null, binding.condition()), more);
+        }
+        if (all.plainKeys.isEmpty() && all.others.isEmpty()) {
+            byExchange.remove(binding.source());
+        }
+    }
+
+    private static <K> void add(Map<K, Integer> counts, K key, int more) {
+        counts.compute(key, (same, before) -> {
+            int count = (before == null ? 0 : before) + more;
+            return count > 0 ? count : null;
+        });
+    }
+
+    /** Those that have a binding. */
+    Set<String> exchanges() {
+        return Collections.unmodifiableSet(byExchange.keySet());
+    }
+
+    /** Whether any queue takes a message from an exchange. */
+    boolean take(String exchange, RoutedMessage message) {
+        OfExchange all = byExchange.get(exchange);
+        return all != null
+                && (message.keys().stream().anyMatch(all.plainKeys::containsKey)
+                        || all.others.keySet().stream().anyMatch(each -> each.matches(message)));
+    }
+}

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.Binding;
+import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.cs.group.QueueAnswer.Result;
+import org.junit.jupiter.api.Test;
+
+/** Bindings with conditions, and links between the exchanges before a queue. */
+final class QueueBindingsTest extends QueueTestBase {
+    private static final Binding OF_DECLARATION = Binding.of(new TopicFilter("a"));
+    private static final Binding LINK = new Binding("s", "x", Binding.Key.ANY);
+
+    private static Binding key(String exchange, String pattern) {
+        return new Binding(exchange, null, new Binding.Key(pattern));
+    }
+
+    private static QueueDefinition definitionOf(User user) {
+        return Objects.requireNonNull(user.ask(new QueueRequest.Inspect()).status())
+                .definition();
+    }
+
+    private static void follow(User user, Binding... ways) {
+        List<Binding> wanted =
+                Stream.concat(Stream.of(OF_DECLARATION), Stream.of(ways)).toList();
+        assertThat(user.ask(QueueRequest.Rebind.of(definitionOf(user).ways(), wanted))
+                        .result())
+                .isEqualTo(Result.DONE);
+    }
+
+    @Test
+    void waitingMessagesKeepTheConditionsOfTheirTimeAtTheNextHolder() {
+        User first = declare(DURABLE);
+        follow(first, key("x", "#/b"));
+        store("$amqp/x/a/b", "1");
+        store("$amqp/x/a/c", "too early");
+        follow(first, key("x", "#/c"));
+        store("$amqp/x/a/b", "too late");
+        store("$amqp/x/a/c", "2");
+        assertThat(first.waiting(new QueueRequest.Count())).isEqualTo(2);
+        first.close();
+        passMillis(15_000);
+
+        User next = consumer(there, 10);
+
+        assertThat(next.drain()).containsExactly("1", "2");
+        passMillis(4_000);
+        assertThat(definitionOf(next).history()).isEmpty();
+    }
+
+    @Test
+    void readsOnlyTheKeysThatLaterBindingsTake() {
+        declare(DURABLE);
+        User user = consumer(there, 10);
+        follow(user, key("x", "k"), LINK, new Binding("x", "s", Binding.Key.ANY));
+        store("$amqp/s/k", "1");
+        store("$amqp/x/k", "2");
+        follow(user, key("x", "k"));
+        store("$amqp/s/k", "too late");
+
+        assertThat(user.drain()).containsExactly("1", "2");
+        assertThat(definitionOf(user).filters()).map(TopicFilter::value).isSubsetOf("a", "$amqp/s/k", "$amqp/x/k");
+    }
+
+    @Test
+    void filtersOfAnEarlierReleaseKeepTheirMessagesAndFollowLinks() {
+        User user = declare(DURABLE);
+        user.bind("$amqp/x/+");
+        user.bind("b");
+        store("$amqp/x/k", "1");
+        store("b", "2");
+        user.unbind("b");
+        store("b", "too late");
+        assertThat(definitionOf(user).periods()).isEmpty();
+
+        follow(user, key("x", "+"), LINK, key("h", "#/z"));
+        store("$amqp/s/k", "3");
+        store("a", "4");
+
+        assertThat(consumer(there, 10).drain()).containsExactly("1", "2", "3", "4");
+    }
+
+    @Test
+    void refusesAChangeThatRestsOnOtherBindings() {
+        User user = declare(DURABLE);
+        List<Binding> seen = definitionOf(user).ways();
+        follow(user, key("x", "k"));
+
+        assertThat(requester(there).ask(QueueRequest.Rebind.of(seen, List.of())).result())
+                .isEqualTo(Result.CHANGED);
+        assertThat(definitionOf(user).ways()).containsExactlyInAnyOrder(OF_DECLARATION, key("x", "k"));
+    }
+}
