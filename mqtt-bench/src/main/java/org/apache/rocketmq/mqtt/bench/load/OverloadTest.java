@@ -66,7 +66,7 @@ public record OverloadTest() implements Scenario {
         void reconnects() throws InterruptedException {
             int staying = Math.max(2, devices.size() / STAYING_ONE_OF / 2 * 2);
             double best = 0;
-            for (int round = 0; round < 3; round++) {
+            for (int round = 0; round < 2; round++) {
                 best = Math.max(best, reconnect("reconnects in turn", staying, CONNECTING_AT_A_TIME));
                 recover(staying, staying);
             }
