@@ -70,6 +70,12 @@ final class CursorTest {
         CompletableFuture<Slice> fetched = new CompletableFuture<>();
         long fetchedFrom = -1;
         long locatedFrom = -1;
+        long reached = -1;
+
+        @Override
+        public void reached(long offset) {
+            reached = offset;
+        }
 
         @Override
         public QueueName name() {
@@ -116,6 +122,30 @@ final class CursorTest {
 
     private static StoredMessage at(long offset) {
         return messages(offset, 1, Qos.AT_MOST_ONCE).get(0);
+    }
+
+    @Test
+    void tellsTheQueueWhenItHasPassedTheWholeWindow() {
+        queue.setWindow(0, 2, Qos.AT_LEAST_ONCE);
+
+        assertThat(merge.deliver(1)).isOne();
+        assertThat(queue.reached).isEqualTo(-1);
+        assertThat(merge.deliver(10)).isOne();
+        assertThat(queue.reached).isEqualTo(2);
+    }
+
+    @Test
+    void passesTheWholeBurstWithItsLastMessageOfTheQueue() {
+        Message message = at(0).message();
+        List<StoredMessage> parts =
+                List.of(StoredMessage.part(message, 0, 1_002, 0), StoredMessage.part(message, 0, 1_005, 0));
+        queue.window =
+                MessageWindow.emptyAt(0).append(List.of(StoredMessage.ofParts(0, 1_009, 0, parts)), 1, Long.MAX_VALUE);
+
+        assertThat(merge.deliver(1)).isOne();
+        assertThat(cursor.sentUpTo()).isEqualTo(1_003);
+        assertThat(merge.deliver(1)).isOne();
+        assertThat(cursor.sentUpTo()).isEqualTo(1_010);
     }
 
     @Test
