@@ -44,6 +44,9 @@
           <name>!quick</name>
         </property>
       </activation>
+      <properties>
+        <cloudevents.version>4.0.1</cloudevents.version>
+      </properties>
       <dependencies>
         <dependency>
           <groupId>${project.groupId}</groupId>
@@ -55,6 +58,24 @@
           <groupId>${project.groupId}</groupId>
           <artifactId>mqtt-embedded</artifactId>
           <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.cloudevents</groupId>
+          <artifactId>cloudevents-http-basic</artifactId>
+          <version>${cloudevents.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.cloudevents</groupId>
+          <artifactId>cloudevents-json-jackson</artifactId>
+          <version>${cloudevents.version}</version>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion><!-- RocketMQ brings a later one -->
+              <groupId>com.fasterxml.jackson.core</groupId>
+              <artifactId>jackson-core</artifactId>
+            </exclusion>
+          </exclusions>
         </dependency>
         <dependency>
           <groupId>org.mockito</groupId>

@@ -65,6 +65,7 @@
     <allow pkg="io.netty.channel"/>
     <allow pkg="io.netty.util.concurrent"/>
     <subpackage name="webhook">
+      <allow pkg="io.cloudevents"/>
       <allow pkg="com.sun.net.httpserver"/>
     </subpackage>
   </subpackage>

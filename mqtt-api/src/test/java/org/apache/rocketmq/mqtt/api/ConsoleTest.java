@@ -427,7 +427,11 @@ final class ConsoleTest {
         browser.await(".notice", "erp is saved and runs");
         browser.click("td a", "erp");
         browser.await("dd", "returns/#");
-        assertThat(gateway.send("GET", "/forwards/erp", "").body()).contains("[\"orders/#\",\"returns/#\"]");
+        assertThat(gateway.send("GET", "/forwards/erp", "").body())
+                .contains("[\"orders/#\",\"returns/#\"]", "\"mode\":\"binary\"");
+        browser.click("button", "Send a test message");
+        browser.await(".verdict", "accepted the test message with status 200");
+        browser.await("pre", "orders/test {\"test\":true}");
 
         confirm("Delete…", "Delete forward", "erp is deleted");
 

@@ -54,6 +54,19 @@ final class UpgradeFilesTest extends TwoGateways {
     }
 
     @Test
+    void onlyForwardsThatTheOldGatewayCanReadAreSaved() throws Exception {
+        String forward = "{\"url\":\"http://127.0.0.1:1/\",\"filters\":[\"a\"],";
+
+        assertThat(one.send("PUT", "/forwards/f", forward + "\"mode\":\"binary\"}")
+                        .body())
+                .contains(Feature.NOT_YET);
+        assertThat(one.send("PUT", "/forwards/f", forward + "\"maxRequests\":2}")
+                        .statusCode())
+                .isEqualTo(409);
+        assertThat(one.send("GET", "/forwards/f", "").statusCode()).isEqualTo(404);
+    }
+
+    @Test
     void tokensChangeInAllFiles() throws Exception {
         String created = one.send("PUT", "/tokens/t", "{\"role\":\"viewer\"}").body();
         String secret =

@@ -23,6 +23,8 @@ export function forwardState({ gateway, problem, oldestAt, deadLetters }) {
 /** @param {any} [former] Without it, the form adds a forward. @param {string[]} [taken] Names that it must not replace. */
 export function forwardForm(former, taken = []) {
   const checkName = ({ target }) => target.setCustomValidity(taken.includes(target.value) ? t('forward.taken') : '');
+  const mode = former?.mode ?? 'binary';
+  const modes = ['binary', 'structured', 'batched', 'legacy'];
   const secret = (name, isSet) => html`<div class="filters">
     <label>${t(`forward.${name}`)} <input name=${name} type="password" autocomplete="new-password" placeholder=${isSet ? t('forward.unchanged') : ''} /></label>
     ${isSet ? html`<label class="check"><input type="checkbox" name="no-${name}" /> ${t('forward.without')}</label>` : nothing}
@@ -33,12 +35,27 @@ export function forwardForm(former, taken = []) {
       ${former ? nothing : html`<label>${t('tokens.name')} <input name="name" required maxlength="64" autocomplete="off" @input=${checkName} /></label>`}
       <label>URL <input name="url" type="url" required .value=${former?.url ?? ''} placeholder="https://example.com/events" autocomplete="off" /></label>
       <label>${t('forward.filters.lines')} <textarea name="filters" rows="3" required spellcheck="false" .value=${former?.filters.join('\n') ?? ''}></textarea></label>
-      <label>${t('forward.batchSize')} <input name="batchSize" type="number" min="1" max="10000" required .value=${String(former?.batchSize ?? 500)} /></label>
+      <label>${t('forward.mode')}
+        <select name="mode" @change=${useMode}>${modes.map((one) => html`<option value=${one} ?selected=${one === mode}>${t(`forward.mode.${one}`)}</option>`)}</select>
+      </label>
+      <label>${t('forward.batchSize')} <input name="batchSize" type="number" min="1" max="10000" required ?disabled=${!hasBatches(mode)} .value=${String(former?.batchSize ?? 1)} /></label>
+      <label>${t('forward.maxRequests')} <input name="maxRequests" type="number" min="1" max="1000" required .value=${String(former?.maxRequests ?? 100)} /></label>
       ${secret('secret', former?.isSigned)} ${secret('token', former?.hasToken)}
       ${former?.isSigned || former?.hasToken ? html`<p class="muted">${t('forward.secrets.help')}</p>` : nothing}
       <p class="actions"><button class="primary">${t('forward.save')}</button></p>
     </form>
   </details>`;
+}
+
+const hasBatches = (mode) => mode === 'batched' || mode === 'legacy';
+
+/** Fills in the defaults of a mode. */
+function useMode({ target: { form, value } }) {
+  const { batchSize, maxRequests } = form.elements;
+  if (batchSize.disabled !== hasBatches(value)) return;
+  batchSize.disabled = !hasBatches(value);
+  batchSize.value = hasBatches(value) ? '500' : '1';
+  maxRequests.value = hasBatches(value) ? '1' : '100';
 }
 
 function save(event, former) {
@@ -47,7 +64,8 @@ function save(event, former) {
   const fields = /** @type {Record<string, string>} */ (Object.fromEntries(new FormData(form)));
   const name = former?.name ?? fields.name;
   const secret = (key) => (fields[`no-${key}`] ? '' : fields[key] || undefined);
-  const body = { url: fields.url, filters: fields.filters.split(/\r?\n/).filter(Boolean), batchSize: Number(fields.batchSize), secret: secret('secret'), token: secret('token') };
+  const format = { mode: fields.mode, batchSize: Number(fields.batchSize ?? 1), maxRequests: Number(fields.maxRequests) };
+  const body = { url: fields.url, filters: fields.filters.split(/\r?\n/).filter(Boolean), ...format, secret: secret('secret'), token: secret('token') };
   return act(
     () => call('saveForward', { name }, { body }),
     () => {

@@ -13,6 +13,9 @@ import { forwardForm, forwardState } from '../parts/forwards.js';
 import { act } from '../parts/notice.js';
 import { verdict } from '../parts/verdict.js';
 
+/** @type {{name: string, isAccepted: boolean, status?: number, text: string} | undefined} The answer to the last test. */
+let trial;
+
 /** @type {import('../core/page.js').View} */
 export const forward = {
   every: 2000,
@@ -31,24 +34,45 @@ export const forward = {
       { label: t('deadLetters'), value: number(one.deadLetters) },
     ])}
     <div class="actions">
+      ${offers('testForward') ? html`<button @click=${(event) => test(one.name, event.target)}>${t('forward.test')}</button>` : nothing}
       ${offers('movePosition') ? html`<button @click=${() => move(one)}>${t('group.move')}</button>` : nothing}
       ${offers('deleteForward') ? html`<button @click=${() => remove(one.name)}>${t('group.delete')}</button>` : nothing}
     </div>
+    ${trial?.name === one.name ? answerOf(trial) : nothing}
     <div class="box">${facts(one)}</div>
     ${offers('saveForward') ? forwardForm(one) : nothing} ${deadLetterTable(deadLetters, one.session, one.deadLetters, one.name)}
   `,
 };
 
-function facts({ url, filters, batchSize, isSigned, hasToken, gateway }) {
+function facts({ url, filters, mode, batchSize, maxRequests, isSigned, hasToken, gateway }) {
   const rows = [
     ['URL', visible(url)],
     [t('filter'), filters.map((one) => html`<div>${visible(one)}</div>`)],
+    [t('forward.mode'), t(`forward.mode.${mode}`)],
     [t('forward.batchSize'), number(batchSize)],
+    [t('forward.maxRequests'), number(maxRequests)],
     [t('forward.secret'), isSigned ? t('yes') : t('no')],
     [t('forward.token'), hasToken ? t('yes') : t('no')],
     [t('gateway'), gateway ?? '–'],
   ];
   return html`<dl class="facts">${rows.map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>`;
+}
+
+async function test(name, button) {
+  trial = undefined;
+  button.disabled = true;
+  await act(
+    () => call('testForward', { name }).finally(() => (button.disabled = false)),
+    (answer) => {
+      trial = { name, ...answer };
+      return undefined;
+    },
+  );
+}
+
+function answerOf({ isAccepted, status, text }) {
+  const finding = status ? t(isAccepted ? 'forward.test.accepted' : 'forward.test.failed', { status: String(status) }) : t('forward.test.silent');
+  return html`${verdict([{ severity: isAccepted ? 'ok' : 'error', text: finding }])} ${text ? html`<pre class="payload" tabindex="0">${text}</pre>` : nothing}`;
 }
 
 async function move({ name, session }) {
