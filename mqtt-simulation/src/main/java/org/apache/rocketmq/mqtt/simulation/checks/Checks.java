@@ -36,6 +36,7 @@ public final class Checks {
         new OrderCheck(history, excuses, verdict).run();
         new PacketOrderCheck(history, excuses, verdict).run();
         new DeadLetterCheck(history, excuses, verdict).run();
+        new JobCheck(history, excuses, verdict).run();
         new SubscriptionCheck(history, excuses, verdict).run();
         new RetainedCheck(history, excuses, verdict).run();
         new GroupCheck(history, excuses, verdict).run();

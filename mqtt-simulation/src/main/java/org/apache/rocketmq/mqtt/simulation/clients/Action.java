@@ -91,6 +91,14 @@ public sealed interface Action {
         }
     }
 
+    /** @param rejections of each job, or {@link org.apache.rocketmq.mqtt.simulation.history.Job#EXPIRES} */
+    record PublishJobs(Profile client, List<Integer> rejections) implements Action {
+        @Override
+        public String toString() {
+            return client + " publishes jobs with the rejections " + rejections;
+        }
+    }
+
     record Send(Content content) implements Action {
         @Override
         public List<Action> simpler() {

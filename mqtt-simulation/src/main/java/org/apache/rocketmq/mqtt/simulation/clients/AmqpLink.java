@@ -11,7 +11,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufInputStream;
 import io.netty.buffer.ByteBufOutputStream;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import java.io.DataInputStream;
@@ -25,6 +24,7 @@ import java.util.Queue;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
+import org.apache.rocketmq.mqtt.simulation.history.Profile;
 import org.apache.rocketmq.mqtt.simulation.history.Request;
 
 /** One AMQP connection with one channel in confirm mode. It uses the codec of RabbitMQ's client. */
@@ -51,8 +51,20 @@ final class AmqpLink extends Link<ByteBuf> {
         this.onCommand = onCommand;
     }
 
-    static ChannelHandler newFrameDecoder() {
-        return new LengthFieldBasedFrameDecoder(FRAME_BYTES, 3, 4, 1, 0);
+    /** @param choice chooses the gateway */
+    static AmqpLink open(
+            Environment environment,
+            Profile client,
+            int choice,
+            Consumer<AmqpLink> onOpen,
+            BiConsumer<AmqpLink, AMQCommand> onCommand,
+            Runnable onLost) {
+        int gateway = choice % environment.endpoints().amqp().size();
+        AmqpLink link = new AmqpLink(
+                environment, environment.history().newConnection(client, gateway), onOpen, onCommand, onLost);
+        link.open(
+                environment.endpoints().amqp().get(gateway), new LengthFieldBasedFrameDecoder(FRAME_BYTES, 3, 4, 1, 0));
+        return link;
     }
 
     @Override
@@ -101,13 +113,17 @@ final class AmqpLink extends Link<ByteBuf> {
     }
 
     void publish(String exchange, String key, byte[] body) {
+        publish(exchange, key, new AMQP.BasicProperties(), body);
+    }
+
+    void publish(String exchange, String key, AMQP.BasicProperties properties, byte[] body) {
         send(
                 CHANNEL,
                 new AMQP.Basic.Publish.Builder()
                         .exchange(exchange)
                         .routingKey(key)
                         .build());
-        send(() -> new AMQP.BasicProperties().toFrame(CHANNEL, body.length));
+        send(() -> properties.toFrame(CHANNEL, body.length));
         send(() -> new Frame(AMQP.FRAME_BODY, CHANNEL, ByteBuffer.wrap(body)));
     }
 

@@ -41,15 +41,7 @@ final class AmqpService extends Client<AmqpLink> {
 
     @Override
     AmqpLink open(int choice) {
-        int gateway = choice % environment.endpoints().amqp().size();
-        AmqpLink link = new AmqpLink(
-                environment,
-                environment.history().newConnection(profile, gateway),
-                this::opened,
-                this::receive,
-                this::lost);
-        link.open(environment.endpoints().amqp().get(gateway), AmqpLink.newFrameDecoder());
-        return link;
+        return AmqpLink.open(environment, profile, choice, this::opened, this::receive, this::lost);
     }
 
     @Override

@@ -59,6 +59,8 @@ public final class Clients {
             ((Device) client(unsubscribe.client())).unsubscribe(unsubscribe.filter());
         } else if (action instanceof Action.Publish publish) {
             client(publish.client()).publish(publish.content());
+        } else if (action instanceof Action.PublishJobs jobs) {
+            jobs.rejections().forEach(((JobService) client(jobs.client()))::publishJob);
         } else if (action instanceof Action.Stall stall) {
             client(stall.client()).stall(stall);
         } else if (action instanceof Action.Send send) {
@@ -70,9 +72,11 @@ public final class Clients {
 
     private Client<?> client(Profile profile) {
         return clients.computeIfAbsent(profile.name(), name -> {
-            Client<?> client = profile.protocol() == Profile.Protocol.AMQP
-                    ? new AmqpService(environment, profile)
-                    : new Device(environment, profile);
+            Client<?> client = profile.protocol() != Profile.Protocol.AMQP
+                    ? new Device(environment, profile)
+                    : name.startsWith(JobService.NAME)
+                            ? new JobService(environment, profile)
+                            : new AmqpService(environment, profile);
             client.connect();
             return client;
         });

@@ -5,6 +5,8 @@ import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,9 +18,13 @@ import java.util.regex.Pattern;
 public final class History {
     private static final Pattern NUMBER = Pattern.compile("m(\\d{1,6});");
     public final List<Message> messages = new ArrayList<>();
+    public final List<Job> jobs = new ArrayList<>();
     public final List<Connection> connections = new ArrayList<>();
     public final List<Session> sessions = new ArrayList<>();
     public final List<LeaseEnd> leaseEnds = new ArrayList<>();
+    /** Since when a connection has consumed jobs. */
+    public final Map<Connection, Long> jobConsumers = new LinkedHashMap<>();
+
     /** Breaches of the protocol that a client saw in a single packet. */
     public final List<String> protocolErrors = new ArrayList<>();
     /** When the faults and the steps were over. */
@@ -43,6 +49,18 @@ public final class History {
         Message message = new Message(messages.size(), origin, publisher, topic, qos);
         messages.add(message);
         return message;
+    }
+
+    public Job newJob(int rejections) {
+        Job job = new Job(jobs.size(), rejections, now());
+        jobs.add(job);
+        return job;
+    }
+
+    public Optional<Job> findJob(byte[] payload) {
+        return jobs.stream()
+                .filter(job -> Arrays.equals(job.payload(), payload))
+                .findFirst();
     }
 
     public Connection newConnection(Profile client, int gateway) {
@@ -83,6 +101,7 @@ public final class History {
         original(topic, body).ifPresent(message -> message.stored.add(now()));
         if (properties.containsKey("deadReason")) {
             find(body).ifPresent(message -> message.hasDeadLetter = true);
+            findJob(body).ifPresent(job -> job.buried = true);
         }
         if ("receipt".equals(properties.get("TAGS"))) {
             String json = new String(body, StandardCharsets.UTF_8);
@@ -113,6 +132,7 @@ public final class History {
     }
 
     public void destroyed(byte[] body) {
+        findJob(body).ifPresent(job -> job.destroyed = true);
         find(body).ifPresent(message -> {
             message.destroyed = true;
             message.storedUntilLoss = message.stored.size();
@@ -120,6 +140,7 @@ public final class History {
     }
 
     public void entryDestroyed(byte[] body, boolean isElsewhere) {
+        findJob(body).ifPresent(job -> job.destroyed = true);
         find(body).ifPresent(message -> {
             message.entryDestroyed = Math.min(message.entryDestroyed, now());
             message.lastEntryDestroyed = now();

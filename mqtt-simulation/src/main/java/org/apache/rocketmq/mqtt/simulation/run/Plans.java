@@ -8,6 +8,7 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.simulation.clients.ClientStep;
+import org.apache.rocketmq.mqtt.simulation.clients.JobLoad;
 import org.apache.rocketmq.mqtt.simulation.clients.Scenes;
 import org.apache.rocketmq.mqtt.simulation.clients.Workload;
 import org.apache.rocketmq.mqtt.simulation.cluster.Variant;
@@ -60,6 +61,10 @@ public final class Plans {
                 faults.stream().map(fault -> fault.at().minus(BEGIN)).toList();
         load.addAll(workload.interruptions(new SeededRandom(seed, "interruptions"))
                 .steps(Duration.ofMillis(millis), begins));
+        RandomGenerator jobs = new SeededRandom(seed, "jobs");
+        if (jobs.nextInt(3) == 0 && variant.features().contains(Feature.FLEETS)) {
+            load.addAll(new JobLoad(jobs).steps(millis, begins));
+        }
         List<Step> steps = new ArrayList<>(faults);
         load.forEach(step -> steps.add(new ClientStep(BEGIN.plus(step.at()), step.action())));
         RandomGenerator operator = new SeededRandom(seed, "operator");
