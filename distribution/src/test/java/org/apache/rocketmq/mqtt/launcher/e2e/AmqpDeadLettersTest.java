@@ -88,6 +88,17 @@ final class AmqpDeadLettersTest extends AmqpFixture {
     }
 
     @Test
+    void requestAfterARejectionFindsItsDeadLetter() throws Exception {
+        declare(first, Map.of(EXCHANGE, "", KEY, second));
+        declare(second, Map.of());
+        publish("", first, properties(), "job");
+
+        channel.basicReject(channel.basicGet(first, false).getEnvelope().getDeliveryTag(), false);
+
+        assertThat(drain(second)).containsExactly("job");
+    }
+
+    @Test
     void countsDeliveriesUpToTheLimit() throws Exception {
         declare(first, Map.of(EXCHANGE, "", KEY, second, "x-delivery-limit", 1, "x-queue-type", "quorum"));
         declare(second, Map.of());

@@ -171,6 +171,9 @@ final class Deliveries {
     private void settle(Sent sent, Outcome outcome) {
         ofConsumers -= sent.consumer == null ? 0 : 1;
         connection.session().settled(outcome == Outcome.ACKNOWLEDGED);
+        if (outcome != Outcome.ACKNOWLEDGED) {
+            connection.queues().returned(sent.member);
+        }
         finish(sent, outcome);
     }
 

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.amqp.channel;
 
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -45,6 +47,9 @@ public final class Queues {
     final QueueBindings bindings;
     final TopologyChanges topology;
     private int consumers;
+
+    /** The queues with a dead-letter exchange to which messages were returned since the last request. */
+    private final Set<String> unflushed = new LinkedHashSet<>(0);
 
     public Queues(ServiceSession session, AmqpServices services) {
         this.session = session;
@@ -103,7 +108,7 @@ public final class Queues {
         if (MqttText.fault(name) != null) {
             throw ReplyCode.PRECONDITION_FAILED.because("queue name: " + MqttText.fault(name));
         }
-        return member(name).ask(new QueueRequest.Inspect()).thenCompose(answer -> {
+        return inspect(name).thenCompose(answer -> {
             Status found = answer.status();
             QueueSettings settings = found == null ? null : found.definition().settings();
             return settings == null
@@ -112,6 +117,22 @@ public final class Queues {
                     ? CompletableFuture.completedStage(Optional.ofNullable(found))
                     : deleteIfOrphaned(name, settings);
         });
+    }
+
+    /** The client has rejected or requeued a message of a member. */
+    void returned(QueueMember member) {
+        if (member.hasDeadLetterExchange()) {
+            unflushed.add(member.queue());
+        }
+    }
+
+    /** A client that has rejected a message expects to find its dead letter with the next request. */
+    private CompletionStage<QueueAnswer> inspect(String name) {
+        List<CompletionStage<QueueAnswer>> flushes = unflushed.stream()
+                .map(each -> member(each).ask(new QueueRequest.Flush()))
+                .toList();
+        unflushed.clear();
+        return Stages.all(flushes).thenCompose(done -> member(name).ask(new QueueRequest.Inspect()));
     }
 
     /** The gateway of the owner may have crashed. */

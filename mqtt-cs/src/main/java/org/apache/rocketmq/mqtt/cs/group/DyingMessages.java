@@ -3,9 +3,11 @@ package org.apache.rocketmq.mqtt.cs.group;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.QueuePolicy;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
@@ -24,9 +26,7 @@ final class DyingMessages {
     /** By packet id. */
     private final Map<Integer, Dying> all = new HashMap<>(0);
 
-    private CompletableFuture<Void> emptied = CompletableFuture.completedFuture(null);
-
-    private record Dying(Delivery.Queued source, Death death) {}
+    private record Dying(Delivery.Queued source, Death death, CompletableFuture<Void> stored) {}
 
     DyingMessages(GroupSession session, InflightNotes notes) {
         this.session = session;
@@ -57,9 +57,9 @@ final class DyingMessages {
     }
 
     private Dying put(int packetId, Delivery.Queued source, Death death) {
-        Dying dying = new Dying(source, death);
+        Dying dying = new Dying(source, death, new CompletableFuture<>());
         all.put(packetId, dying);
-        emptied = emptied.isDone() ? new CompletableFuture<>() : emptied;
+
         return dying;
     }
 
@@ -87,27 +87,24 @@ final class DyingMessages {
     }
 
     private void end(int packetId) {
-        all.remove(packetId);
+        Dying ended = Objects.requireNonNull(all.remove(packetId));
         notes.remove(packetId);
         session.delivery().pubComp(packetId);
-        if (all.isEmpty()) {
-            emptied.complete(null);
-        }
+        ended.stored.complete(null);
     }
 
     int size() {
         return all.size();
     }
 
-    /** Completes when no message is left, unless the session ends before. */
-    CompletionStage<Void> emptied() {
-        return emptied;
+    /** Completes when the present messages are stored, unless the session ends before. */
+    CompletionStage<Void> stored() {
+        return Stages.all(all.values().stream().map(Dying::stored).toList());
     }
 
     /** The queue is deleted. */
     void clear() {
         all.clear();
-        emptied.complete(null);
     }
 
     void close() {

@@ -65,6 +65,7 @@ final class GroupProtocol {
             .add(6, QueueRequest.Purge.class)
             .add(7, QueueRequest.Delete.class, FLAG, FLAG, QueueSettings.FORMAT.optional())
             .add(8, QueueRequest.Get.class)
+            .add(9, QueueRequest.Flush.class)
             .versionedCodec();
 
     static final PeerService<RemoteRequest, QueueAnswer> REQUESTS = new PeerService<>(

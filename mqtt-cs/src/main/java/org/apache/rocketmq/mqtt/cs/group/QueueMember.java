@@ -6,12 +6,15 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.internal.NamedQueues;
+import org.apache.rocketmq.mqtt.common.internal.QueueIds;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -60,6 +63,7 @@ public final class QueueMember implements GroupMember {
 
     private volatile boolean isLeaving;
     private boolean hasLeft;
+    private boolean hasDeadLetterExchange;
 
     /**
      * @param window 0 for a member that only makes requests
@@ -213,6 +217,7 @@ public final class QueueMember implements GroupMember {
                 .whenCompleteAsync(
                         (answer, fault) -> {
                             if (fault == null && answer.result() != QueueAnswer.Result.AGAIN) {
+                                noteSettings(answer.status());
                                 result.complete(answer);
                             } else {
                                 LOG.debug("group={} request={} is repeated", group.name(), request, fault);
@@ -224,6 +229,20 @@ public final class QueueMember implements GroupMember {
                             }
                         },
                         loop.executor());
+    }
+
+    private void noteSettings(NamedQueues.@Nullable Status status) {
+        hasDeadLetterExchange =
+                status != null && status.definition().settings().policy().deadLetters() != null;
+    }
+
+    /** As the last answer of the queue has told. */
+    public boolean hasDeadLetterExchange() {
+        return hasDeadLetterExchange;
+    }
+
+    public String queue() {
+        return Objects.requireNonNull(QueueIds.nameOf(group.name().session()));
     }
 
     private <T> CompletableFuture<T> inTime(CompletableFuture<T> result) {

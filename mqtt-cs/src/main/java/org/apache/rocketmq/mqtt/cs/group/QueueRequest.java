@@ -68,6 +68,9 @@ public sealed interface QueueRequest {
 
     record Purge() implements QueueRequest {}
 
+    /** Waits a short time for the dead letters that earlier answers have caused. Only for a queue with a dead-letter exchange. */
+    record Flush() implements QueueRequest {}
+
     /** @param only null: any queue; otherwise one with other settings was declared anew meanwhile, and stays */
     record Delete(
             boolean ifUnused, boolean ifEmpty, @Nullable QueueSettings only) implements QueueRequest {}

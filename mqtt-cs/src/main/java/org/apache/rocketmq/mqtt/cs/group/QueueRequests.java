@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -34,6 +35,9 @@ final class QueueRequests implements GroupRules {
 
     /** Up to this backlog, the answer to a get has a count instead of an estimate. */
     private static final int SHORT_BACKLOG = 32;
+
+    /** A flush only orders the requests of a client, which must not wait for a broker that is away. */
+    private static final int FLUSH_SECONDS = 2;
 
     private final QueueSession session;
     private final GroupDispatcher dispatcher;
@@ -152,6 +156,8 @@ final class QueueRequests implements GroupRules {
                     : estimated(Result.DONE);
         } else if (request instanceof QueueRequest.Rebind rebind) {
             return rebind(queue, rebind);
+        } else if (request instanceof QueueRequest.Flush) {
+            return flush().thenCompose(over -> estimated(Result.DONE));
         } else if (request instanceof QueueRequest.Purge) {
             return paused(() -> count().thenCompose(waiting -> purge(queue, waiting)));
         } else if (request instanceof QueueRequest.Delete delete) {
@@ -160,6 +166,13 @@ final class QueueRequests implements GroupRules {
             return afterKnownMessages().thenCompose(done -> get(member)); // consumers with room come first
         }
         return count().thenApply(waiting -> answerOf(Result.DONE, waiting.messages()));
+    }
+
+    private CompletionStage<Void> flush() {
+        CompletableFuture<Void> over =
+                session.afterDeadLetters().toCompletableFuture().copy();
+        Future<?> timer = session.executor().schedule(() -> over.complete(null), FLUSH_SECONDS, TimeUnit.SECONDS);
+        return over.thenRun(() -> timer.cancel(false));
     }
 
     /** All messages that no member has. The session may take further ones while the unread ones are counted. */
@@ -260,8 +273,7 @@ final class QueueRequests implements GroupRules {
         }
         boolean needsCount = request.only() == null || request.ifEmpty(); // no client asks for an automatic deletion
         return paused(() -> (needsCount ? count() : CompletableFuture.completedStage(new QueueCounter.Total(0, false)))
-                .thenCompose(
-                        waiting -> session.afterDeadLetters().thenCompose(stored -> deleteCounted(request, waiting))));
+                .thenCompose(waiting -> deleteCounted(request, waiting)));
     }
 
     private boolean isInUse(QueueRequest.Delete request) {
@@ -275,6 +287,8 @@ final class QueueRequests implements GroupRules {
             return estimated(Result.IN_USE);
         } else if (request.ifEmpty() && (waiting.messages() + returned() > 0 || !waiting.isComplete())) {
             return estimated(Result.NOT_EMPTY);
+        } else if (session.policy().deadLetters() != null && session.dyingCount() > 0) {
+            return session.afterDeadLetters().thenCompose(stored -> deleteCounted(request, waiting));
         }
         QueueAnswer answer = answerOf(Result.DONE, waiting.messages());
         dispatcher.dropAll();

@@ -175,9 +175,9 @@ final class QueueSession extends GroupSession {
         return dying == null ? 0 : dying.size();
     }
 
-    /** Completes when the dead-letter exchange has all messages that were given up, unless the session ends before. */
+    /** Completes when the dead-letter exchange has the messages that were given up so far, unless the session ends before. */
     CompletionStage<Void> afterDeadLetters() {
-        return policy().deadLetters() == null ? CompletableFuture.completedStage(null) : dying().emptied();
+        return policy().deadLetters() == null ? CompletableFuture.completedStage(null) : dying().stored();
     }
 
     private DyingMessages dying() {
