@@ -49,12 +49,7 @@ final class ChangeBatch {
         } else if (change instanceof SessionChange.Taken message) {
             addSent(message.delivery().packetId(), change);
         } else if (change instanceof SessionChange.Released message) {
-            addSent( // the store may not have the message yet
-                    message.packetId(),
-                    sent.get(message.packetId()) instanceof SessionChange.Sent unwritten
-                                    && unwritten.delivery().qos() == Qos.AT_LEAST_ONCE
-                            ? new SessionChange.Sent(unwritten.delivery().release())
-                            : change);
+            addSent(message.packetId(), change);
         } else if (change instanceof SessionChange.Completed message) {
             if (unknownToStore.remove(message.packetId())) {
                 sent.remove(message.packetId());
@@ -78,8 +73,15 @@ final class ChangeBatch {
 
     /** The order of these changes is the order in which the messages were sent to the client. */
     private void addSent(int packetId, SessionChange change) {
-        sent.remove(packetId);
-        sent.put(packetId, change);
+        SessionChange before = sent.remove(packetId);
+        // The store may not have the message yet, and would ignore its release.
+        sent.put(
+                packetId,
+                change instanceof SessionChange.Released
+                                && before instanceof SessionChange.Sent unwritten
+                                && unwritten.delivery().qos() == Qos.AT_LEAST_ONCE
+                        ? new SessionChange.Sent(unwritten.delivery().release())
+                        : change);
     }
 
     private void addQueue(SessionChange change) {

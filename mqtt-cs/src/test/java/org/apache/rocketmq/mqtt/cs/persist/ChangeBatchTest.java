@@ -41,6 +41,19 @@ final class ChangeBatchTest {
         assertThat(batch.changes(true)).containsExactly(new Completed(1));
     }
 
+    @Test
+    void keepsAMessageThatIsReleasedWhileItsWriteFails() {
+        ChangeBatch failed = new ChangeBatch();
+        failed.add(sent(1, 1));
+        ChangeBatch later = new ChangeBatch();
+        later.add(new SessionChange.Released(1));
+
+        failed.append(later);
+
+        assertThat(SessionState.EMPTY.after(failed.changes(true)).inflight())
+                .containsExactly(sent(1, 1).delivery().release());
+    }
+
     /** Writes fail at random, and the store may have the changes nevertheless. */
     @Test
     void theStoreAlwaysReachesTheSameState() {
