@@ -62,7 +62,7 @@ final class Deliveries {
             connection.services().meters().expired.increment();
             finish(sent, Outcome.ACKNOWLEDGED);
             return;
-        } else if (message.hasExpired(connection.session().host())) { // it has waited for room at the client
+        } else if (consumer.hasExpired(message)) {
             finish(sent, Outcome.EXPIRED);
             return;
         }

@@ -36,6 +36,9 @@ final class QueueConsumer {
     /** The waiting and the unacknowledged messages. */
     private final Set<Delivery.Queued> held = new HashSet<>();
 
+    /** The message that the queue is giving at this moment. */
+    private Delivery.@Nullable Queued arriving;
+
     /** Whether the client knows the tag. */
     boolean isStarted;
 
@@ -94,7 +97,9 @@ final class QueueConsumer {
                         priority,
                         message -> {
                             add(message);
+                            arriving = message.source();
                             PortCall.run(changed, session.owner());
+                            arriving = null;
                         },
                         () -> {
                             isDismissed = true;
@@ -115,6 +120,12 @@ final class QueueConsumer {
     @Nullable
     GroupMessage next() {
         return isStarted && !isDelayed && held.size() - waiting.size() < member.window() ? waiting.peek() : null;
+    }
+
+    /** A message that has not waited for room at the client gets more time, so that a lifetime of 0 reaches it. */
+    boolean hasExpired(GroupMessage message) {
+        return message.hasExpired(session.host())
+                && (!message.source().equals(arriving) || message.isTooLate(session.host()));
     }
 
     void removeNext() {

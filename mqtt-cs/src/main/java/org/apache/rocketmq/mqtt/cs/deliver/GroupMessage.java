@@ -59,13 +59,9 @@ public record GroupMessage(
                 group, packetId, qos, source, content, expiresAtMillis, true, storedAtMillis, returnsNow);
     }
 
-    /** With the time that a short-lived message needs to reach a member that was waiting for it. */
-    public GroupMessage withTimeToArrive() {
-        long until = Expiry.whileConnected(expiresAtMillis, storedAtMillis);
-        return until == expiresAtMillis
-                ? this
-                : new GroupMessage(
-                        group, packetId, qos, source, content, until, isRedelivered, storedAtMillis, returns);
+    /** Whether it has also used up the time in which a short-lived message may reach a member that was waiting for it. */
+    public boolean isTooLate(InstantSource clock) {
+        return Expiry.hasPassed(Expiry.whileConnected(expiresAtMillis, storedAtMillis), clock);
     }
 
     public boolean hasExpired(InstantSource clock) {

@@ -19,9 +19,9 @@ interface DispatchRules {
         return open;
     }
 
-    /** The message as the first member gets it. */
-    default GroupMessage forFirstMember(GroupMessage message) {
-        return message;
+    /** Whether a member that was waiting for it may get a message that has expired on its way. */
+    default boolean isStillInTime(GroupMessage message) {
+        return false;
     }
 
     /** A member has had the message, and has not finished it. Returns it for the next member; null if there is none. */

@@ -460,12 +460,11 @@ final class GroupDispatcher {
 
     /** The way through the broker must not use up a short lifetime, so a member that was waiting may still get the message. */
     private void expire(PendingMessage pending) {
-        List<MemberState> inTime =
-                pending.isNew() && !rules.forFirstMember(pending.message).hasExpired(host)
-                        ? eligible.stream()
-                                .filter(state -> state.waitsSince(pending.message.expiresAtMillis()))
-                                .toList()
-                        : List.of();
+        List<MemberState> inTime = pending.isNew() && rules.isStillInTime(pending.message)
+                ? eligible.stream()
+                        .filter(state -> state.waitsSince(pending.message.expiresAtMillis()))
+                        .toList()
+                : List.of();
         MemberState state = inTime.isEmpty() ? null : chooser.choose(preferred(inTime), pending.message.head());
         if (state == null) {
             giveUp(pending, Death.EXPIRED);
@@ -523,11 +522,11 @@ final class GroupDispatcher {
     }
 
     private void give(PendingMessage pending, @Nullable String key, MemberState state) {
-        GroupMessage given = pending.isNew() ? rules.forFirstMember(pending.message) : pending.message;
+
         hold(pending, key, state);
         chooser.given(state);
         if (!pending.inFlightAt.contains(state)) {
-            state.addUnsent(given);
+            state.addUnsent(pending.message);
             output.sendToMembersSoon();
         }
     }

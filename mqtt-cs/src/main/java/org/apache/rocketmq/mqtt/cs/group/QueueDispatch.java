@@ -65,8 +65,8 @@ final class QueueDispatch implements DispatchRules {
     }
 
     @Override
-    public GroupMessage forFirstMember(GroupMessage message) {
-        return message.withTimeToArrive();
+    public boolean isStillInTime(GroupMessage message) {
+        return !message.isTooLate(session.loop.host());
     }
 
     @Override
