@@ -789,6 +789,7 @@
         <module>mqtt-embedded/proxy</module>
         <module>mqtt-example/grpc</module>
         <module>mqtt-example/spring</module>
+        <module>mqtt-example/rabbit</module>
         <module>mqtt-example/store</module>
       </modules>
       <dependencies>
