@@ -476,6 +476,12 @@
         <version>${hivemq-mqtt-client.version}</version>
       </dependency>
       <dependency>
+        <!-- The HiveMQ client and its RxJava ask for different ones. -->
+        <groupId>org.reactivestreams</groupId>
+        <artifactId>reactive-streams</artifactId>
+        <version>1.0.4</version>
+      </dependency>
+      <dependency>
         <groupId>org.eclipse.paho</groupId>
         <artifactId>org.eclipse.paho.client.mqttv3</artifactId>
         <version>${paho.version}</version>

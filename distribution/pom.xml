@@ -198,11 +198,6 @@
           </exclusions>
         </dependency>
         <dependency>
-          <groupId>com.hivemq</groupId>
-          <artifactId>hivemq-mqtt-client</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
           <groupId>org.eclipse.paho</groupId>
           <artifactId>org.eclipse.paho.client.mqttv3</artifactId>
           <scope>test</scope>

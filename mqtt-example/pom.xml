@@ -13,17 +13,6 @@
   <artifactId>mqtt-example</artifactId>
   <description>Programs to start from, with client libraries alone: devices that publish, subscribe, ask and answer, and the two ends of a backend service.</description>
 
-  <dependencyManagement>
-    <dependencies>
-      <dependency>
-        <!-- The HiveMQ client and its RxJava ask for different ones. -->
-        <groupId>org.reactivestreams</groupId>
-        <artifactId>reactive-streams</artifactId>
-        <version>1.0.4</version>
-      </dependency>
-    </dependencies>
-  </dependencyManagement>
-
   <dependencies>
     <dependency>
       <groupId>com.hivemq</groupId>

@@ -34,6 +34,7 @@ import org.apache.rocketmq.mqtt.cs.ClientLimits;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.access.LateChecks;
 import org.apache.rocketmq.mqtt.cs.access.Permissions;
+import org.apache.rocketmq.mqtt.cs.bridge.RemoteClient;
 import org.apache.rocketmq.mqtt.cs.net.MqttServer;
 import org.apache.rocketmq.mqtt.ds.Gateways;
 import org.apache.rocketmq.mqtt.ds.event.ReceiptDesk;
@@ -164,11 +165,15 @@ final class DeviceFeatures {
 
     /** To be called once, when the server has started. */
     void serve(MqttServer server) {
-        serve(server, forward -> new ForwardWebhook(forward, parts.meters, parts.host));
+        serve(server, forward -> new ForwardWebhook(forward, parts.meters, parts.host), server.remoteClient());
     }
 
-    void serve(MqttServer server, Function<Forward, ForwardTarget> targets) {
-        Forwarding forwarding = server.forward(forwards, parts.gateways.duties(), targets);
+    void serve(MqttServer server, Function<Forward, ForwardTarget> webhooks, RemoteClient remote) {
+        Function<Forward, ForwardTarget> bridges = server.bridges(remote, parts.metadata.clients());
+        Forwarding forwarding = server.forward(
+                forwards,
+                parts.gateways.duties(),
+                forward -> (forward.bridge() == null ? webhooks : bridges).apply(forward));
         served = new Served(forwarding, server.serverSubscriptions(), server.namedQueues());
         CompletionStage<Void> unusedFirst = forwarding.reload();
         Scheduler.RepeatingTask unused = parts.scheduler.every(FORWARD_CHECK_MILLIS, () -> {

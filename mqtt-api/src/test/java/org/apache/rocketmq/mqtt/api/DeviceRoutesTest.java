@@ -27,6 +27,8 @@ import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
+import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
+import org.apache.rocketmq.mqtt.common.tls.TestIdentity;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -201,6 +203,37 @@ final class DeviceRoutesTest {
         assertThat(ctl("forwards", "test", "f", "on", "--topic", "a/b")).isEqualTo(1);
         assertThat(printed()).contains("500", "a/b on");
         assertThat(ctl("forwards", "test", "other")).isEqualTo(4);
+    }
+
+    @Test
+    void mqttctlAddsABridgeAndNoRoleSeesItsSecrets(@TempDir Path folder) throws Exception {
+        TestAuthority authority = TestAuthority.in(folder, "own");
+        TestIdentity identity = authority.client("bridge");
+        identity.write(folder, "bridge");
+        Path password = Files.writeString(folder.resolve("password"), "hidden-password\n");
+        String line =
+                "forwards bridge f mqtts://127.0.0.1:1 out:a/# in:old/b both:old/c --remotePrefix old/ --qos 0 --no-retain"
+                        + " --username hidden-user --passwordFile " + password + " --trustedCertificatesFile "
+                        + authority.file()
+                        + " --certificateFile " + folder.resolve("bridge.pem") + " --keyFile "
+                        + folder.resolve("bridge.key");
+
+        assertThat(ctl(line.split(" ", -1))).isZero();
+
+        assertThat(printed()).contains("connected", "refused");
+        assertThat(gateway.get("/forwards/f", "Forward").toString())
+                .contains(
+                        "\"filters\":[\"a/#\",\"old/c\"]",
+                        "\"inbound\":[\"old/b\",\"old/c\"]",
+                        "\"qos\":0,\"retain\":false")
+                .contains("\"hasPassword\":true,\"hasTrustedCertificates\":true,\"hasCertificate\":true")
+                .doesNotContain("hidden-password", "BEGIN");
+        assertThat(gateway.send("GET", "/forwards", "", "operator").body())
+                .contains("old/b")
+                .doesNotContain("hidden");
+        assertThat(ctl("forwards", "save", "f", "mqtt://127.0.0.1:1", "a/#")).isZero();
+        assertThat(gateway.get("/forwards/f", "Forward").toString()).contains("\"hasPassword\":false");
+        assertThat(ctl("forwards", "bridge", "f", "mqtt://127.0.0.1:1", "a/#")).isEqualTo(64);
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.rocketmq.mqtt.common.internal.BacklogLimits;
+import org.apache.rocketmq.mqtt.common.internal.Bridge;
 import org.apache.rocketmq.mqtt.common.internal.DelayedTopic;
 import org.apache.rocketmq.mqtt.common.internal.Delays;
 import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
@@ -127,7 +128,17 @@ final class FakeDevices implements Delays, Receipts, Forwarding, ServerSubscript
     public CompletionStage<List<Status>> running() {
         return forwards.load()
                 .thenApply(all -> all.stream()
-                        .map(each -> new Status(each.name(), each.version(), 7, 3, 0, problem))
+                        .map(each -> new Status(
+                                each.name(),
+                                each.version(),
+                                7,
+                                3,
+                                0,
+                                problem,
+                                each.bridge() == null
+                                        ? null
+                                        : new Bridge.State(
+                                                Bridge.Phase.CONNECTED, 1_000, 5, "<b>connection</b> refused", 500)))
                         .toList());
     }
 

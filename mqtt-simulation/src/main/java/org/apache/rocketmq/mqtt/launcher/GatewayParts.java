@@ -25,6 +25,7 @@ import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.cs.Network;
 import org.apache.rocketmq.mqtt.cs.Ports;
+import org.apache.rocketmq.mqtt.cs.bridge.RemoteClient;
 import org.apache.rocketmq.mqtt.cs.net.ClientLoops;
 import org.apache.rocketmq.mqtt.cs.net.MqttServer;
 import org.apache.rocketmq.mqtt.ds.DataServer;
@@ -63,6 +64,7 @@ public final class GatewayParts {
             Meters meters,
             ToLongFunction<String> metrics,
             Function<Forward, ForwardTarget> forwards,
+            RemoteClient bridges,
             OptionalInt mostRoutes) {}
 
     /** Returns when clients can connect. After a {@link StartException} the process must end. */
@@ -151,7 +153,7 @@ public final class GatewayParts {
                     WarmUp.none(),
                     host));
             stage.servesClients(server.clients(), server.subscriptions());
-            devices.serve(server, around.forwards);
+            devices.serve(server, around.forwards, around.bridges);
             settings.fronts()
                     .ifPresent(link ->
                             Listening.acceptFronts(server, link, settings.listen(), pages.watchReadiness(scheduler)));

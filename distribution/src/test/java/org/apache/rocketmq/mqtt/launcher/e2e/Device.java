@@ -11,6 +11,7 @@ import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
 import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5PublishResult;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -33,10 +34,11 @@ final class Device implements AutoCloseable {
     }
 
     Device(GatewayUnderTest gateway, String id, boolean isStored) {
-        client = Mqtt5Client.builder()
-                .identifier(id)
-                .serverAddress(gateway.address())
-                .buildBlocking();
+        this(gateway.address(), id, isStored);
+    }
+
+    Device(InetSocketAddress server, String id, boolean isStored) {
+        client = Mqtt5Client.builder().identifier(id).serverAddress(server).buildBlocking();
         client.toAsync().publishes(MqttGlobalPublishFilter.ALL, received::add);
         client.connectWith()
                 .cleanStart(!isStored)

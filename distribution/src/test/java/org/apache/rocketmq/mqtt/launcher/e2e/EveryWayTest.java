@@ -29,8 +29,13 @@ final class EveryWayTest extends AccessFixture {
     private static final String PAYLOAD = "confidential";
     private static final String REFUSED = "SUBACK " + (byte) 0x80;
 
-    private static final Map<String, String> WITHOUT_USER =
-            Map.of("ForwardSession.deliver", "only admins set forwards", "Fingerprint.of", "only compares messages");
+    private static final Map<String, String> WITHOUT_USER = Map.of(
+            "ForwardSession.deliver",
+            "only admins set forwards",
+            "InboundMessages.store",
+            "only admins set bridges",
+            "Fingerprint.of",
+            "only compares messages");
 
     /** The methods that a denied message would pass, as {@link MessageCalls} names them. */
     @Retention(RetentionPolicy.RUNTIME)

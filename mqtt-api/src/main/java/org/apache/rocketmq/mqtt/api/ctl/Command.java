@@ -65,6 +65,8 @@ record Command(
     /** One or more topic filters. Always the last parameter. */
     static final String FILTERS = "FILTER...";
 
+    /** The same for a bridge: each begins with {@code in:}, {@code out:} or {@code both:}. */
+    static final String DIRECTED_FILTERS = "DIRECTION:FILTER...";
     /** The same for files. */
     static final String FILES = "FILE...";
 
@@ -72,7 +74,7 @@ record Command(
     static final String OPTIONAL_BODY = "[BODY]";
 
     private static final Set<String> FLAGS =
-            Set.of("no-will", "overwrite", "partial", "retain", "scram", "useFile", "yes");
+            Set.of("no-retain", "no-will", "overwrite", "partial", "retain", "scram", "useFile", "yes");
 
     /** Whether an option has no value. */
     static boolean isFlag(String option) {
@@ -122,7 +124,7 @@ record Command(
 
     boolean takes(int arguments) {
         return arguments == parameters.size()
-                || (arguments > parameters.size() && (parameters.contains(FILTERS) || parameters.contains(FILES)))
+                || (arguments > parameters.size() && parameters.stream().anyMatch(each -> each.endsWith("...")))
                 || (arguments == parameters.size() - 1 && parameters.contains(OPTIONAL_BODY));
     }
 

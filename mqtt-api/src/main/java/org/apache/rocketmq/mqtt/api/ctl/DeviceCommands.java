@@ -61,8 +61,18 @@ final class DeviceCommands {
                     List.of(),
                     "/forwards",
                     List.of(),
-                    List.of("name", "url", "filters", "gateway", "behind", "oldestAt", "deadLetters", "problem"),
-                    "the HTTP receivers of messages; one without a gateway does not run"),
+                    List.of(
+                            "name",
+                            "url",
+                            "filters",
+                            "bridge.inbound",
+                            "bridge.state",
+                            "gateway",
+                            "behind",
+                            "oldestAt",
+                            "deadLetters",
+                            "problem"),
+                    "the HTTP receivers of messages, and the bridges; one without a gateway does not run"),
             Command.show(
                     "forwards show", List.of("NAME"), "/forwards/{name}", List.of(), "a forward, without its secrets"),
             Command.show(
@@ -71,6 +81,24 @@ final class DeviceCommands {
                             "/forwards/{name}",
                             List.of("mode", "batchSize", "maxRequests", "secretFile", "tokenFile", "reason"),
                             "adds or replaces a forward; --mode binary suits most receivers, and without a mode they get batches; secret and token stay unless the URL changes, and an empty file removes them")
+                    .with("PUT"),
+            Command.show(
+                            "forwards bridge",
+                            List.of("NAME", "URL", Command.DIRECTED_FILTERS),
+                            "/forwards/{name}",
+                            List.of(
+                                    "localPrefix",
+                                    "remotePrefix",
+                                    "qos",
+                                    "no-retain",
+                                    "clientId",
+                                    "username",
+                                    "passwordFile",
+                                    "trustedCertificatesFile",
+                                    "certificateFile",
+                                    "keyFile",
+                                    "reason"),
+                            "adds or replaces a bridge to an mqtt:// or mqtts:// URL, with filters such as out:a/#, in:b/# and both:c/#; login and certificates stay unless the URL changes")
                     .with("PUT"),
             Command.show(
                             "forwards test",

@@ -23,6 +23,7 @@ final class JsonBody {
     private static final String INPUT = "-";
 
     private final JsonObject json = new JsonObject();
+    private final JsonObject bridge = new JsonObject();
     private boolean hasReadInput;
 
     private JsonBody() {}
@@ -35,7 +36,9 @@ final class JsonBody {
                     parameters.get(i),
                     arguments.values().subList(i, arguments.values().size()));
         }
-        arguments.options().forEach(body::addOption);
+        arguments
+                .options()
+                .forEach(parameters.contains(Command.DIRECTED_FILTERS) ? body::addBridgeOption : body::addOption);
         return body.json.toString();
     }
 
@@ -53,7 +56,37 @@ final class JsonBody {
                 values.forEach(filters::add);
                 json.add("filters", filters);
             }
+            case Command.DIRECTED_FILTERS -> addDirectedFilters(values);
             default -> {} // it is in the path
+        }
+    }
+
+    private void addDirectedFilters(List<String> values) {
+        JsonArray outbound = new JsonArray();
+        JsonArray inbound = new JsonArray();
+        for (String value : values) {
+            String direction = value.substring(0, value.indexOf(':') + 1);
+            List<JsonArray> lists = switch (direction) {
+                case "in:" -> List.of(inbound);
+                case "out:" -> List.of(outbound);
+                case "both:" -> List.of(inbound, outbound);
+                default -> throw new UsageException(value + " (expected: in:FILTER, out:FILTER or both:FILTER)");
+            };
+            lists.forEach(list -> list.add(value.substring(direction.length())));
+        }
+        json.add("filters", outbound);
+        json.add("bridge", bridge);
+        bridge.add("inbound", inbound);
+    }
+
+    private void addBridgeOption(String name, String value) {
+        switch (name) {
+            case "reason" -> addOption(name, value);
+            case "no-retain" -> bridge.addProperty("retain", false);
+            case "passwordFile" -> bridge.addProperty("password", firstLine(value));
+            case "trustedCertificatesFile", "certificateFile", "keyFile" ->
+                bridge.addProperty(name.substring(0, name.length() - FILE.length()), contents(value));
+            default -> bridge.addProperty(name, value);
         }
     }
 

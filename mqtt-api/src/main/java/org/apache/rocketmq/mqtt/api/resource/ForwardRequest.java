@@ -9,7 +9,9 @@ import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.common.http.Urls;
 import org.apache.rocketmq.mqtt.common.http.WebhookSecrets;
+import org.apache.rocketmq.mqtt.common.internal.Bridge;
 import org.apache.rocketmq.mqtt.common.internal.Forward;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxRequests null: 1 in a mode with batches, otherwise 100
  * @param secret null: as before, unless the URL changes; empty: none
  * @param token the same
+ * @param bridge only with an MQTT URL; null: its defaults
  */
 record ForwardRequest(
         @Nullable String url,
@@ -30,7 +33,8 @@ record ForwardRequest(
         @Nullable Integer batchSize,
         @Nullable Integer maxRequests,
         @Nullable String secret,
-        @Nullable String token) {
+        @Nullable String token,
+        @Nullable BridgeRequest bridge) {
     private static final int DEFAULT_BATCH = 500;
     private static final int MAX_BATCH = 10_000;
     private static final int DEFAULT_REQUESTS = 100;
@@ -43,8 +47,14 @@ record ForwardRequest(
      * @return makes the forward with a version
      * @throws ApiException with the value that is not valid
      */
-    LongFunction<Forward> forward(String name, @Nullable Forward before, PublishChecks checks) {
+    LongFunction<Forward> forward(String name, @Nullable Forward before, PublishChecks checks, Host host) {
+        if (url != null && BridgeRequest.isUrl(url)) {
+            return bridge(name, BridgeRequest.url(url), before, checks, host);
+        }
         URI receiver = receiver();
+        if (bridge != null) {
+            throw ApiException.invalid("url", receiver.getScheme() + "://", "mqtt:// or mqtts:// for a bridge");
+        }
         List<TopicFilter> topics = topics(checks);
         Forward.Mode format = format();
         int batch = Objects.requireNonNullElse(batchSize, format.hasBatches() ? DEFAULT_BATCH : 1);
@@ -68,6 +78,19 @@ record ForwardRequest(
         return version -> new Forward(name, receiver, topics, batch, signing, bearer, version, format, requests);
     }
 
+    private LongFunction<Forward> bridge(
+            String name, URI server, @Nullable Forward before, PublishChecks checks, Host host) {
+        if (Stream.of(mode, batchSize, maxRequests, secret, token).anyMatch(Objects::nonNull)) {
+            throw new ApiException(
+                    ApiException.Code.INVALID_REQUEST,
+                    "mode, batchSize, maxRequests, secret and token are only for HTTP (expected: none of them in a bridge)");
+        }
+        List<TopicFilter> outbound = filters == null || filters.isEmpty() ? List.of() : topics(checks);
+        Bridge settings = Objects.requireNonNullElse(bridge, BridgeRequest.DEFAULTS)
+                .bridge(name, server, outbound, before, checks, host);
+        return version -> Forward.ofBridge(name, server, outbound, version, settings);
+    }
+
     private Forward.Mode format() {
         return mode == null
                 ? Forward.Mode.LEGACY
@@ -84,7 +107,7 @@ record ForwardRequest(
                 url == null || url.length() > MAX_TEXT ? null : Urls.parse(url).orElse(null);
         if (parsed == null) {
             throw ApiException.invalid(
-                    "url", url == null ? "missing" : "not valid", "an http or https URL without a user");
+                    "url", url == null ? "missing" : "not valid", "an http, https, mqtt or mqtts URL without a user");
         }
         return parsed;
     }

@@ -19,6 +19,7 @@ import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
 import org.apache.rocketmq.mqtt.common.http.Urls;
+import org.apache.rocketmq.mqtt.common.internal.Bridge;
 import org.apache.rocketmq.mqtt.common.internal.Forward;
 import org.apache.rocketmq.mqtt.common.internal.ForwardTarget;
 import org.apache.rocketmq.mqtt.common.internal.Forwarding;
@@ -68,11 +69,16 @@ public final class ForwardResource {
             @Nullable Long behind,
             @Nullable Instant oldestAt,
             @Nullable Long deadLetters,
-            @Nullable String problem) {}
+            @Nullable String problem,
+            @Nullable BridgeView bridge) {}
 
     record ForwardList(List<ForwardView> items, List<Unreached> unreached) {}
 
-    private record Running(String gateway, Forwarding.Status status) {}
+    private record Running(String gateway, Forwarding.Status status) {
+        boolean isConnecting() {
+            return status.bridge() != null && status.bridge().phase() == Bridge.Phase.CONNECTING;
+        }
+    }
 
     public ForwardResource(
             StoredForwards stored,
@@ -131,6 +137,7 @@ public final class ForwardResource {
             Forward forward, Optional<Running> running, @Nullable Long deadLetters, Request request) {
         Optional<Forwarding.Status> status = running.map(Running::status);
         URI url = forward.url();
+        Bridge bridge = forward.bridge();
         return new ForwardView(
                 forward.name(),
                 request.caller().role() == Role.ADMIN ? url.toString() : url.getScheme() + "://" + Urls.hostOf(url),
@@ -149,7 +156,13 @@ public final class ForwardResource {
                         .map(Instant::ofEpochMilli)
                         .orElse(null),
                 deadLetters,
-                status.map(Forwarding.Status::problem).orElse(null));
+                status.map(Forwarding.Status::problem).orElse(null),
+                bridge == null
+                        ? null
+                        : BridgeView.of(
+                                bridge,
+                                status.map(Forwarding.Status::bridge).orElse(null),
+                                request.caller().role() == Role.ADMIN));
     }
 
     private static Optional<Forward> named(String name, List<Forward> all) {
@@ -189,10 +202,10 @@ public final class ForwardResource {
                                 ApiException.Code.CONFLICT,
                                 "forwards: " + all.size() + " (expected: fewer than " + MAX_FORWARDS + ")");
                     }
-                    LongFunction<Forward> versioned = wanted.forward(name, before, checks);
+                    LongFunction<Forward> versioned = wanted.forward(name, before, checks, host);
                     if (versioned.apply(0).needsFleets() && !nodes.allSupport(Feature.FLEETS)) {
                         throw new ApiException(
-                                ApiException.Code.CONFLICT, "mode and maxRequests are " + Feature.NOT_YET);
+                                ApiException.Code.CONFLICT, "bridges, mode and maxRequests are " + Feature.NOT_YET);
                     }
                     return stored.put(versioned);
                 })
@@ -204,10 +217,12 @@ public final class ForwardResource {
         return read.askLiving(new Question(true))
                 .thenComposeAsync(
                         answers -> {
-                            if (running(forward, answers.answers()).isPresent()) {
+                            Optional<Running> running = running(forward, answers.answers());
+                            boolean isLast =
+                                    check == MAX_CHECKS || (!answers.unreached().isEmpty() && check >= MAX_CHECKS / 10);
+                            if (running.isPresent() && (isLast || !running.get().isConnecting())) {
                                 return CompletableFuture.completedStage(null);
-                            } else if (check == MAX_CHECKS
-                                    || (!answers.unreached().isEmpty() && check >= MAX_CHECKS / 10)) {
+                            } else if (isLast) {
                                 throw new ApiException(
                                         ApiException.Code.UNAVAILABLE,
                                         "forward: " + forward.name()

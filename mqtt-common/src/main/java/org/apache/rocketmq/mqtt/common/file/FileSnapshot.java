@@ -34,6 +34,13 @@ public final class FileSnapshot {
         hash = hashes.toString();
     }
 
+    /** A text that comes from no file. Errors show the name in place of one. */
+    public static FileSnapshot ofText(Path name, String text) {
+        FileSnapshot snapshot = new FileSnapshot(List.of());
+        snapshot.contents.put(name, text.getBytes(StandardCharsets.UTF_8));
+        return snapshot;
+    }
+
     private byte[] read(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
             byte[] content = in.readNBytes(MAX_BYTES + 1);

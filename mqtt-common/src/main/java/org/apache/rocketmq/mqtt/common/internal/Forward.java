@@ -6,15 +6,17 @@ import java.util.List;
 import java.util.Locale;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.jspecify.annotations.Nullable;
 
 /**
- * An HTTP receiver and the topics whose messages it gets.
+ * An HTTP receiver or another MQTT server, and the topics whose messages it gets.
  *
  * @param batchSize most messages in a request
  * @param secret signs the requests; empty: they are not signed
  * @param token bearer token of the requests; empty: they have none
  * @param version differs after each change
  * @param maxRequests most requests on the way; 1 keeps the order of all messages, and more that of each publisher
+ * @param bridge null unless the receiver is an MQTT server
  */
 public record Forward(
         String name,
@@ -25,9 +27,12 @@ public record Forward(
         String token,
         long version,
         Mode mode,
-        int maxRequests) {
+        int maxRequests,
+        @Nullable Bridge bridge) {
     /** Like the session of a shared group, it is kept from clients. No group has an empty name. */
     private static final String SESSION = TopicFilter.SHARED + "/forward/";
+
+    private static final int BRIDGE_BATCH = 500;
 
     /** How messages become HTTP requests. The metadata stores the order of the constants. */
     public enum Mode {
@@ -51,15 +56,34 @@ public record Forward(
         filters = List.copyOf(filters);
     }
 
+    /** A forward to an HTTP receiver. */
+    public Forward(
+            String name,
+            URI url,
+            List<TopicFilter> filters,
+            int batchSize,
+            String secret,
+            String token,
+            long version,
+            Mode mode,
+            int maxRequests) {
+        this(name, url, filters, batchSize, secret, token, version, mode, maxRequests, null);
+    }
+
     /** A forward that release 9dc8cae3 can run. */
     public Forward(
             String name, URI url, List<TopicFilter> filters, int batchSize, String secret, String token, long version) {
         this(name, url, filters, batchSize, secret, token, version, Mode.LEGACY, 1);
     }
 
+    /** One batch at a time keeps the order of all messages, and a bridge publishes those of a batch at once. */
+    public static Forward ofBridge(String name, URI url, List<TopicFilter> outbound, long version, Bridge bridge) {
+        return new Forward(name, url, outbound, BRIDGE_BATCH, "", "", version, Mode.BATCHED, 1, bridge);
+    }
+
     /** Whether only gateways with {@code Feature.FLEETS} can read it. */
     public boolean needsFleets() {
-        return mode != Mode.LEGACY || maxRequests > 1;
+        return mode != Mode.LEGACY || maxRequests > 1 || bridge != null;
     }
 
     /** The id of the stored session with the position of a forward, and of its dead letters. */

@@ -35,6 +35,11 @@ public interface ForwardTarget extends AutoCloseable {
         return null;
     }
 
+    /** Null unless it is a bridge. */
+    default Bridge.@Nullable State bridge() {
+        return null;
+    }
+
     /** The session stops as planned, after its last request. It keeps its claim until the result completes. */
     default CompletionStage<Void> stop() {
         return CompletableFuture.completedStage(null);

@@ -27,5 +27,6 @@ public interface Forwarding {
             long forwarded,
             long behind,
             long oldestAtMillis,
-            @Nullable String problem) {}
+            @Nullable String problem,
+            Bridge.@Nullable State bridge) {}
 }

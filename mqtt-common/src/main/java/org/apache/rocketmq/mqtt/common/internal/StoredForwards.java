@@ -24,10 +24,13 @@ public record StoredForwards(Bookmarks bookmarks) {
     private static final Codec<Forward> FORMAT = Codec.versions(
             "forward",
             List.of(
-                    format(Codec.absent(Forward.Mode.LEGACY), Codec.absent(1)),
-                    format(Codec.numbered("mode", List.of(Forward.Mode.values())), Codec.SMALL)));
+                    format(Codec.absent(Forward.Mode.LEGACY), Codec.absent(1), Codec.absent(null)),
+                    format(
+                            Codec.numbered("mode", List.of(Forward.Mode.values())),
+                            Codec.SMALL,
+                            Bridge.FORMAT.optional())));
 
-    private static Codec<Forward> format(Codec<Forward.Mode> mode, Codec<Integer> maxRequests) {
+    private static Codec<Forward> format(Codec<Forward.Mode> mode, Codec<Integer> maxRequests, Codec<Bridge> bridge) {
         return Codec.record(
                 Forward.class,
                 Codec.TEXT,
@@ -38,7 +41,8 @@ public record StoredForwards(Bookmarks bookmarks) {
                 Codec.TEXT,
                 Codec.NUMBER,
                 mode,
-                maxRequests);
+                maxRequests,
+                bridge);
     }
 
     /** By name. */

@@ -8,28 +8,28 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
-/** A mosquitto process on a free port of the loopback address, with default settings and anonymous access. */
+/** A mosquitto process on a free port of the loopback address, with anonymous access. */
 public final class Mosquitto implements AutoCloseable {
 
     public static final String MISSING = "mosquitto is not installed (Debian: apt install mosquitto)";
 
     private static final long START_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    private final Process process;
     private final InetSocketAddress address;
-    private final Thread shutdownHook;
+    private final List<String> lines;
+    private final Thread shutdownHook = new Thread(this::kill);
+    private volatile Process process;
 
-    private Mosquitto(Process process, InetSocketAddress address) {
-        this.process = process;
+    private Mosquitto(InetSocketAddress address, List<String> lines) {
         this.address = address;
-        this.shutdownHook = new Thread(process::destroy);
-        Runtime.getRuntime().addShutdownHook(shutdownHook);
+        this.lines = lines;
     }
 
     /** Packages put the program into folders that are not in the PATH of every user. */
@@ -41,30 +41,48 @@ public final class Mosquitto implements AutoCloseable {
                 .findFirst();
     }
 
-    /** Returns when clients can connect. */
-    public static Mosquitto start() throws IOException {
-        Path program = program().orElseThrow(() -> new IOException(MISSING));
+    /**
+     * Returns when clients can connect.
+     *
+     * @param settings further lines of its configuration
+     */
+    public static Mosquitto start(String... settings) throws IOException {
         InetSocketAddress address;
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             address = new InetSocketAddress(free.getInetAddress(), free.getLocalPort());
         }
-        String listener =
-                "listener " + address.getPort() + " " + address.getAddress().getHostAddress();
+        List<String> lines = new ArrayList<>(List.of(
+                "listener " + address.getPort() + " " + address.getAddress().getHostAddress(),
+                "allow_anonymous true",
+                "user " + System.getProperty("user.name"))); // as root it would lose access to the files of a test
+        lines.addAll(List.of(settings));
+        Mosquitto mosquitto = new Mosquitto(address, lines);
+        mosquitto.launch();
+        Runtime.getRuntime().addShutdownHook(mosquitto.shutdownHook);
+        return mosquitto;
+    }
+
+    /** Also after {@link #kill}, with the same port. */
+    public void launch() throws IOException {
+        Path program = program().orElseThrow(() -> new IOException(MISSING));
         Path settings = Files.createTempFile("mosquitto", ".conf");
         Path log = Files.createTempFile("mosquitto", ".log");
         try {
-            Files.write(settings, List.of(listener, "allow_anonymous true"));
-            Process process = new ProcessBuilder(program.toString(), "-c", settings.toString())
+            Files.write(settings, lines);
+            process = new ProcessBuilder(program.toString(), "-c", settings.toString())
                     .redirectErrorStream(true)
                     .redirectOutput(log.toFile())
                     .start();
-            Mosquitto mosquitto = new Mosquitto(process, address);
-            mosquitto.awaitStart(log);
-            return mosquitto;
+            awaitStart(log);
         } finally {
             Files.delete(settings);
             Files.delete(log);
         }
+    }
+
+    /** Sends SIGKILL, and returns when the process has ended. */
+    public void kill() {
+        process.destroyForcibly().onExit().join();
     }
 
     private void awaitStart(Path log) throws IOException {
@@ -92,7 +110,7 @@ public final class Mosquitto implements AutoCloseable {
 
     @Override
     public void close() {
-        process.destroyForcibly().onExit().join();
+        kill();
         Runtime.getRuntime().removeShutdownHook(shutdownHook);
     }
 }

@@ -131,7 +131,8 @@ final class ForwardOutlet implements Outlet {
     /** Any publisher can address the direct queue of the session. */
     private boolean isChosen(Message message, Delivery.Queued source) {
         return source.queue().equals(direct)
-                ? forward.filters().stream().anyMatch(filter -> filter.matches(message.topic()))
+                ? Forward.sessionOf(forward.name()).equals(message.publisher()) // an inbound dead letter of a bridge
+                        || forward.filters().stream().anyMatch(filter -> filter.matches(message.topic()))
                 : target.wants(message);
     }
 
@@ -248,7 +249,8 @@ final class ForwardOutlet implements Outlet {
                 forwarded,
                 delivery().backlog() + progress.openCount(),
                 progress.oldestAtMillis(),
-                own == null ? requests.problem() : own);
+                own == null ? requests.problem() : own,
+                target.bridge());
     }
 
     /** Starts no further request, and calls back when the present ones have ended and their dead letters are stored. */

@@ -47,6 +47,10 @@ import org.apache.rocketmq.mqtt.cs.Network;
 import org.apache.rocketmq.mqtt.cs.OpenChannels;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.access.AutoSubscriptions;
+import org.apache.rocketmq.mqtt.cs.bridge.BridgeServices;
+import org.apache.rocketmq.mqtt.cs.bridge.BridgeTarget;
+import org.apache.rocketmq.mqtt.cs.bridge.HiveMqClient;
+import org.apache.rocketmq.mqtt.cs.bridge.RemoteClient;
 import org.apache.rocketmq.mqtt.cs.connect.ConnectMeters;
 import org.apache.rocketmq.mqtt.cs.forward.Forwarders;
 import org.apache.rocketmq.mqtt.cs.group.GroupStatus;
@@ -277,6 +281,25 @@ public final class MqttServer implements AutoCloseable {
                 node.groups(),
                 sessions,
                 loops.values().stream().map(EventLoopServices::forGroups).toList());
+    }
+
+    /** Makes the targets of forwards to other MQTT servers. To be called once, after {@link #start}. */
+    public Function<Forward, ForwardTarget> bridges(RemoteClient remote, ClientDirectory clients) {
+        BridgeServices services = new BridgeServices(
+                host,
+                ports,
+                node.store(),
+                settings.clientLimits(),
+                clients,
+                remote,
+                new BridgeServices.Counters(ports.meters()));
+        List<EventExecutor> all = List.copyOf(loops.keySet());
+        return forward -> new BridgeTarget(
+                forward, services, all.get(Math.floorMod(forward.name().hashCode(), all.size())));
+    }
+
+    public RemoteClient remoteClient() {
+        return new HiveMqClient(host, settings.maxPacketSize());
     }
 
     /** To be called before {@link #start}. */

@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.ForwardTarget;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+import org.apache.rocketmq.mqtt.cs.bridge.RemoteClient;
 import org.apache.rocketmq.mqtt.cs.front.Front;
 import org.apache.rocketmq.mqtt.cs.front.FrontSettings;
 import org.apache.rocketmq.mqtt.launcher.BrokerNetwork;
@@ -55,6 +56,7 @@ public final class Cluster {
     private final List<Settings> settings = new ArrayList<>();
     private final Service<Front> front;
     private @Nullable Function<SimProcess, ForwardTarget> receiver;
+    private @Nullable Function<SimProcess, RemoteClient> remote;
 
     public Cluster(World world, Variant variant) {
         this(world, variant, GATEWAYS);
@@ -138,6 +140,8 @@ public final class Cluster {
                         counts,
                         counts::sum,
                         forward -> Objects.requireNonNull(receiver).apply(process),
+                        (url, bridge, listener) ->
+                                Objects.requireNonNull(remote).apply(process).connect(url, bridge, listener),
                         mostRoutes));
         metadata.watch(process, gateway.metadata());
         return gateway;
@@ -257,5 +261,10 @@ public final class Cluster {
     /** To be called before a forward is added. */
     public void forwardTo(Function<SimProcess, ForwardTarget> target) {
         receiver = target;
+    }
+
+    /** To be called before a bridge is added. */
+    public void bridgeTo(Function<SimProcess, RemoteClient> client) {
+        remote = client;
     }
 }

@@ -73,6 +73,9 @@ public final class Plans {
                     BEGIN.plusMillis(operator.nextLong(millis / 3)),
                     operator,
                     variant.features().contains(Feature.FLEETS)));
+        } else if (operator.nextInt(4) == 0 && variant.features().contains(Feature.FLEETS)) {
+            steps.add(AddBridge.random(
+                    operator, BEGIN.plusMillis(operator.nextLong(millis / 3)), millis * 2 / 3, !faults.isEmpty()));
         }
         return new Plan<>(seed, variant, steps);
     }

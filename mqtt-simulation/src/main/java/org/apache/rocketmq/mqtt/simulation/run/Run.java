@@ -35,6 +35,7 @@ import org.apache.rocketmq.mqtt.simulation.kernel.Step;
 import org.apache.rocketmq.mqtt.simulation.kernel.World;
 import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerFault;
 import org.apache.rocketmq.mqtt.simulation.rocketmq.RocketMq;
+import org.jspecify.annotations.Nullable;
 
 /** Starts a cluster, performs a plan, lets the faults heal, and judges what the clients have seen. Used once. */
 public final class Run {
@@ -50,6 +51,7 @@ public final class Run {
     private final Plan<Variant> plan;
     private final List<Finding> findings = new ArrayList<>();
     private final SortedMap<String, Long> counts = new TreeMap<>();
+    private @Nullable BridgeScene bridge;
 
     private Run(World world, Plan<Variant> plan) {
         this.world = world;
@@ -96,8 +98,11 @@ public final class Run {
         Duration end = Duration.ZERO;
         for (Step step : plan.steps()) {
             world.after(step.at().minus(Plans.BEGIN), () -> perform(step, clients, faults));
-            end = Collections.max(
-                    List.of(end, step instanceof Fault fault ? step.at().plus(fault.lasts()) : step.at()));
+            end = Collections.max(List.of(
+                    end,
+                    step instanceof Fault fault
+                            ? step.at().plus(fault.lasts())
+                            : step instanceof AddBridge added ? added.end() : step.at()));
         }
         world.runFor(end.minus(Plans.BEGIN));
         if (!await(() -> faults.isHealed() && cluster.problems().isEmpty())) {
@@ -106,10 +111,14 @@ public final class Run {
         }
         world.note("all faults have healed");
         clients.calm();
-        boolean isSettled = await(checks::isSettled);
+        boolean isSettled = await(() -> checks.isSettled() && (bridge == null || bridge.isSettled()));
         Verdict verdict = checks.judge();
         findings.addAll(verdict.findings());
         counts.putAll(verdict.counts());
+        if (bridge != null) {
+            findings.addAll(bridge.findings());
+            counts.put("inbound messages of the bridge", (long) bridge.acknowledged());
+        }
         if (!isSettled && findings.isEmpty()) {
             world.fail("no-progress", "the clients still wait " + PROGRESS_SECONDS + " s after the recovery");
         }
@@ -120,6 +129,10 @@ public final class Run {
             world.note("FAULT " + fault);
             counts.merge("faults", 1L, Long::sum);
             fault.inject(cluster, faults);
+        } else if (step instanceof AddBridge added) {
+            world.note("STEP " + step);
+            bridge = new BridgeScene(added, cluster, clients.history(), faults::disturbances);
+            bridge.begin();
         } else if (step instanceof AddForward forward) {
             world.note("STEP " + step);
             forward.perform(cluster, clients.history());

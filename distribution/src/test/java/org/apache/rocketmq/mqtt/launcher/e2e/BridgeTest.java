@@ -1,0 +1,338 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.launcher.e2e;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5PayloadFormatIndicator;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.common.compare.Mosquitto;
+import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
+import org.apache.rocketmq.mqtt.common.tls.TestIdentity;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A bridge between the gateway and mosquitto. */
+final class BridgeTest extends DeviceFixture {
+    private final Deque<AutoCloseable> open = new ArrayDeque<>();
+    private final String path = "/forwards/" + first;
+    private final String all = first + "/#";
+    private final String topic = first + "/t";
+
+    @TempDir
+    Path folder;
+
+    @BeforeAll
+    static void needsMosquitto() {
+        assumeTrue(Mosquitto.program().isPresent(), Mosquitto.MISSING);
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        send("DELETE", path, "");
+        while (!open.isEmpty()) {
+            open.pop().close();
+        }
+    }
+
+    private <T extends AutoCloseable> T own(T thing) {
+        open.push(thing);
+        return thing;
+    }
+
+    private Device here() {
+        return own(new Device(gateway));
+    }
+
+    private Device there(Mosquitto server) {
+        return own(new Device(server.address(), GatewayUnderTest.fresh(), false));
+    }
+
+    private static String urlOf(Mosquitto server) {
+        return "mqtt://127.0.0.1:" + server.address().getPort();
+    }
+
+    /** @param more further properties of the bridge, each after a comma */
+    private JsonObject bothWays(String url, String more) {
+        return done(
+                        "PUT",
+                        path,
+                        "{'url':'" + url + "','filters':['" + all + "'],'bridge':{'inbound':['" + all + "']" + more
+                                + "}}")
+                .body()
+                .getAsJsonObject("bridge");
+    }
+
+    private void awaitView(String text) {
+        await().atMost(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                .untilAsserted(() -> assertThat(get(path).body().toString()).contains(text));
+    }
+
+    static List<String> numbers(int from, int to) {
+        return IntStream.range(from, to).mapToObj(Integer::toString).toList();
+    }
+
+    static List<String> payloadsUpTo(Device device, String last) throws InterruptedException {
+        List<String> payloads = new ArrayList<>();
+        do {
+            payloads.add(Device.payloadOf(device.next()));
+        } while (!payloads.get(payloads.size() - 1).equals(last));
+        return payloads;
+    }
+
+    @Test
+    void theSameFilterInBothDirectionsRepeatsNothingAlsoAcrossAChange() throws Exception {
+        Mosquitto server = own(Mosquitto.start("max_queued_messages 0"));
+        assertThat(bothWays(urlOf(server), "").get("state").getAsString()).isEqualTo("connected");
+        Device moved = here().subscribe(all);
+        Device old = there(server).subscribe(all);
+
+        CompletableFuture<Void> outbound = here().publishNumbers(number -> topic + number % 3, 0, 1_000);
+        bothWays(urlOf(server), "");
+        outbound.join();
+        assertThat(payloadsUpTo(old, "999")).isEqualTo(numbers(0, 1_000));
+        CompletableFuture<Void> inbound = there(server).publishNumbers(number -> topic + number % 3, 1_000, 2_000);
+        bothWays(urlOf(server), "");
+        inbound.join();
+        assertThat(payloadsUpTo(moved, "1999")).isEqualTo(numbers(0, 2_000));
+
+        moved.publish(topic, "end"); // follows any message that the bridge sends back
+        assertThat(payloadsUpTo(old, "end")).hasSize(1_001);
+        old.publish(topic, "last");
+        assertThat(payloadsUpTo(moved, "last")).containsExactly("end", "last");
+    }
+
+    @Test
+    void carriesRetainedMessagesAndPropertiesWithPrefixes() throws Exception {
+        Mosquitto server = own(Mosquitto.start());
+        Device old = there(server);
+        old.client.publish(request("old/state"));
+        Device moved = here().subscribe(topic).subscribe(first + "/state");
+        done(
+                "PUT",
+                path,
+                "{'url':'" + urlOf(server) + "','filters':['" + all + "'],'bridge':{'inbound':['old/#'],"
+                        + "'localPrefix':'" + first + "/','remotePrefix':'old/'}}");
+        assertIsRequest(moved.next(), first + "/state", false);
+        assertIsRequest(here().subscribe(first + "/state").next(), first + "/state", true);
+
+        old.subscribe("old/t");
+        moved.client.publish(request(topic));
+
+        assertIsRequest(old.next(), "old/t", false);
+        assertIsRequest(there(server).subscribe("old/t").next(), "old/t", true);
+    }
+
+    private static Mqtt5Publish request(String name) {
+        return Mqtt5Publish.builder()
+                .topic(name)
+                .qos(MqttQos.EXACTLY_ONCE)
+                .retain(true)
+                .payload("ü".getBytes(UTF_8))
+                .payloadFormatIndicator(Mqtt5PayloadFormatIndicator.UTF_8)
+                .contentType("text/plain")
+                .responseTopic("answers/1")
+                .correlationData(new byte[] {0, -1})
+                .messageExpiryInterval(3_600)
+                .userProperties()
+                .add("k", "1")
+                .add("k", "2")
+                .applyUserProperties()
+                .build();
+    }
+
+    private static void assertIsRequest(Mqtt5Publish message, String name, boolean isRetained) {
+        long expiry = message.getMessageExpiryInterval().orElseThrow();
+        assertThat(expiry).isBetween(3_000L, 3_600L);
+        assertThat(message)
+                .isEqualTo(request(name)
+                        .extend()
+                        .qos(MqttQos.AT_LEAST_ONCE)
+                        .retain(isRetained)
+                        .messageExpiryInterval(expiry)
+                        .build());
+    }
+
+    @Test
+    void losesNothingIfTheLinkIsCutAndMosquittoIsKilled() throws Exception {
+        Mosquitto server = own(Mosquitto.start(
+                "persistence true",
+                "persistence_location " + folder + "/",
+                "autosave_on_changes true",
+                "autosave_interval 1"));
+        CuttableLink link = own(new CuttableLink(server.address()));
+        bothWays("mqtt://127.0.0.1:" + link.port(), "");
+        Device moved = here().subscribe(first + "/in");
+        new Device(server.address(), "reader", true).subscribe(first + "/out").close();
+
+        link.cut();
+        moved.publishNumbers(number -> first + "/out", 0, 100).join();
+        Device old = there(server);
+        old.publishNumbers(number -> first + "/in", 0, 100).join();
+        old.client.publish(request("saved")); // only a retained or queued message makes mosquitto save
+        old.publish("saved", "and it does so after the acknowledgement");
+        server.kill();
+        awaitView("\"state\":\"disconnected\"");
+        moved.publishNumbers(number -> first + "/out", 100, 200).join();
+        server.launch();
+        link.heal();
+
+        assertThat(payloadsUpTo(own(new Device(server.address(), "reader", true)), "199"))
+                .isEqualTo(numbers(0, 200));
+        there(server).publish(first + "/in", "100");
+        assertThat(payloadsUpTo(moved, "100")).isEqualTo(numbers(0, 101));
+        assertThat(get(path).body().getAsJsonObject("bridge").has("lastFailure"))
+                .isTrue();
+    }
+
+    @Test
+    void logsInWithCertificatesAndKeepsItsSecrets() throws Exception {
+        TestAuthority authority = TestAuthority.in(folder, "own");
+        authority.issueFor("server", "localhost");
+        TestIdentity identity = authority.client("bridge");
+        Path users = Files.writeString(folder.resolve("users"), "carrier:" + hashOf("the password") + "\n");
+        Mosquitto server = own(Mosquitto.start(
+                "allow_anonymous false",
+                "password_file " + users,
+                "cafile " + authority.file(),
+                "certfile " + folder.resolve("server.pem"),
+                "keyfile " + folder.resolve("server.key"),
+                "require_certificate true"));
+        String url = "mqtts://localhost:" + server.address().getPort();
+        String login =
+                ",'username':'carrier','certificate':" + json(identity.pem()) + ",'key':" + json(identity.keyPem());
+        String trusted = ",'trustedCertificates':" + json(Files.readString(authority.file()));
+
+        assertThat(bothWays(url.replace("localhost", "127.0.0.1"), login + trusted)
+                        .toString())
+                .contains("TLS: ", "127.0.0.1");
+        assertThat(bothWays(url, login).toString()).contains("TLS: ", "certification path");
+        assertThat(bothWays(url, trusted + ",'password':'wrong'").toString())
+                .contains("refuses the connection: not authorized");
+        assertThat(bothWays(url, ",'password':'the password'").get("state").getAsString())
+                .isEqualTo("connected");
+
+        assertThat(done("POST", path + "/test", "").text("isAccepted")).isEqualTo("true");
+        assertThat(get("/forwards").body().toString() + get("/audit").body())
+                .contains("\"hasPassword\":true", "\"hasCertificate\":true")
+                .doesNotContain(
+                        "the password", identity.keyPem().lines().toList().get(1));
+    }
+
+    private static String json(String text) {
+        return new JsonPrimitive(text).toString();
+    }
+
+    /** As {@code mosquitto_passwd -H sha512} writes it. */
+    private static String hashOf(String password) throws GeneralSecurityException {
+        String salt = "twelve bytes";
+        Base64.Encoder base64 = Base64.getEncoder();
+        return "$6$" + base64.encodeToString(salt.getBytes(UTF_8)) + '$'
+                + base64.encodeToString(MessageDigest.getInstance("SHA-512").digest((password + salt).getBytes(UTF_8)));
+    }
+
+    @Test
+    void messagesThatEitherSideRefusesBecomeDeadLettersAndHoldUpNoOthers() throws Exception {
+        Path rules =
+                Files.writeString(folder.resolve("acl"), "topic readwrite " + topic + "\ntopic readwrite +/p2p/#\n");
+        Mosquitto server = own(Mosquitto.start("acl_file " + rules, "message_size_limit 100", "max_packet_size 1000"));
+        bothWays(urlOf(server), "");
+        Device moved = here();
+        Device old = there(server).subscribe(topic);
+
+        moved.publish(first + "/denied", "1");
+        moved.publish(topic, "x".repeat(200));
+        moved.publish(topic, "2", "large property", "x".repeat(1_000));
+        moved.publish(topic, "passes");
+        assertThat(payloadsUpTo(old, "passes")).hasSize(1);
+        moved.subscribe(topic);
+        old.publish(first + "/p2p/$share//forward/" + first, "would circle");
+        old.publish(topic, "passes too");
+
+        assertThat(payloadsUpTo(moved, "passes too")).hasSize(1);
+        awaitView("\"deadLetters\":4");
+        String letters = "/clients/" + encoded(get(path).text("session")) + "/deadletters";
+        assertThat(get(letters).body().toString()).contains("not authorized", "at most 1000", "addresses a forward");
+
+        done("POST", letters + "/redeliver", ""); // each is refused again, and none vanishes
+        await().atMost(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                .until(() -> get(letters).items().size() == 8);
+    }
+
+    @Test
+    void aFilterThatIsRemovedEndsAndSoDoesTheSessionOfADeletedBridge() throws Exception {
+        Mosquitto server = own(Mosquitto.start());
+        String id = bothWays(urlOf(server), "").get("clientId").getAsString();
+        done("PUT", path, "{'url':'" + urlOf(server) + "','bridge':{'inbound':['" + topic + "']}}");
+        Device moved = here().subscribe(all);
+        Device old = there(server);
+        old.publish(first + "/other", "left");
+        old.publish(topic, "chosen");
+        assertThat(payloadsUpTo(moved, "chosen")).hasSize(1);
+
+        done("DELETE", path, "");
+        await().atMost(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                .until(() -> Thread.getAllStackTraces().keySet().stream()
+                        .noneMatch(thread -> thread.getName().equals("mqtt-bridge")));
+        old.publish(topic, "for the deleted bridge");
+        bothWays(urlOf(server), ",'clientId':'" + id + "'");
+        old.publish(topic, "new");
+
+        assertThat(payloadsUpTo(moved, "new")).hasSize(1);
+    }
+
+    @Test
+    void refusesToBridgeTheClusterToItself() {
+        assertThat(bothWays("mqtt://127.0.0.1:" + gateway.address().getPort(), "")
+                        .toString())
+                .contains("disconnected", "leads to this cluster");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "mqtt://u:p@localhost | 'filters':['a'] | without a user",
+                "mqtt://localhost/a | 'filters':['a'] | and a path",
+                "mqtt://localhost:70000 | 'filters':['a'] | mqtt://HOST:PORT",
+                "mqtt://localhost | 'filters':[] | at least one topic filter",
+                "mqtt://localhost | 'filters':['a'],'token':'t' | only for HTTP",
+                "http://localhost | 'filters':['a'],'bridge':{} | mqtt://",
+                "mqtt://localhost | 'filters':['a'],'bridge':{'qos':2} | 0 or 1",
+                "mqtt://localhost | 'filters':['a'],'bridge':{'localPrefix':'b'} | end with /",
+                "mqtt://localhost | 'filters':['a'],'bridge':{'localPrefix':'b/'} | begins with the localPrefix",
+                "mqtt://localhost | 'bridge':{'inbound':['a/#','+/b']} | no overlap with a/#",
+                "mqtt://localhost | 'bridge':{'inbound':['$share/g/a']} | No Local",
+                "mqtt://localhost | 'bridge':{'inbound':['$SYS/#']} | a localPrefix",
+                "mqtt://localhost | 'filters':['a'],'bridge':{'key':'k'} | mqtts://",
+                "mqtts://localhost | 'filters':['a'],'bridge':{'key':'k'} | bridge.certificate: contains no certificate",
+            })
+    void explainsWrongSettings(String url, String rest, String expected) {
+        Answer answer = send("PUT", path, "{'url':'" + url + "'," + rest + "}");
+
+        assertThat(answer.status()).isEqualTo(400);
+        assertThat(answer.body().toString()).contains(expected);
+    }
+}

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.launcher.e2e;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+/** Relays TCP connections to a server. While it is cut, it loses all bytes, and closes new connections. Any thread. */
+final class CuttableLink implements AutoCloseable {
+    private final ServerSocket entrance = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final List<Socket> sockets = new CopyOnWriteArrayList<>();
+    private volatile boolean isCut;
+
+    CuttableLink(InetSocketAddress server) throws IOException {
+        threads.execute(() -> {
+            while (!entrance.isClosed()) {
+                accept(server);
+            }
+        });
+    }
+
+    private void accept(InetSocketAddress server) {
+        try {
+            Socket client = entrance.accept();
+            Socket exit = new Socket();
+            sockets.addAll(List.of(client, exit));
+            threads.execute(() -> {
+                try (client;
+                        exit) {
+                    if (!isCut) {
+                        exit.connect(server);
+                        threads.execute(() -> pass(client, exit));
+                        pass(exit, client);
+                    }
+                } catch (IOException expected) {
+                    // The server is down, and the client sees its socket close.
+                }
+            });
+        } catch (IOException expected) {
+            // The link is closed.
+        }
+    }
+
+    private void pass(Socket from, Socket to) {
+        try (from;
+                to) {
+            to.setTcpNoDelay(true);
+            byte[] bytes = new byte[1 << 16];
+            int count;
+            while ((count = from.getInputStream().read(bytes)) >= 0) {
+                to.getOutputStream().write(bytes, 0, isCut ? 0 : count);
+            }
+        } catch (IOException expected) {
+            // The other direction has closed the sockets.
+        }
+    }
+
+    int port() {
+        return entrance.getLocalPort();
+    }
+
+    void cut() {
+        isCut = true;
+    }
+
+    /** The connections that have lost bytes end. */
+    void heal() throws IOException {
+        for (Socket socket : sockets) {
+            socket.close();
+        }
+        isCut = false;
+    }
+
+    @Override
+    public void close() throws IOException {
+        entrance.close();
+        heal();
+        threads.shutdown();
+    }
+}

@@ -1,0 +1,196 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.bridge;
+
+import io.netty.util.concurrent.EventExecutor;
+import java.net.URI;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.common.internal.Bridge;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
+import org.apache.rocketmq.mqtt.common.port.SessionStore;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.cs.EndRequest;
+import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One connection of a bridge, from the attempt until the store has finished its messages. Event loop only; the methods
+ * of the listener hand over.
+ */
+final class BridgeConnection implements RemoteClient.Listener, InboundMessages.Owner {
+    private static final Logger LOG = LoggerFactory.getLogger(BridgeConnection.class);
+
+    /** A link that is cut carries no DISCONNECT. */
+    private static final long CLOSE_SECONDS = 3;
+
+    final InboundMessages inbound;
+
+    private final BridgeServices services;
+    private final Bridge bridge;
+    private final EventExecutor loop;
+    private final OutboundMessages outbound;
+    private final BridgeState state;
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
+    private RemoteClient.@Nullable Connection connection;
+
+    private boolean expectsSession;
+    private boolean wasReady;
+    private boolean isClosing;
+
+    BridgeConnection(
+            BridgeServices services,
+            Bridge bridge,
+            SessionStore.Claim claim,
+            EventExecutor loop,
+            OutboundMessages outbound,
+            BridgeState state) {
+        this.services = services;
+        this.bridge = bridge;
+        this.loop = loop;
+        this.outbound = outbound;
+        this.state = state;
+        this.inbound = new InboundMessages(services, bridge, claim, this);
+    }
+
+    /** @return completes on the event loop when the next connection may begin */
+    CompletionStage<Void> open(URI url, boolean hadSession) {
+        expectsSession = hadSession && !bridge.inbound().isEmpty();
+        if (services.ports().nodes().isLeaseSure()) {
+            connection = services.remote().connect(url, bridge, this);
+        } else { // it would take the session at the server from the gateway that may have the bridge by now
+            interrupt("the gateway has no contact with the metadata");
+        }
+        return closed.thenCompose(ended -> inbound.stop());
+    }
+
+    boolean wasReady() {
+        return wasReady;
+    }
+
+    boolean isClosing() {
+        return isClosing;
+    }
+
+    @Override
+    public void connected(boolean hasSession) {
+        onLoop(() -> {
+            if (isClosing) {
+                return;
+            }
+            if (expectsSession && !hasSession) {
+                state.failed("the server has lost the session of the bridge, with the messages that waited in it");
+            }
+
+            PortCall.call(this, () -> services.clients().find(bridge.clientId()), this::subscribe, this::failed);
+        });
+    }
+
+    private void subscribe(Optional<ClientDirectory.Found> here) {
+        RemoteClient.Connection open = Objects.requireNonNull(connection);
+        if (here.isPresent() && here.get().entry().node() != null) {
+            interrupt("the URL leads to this cluster, where a client has the bridge's id (expected: another server)");
+        } else if (!isClosing) {
+            PortCall.call(this, open::subscribe, refusals -> ready(open, refusals), this::failed);
+        }
+    }
+
+    /** Messages go out only now, or a new subscription would bring the retained ones back. */
+    private void ready(RemoteClient.Connection open, List<String> refusals) {
+        if (!isClosing) {
+            wasReady = true;
+            state.connected(refusals);
+            outbound.connected(open);
+        }
+    }
+
+    @Override
+    public void received(Message message, @Nullable String fault, Runnable done) {
+        onLoop(() -> inbound.received(message, fault, done));
+    }
+
+    @Override
+    public void ended(String reason, boolean blamesMessage) {
+        onLoop(() -> {
+            if (!isClosing) {
+                state.disconnected(reason);
+            }
+            finish(reason, blamesMessage);
+        });
+    }
+
+    private void finish(String reason, boolean blamesMessage) {
+        if (!closed.isDone()) {
+            isClosing = true;
+            outbound.disconnected(reason, blamesMessage);
+            closed.complete(null);
+        }
+    }
+
+    /** Ends the connection after the acknowledgements of the messages that are being stored. */
+    void close(boolean endsSession) {
+        if (isClosing) {
+            return;
+        }
+        isClosing = true;
+        outbound.pause();
+        CompletionStage<Void> unused = inbound.stop().thenRun(() -> {
+            Runnable giveUp = () -> finish("the bridge has closed its connection", false);
+            if (connection == null) {
+                giveUp.run();
+            } else if (!closed.isDone()) {
+                connection.close(endsSession);
+                Future<?> unusedTimer = loop.schedule(giveUp, CLOSE_SECONDS, TimeUnit.SECONDS);
+            }
+        });
+    }
+
+    @Override
+    public void interrupt(String failure) {
+        if (!isClosing) {
+            state.disconnected(failure);
+            close(false);
+        }
+    }
+
+    private void failed(Throwable fault) {
+        interrupt(GatewayException.plainText(fault));
+    }
+
+    @Override
+    public void stored() {
+        state.stored();
+    }
+
+    @Override
+    public void report(String failure) {
+        state.failed(failure);
+    }
+
+    @Override
+    public EventExecutor executor() {
+        return loop;
+    }
+
+    @Override
+    public void fail(Throwable fault) {
+        LOG.error("client={} the connection of a bridge failed", bridge.clientId(), fault);
+        PortCall.execute(loop, () -> failed(fault));
+    }
+
+    @Override
+    public void end(EndRequest request) {
+        onLoop(() -> close(false));
+    }
+
+    private void onLoop(Runnable task) {
+        PortCall.execute(loop, () -> PortCall.run(task, this));
+    }
+}

@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.bridge;
+
+import java.net.URI;
+import org.apache.rocketmq.mqtt.common.internal.Bridge;
+import org.apache.rocketmq.mqtt.common.internal.Host;
+
+/**
+ * The real {@link RemoteClient}.
+ *
+ * @param maxPacketSize the other server does not send larger messages
+ */
+public record HiveMqClient(Host host, int maxPacketSize) implements RemoteClient {
+    @Override
+    public Connection connect(URI url, Bridge bridge, Listener listener) {
+        HiveMqConnection connection = new HiveMqConnection(host, bridge, listener);
+        connection.open(url, maxPacketSize);
+        return connection;
+    }
+}

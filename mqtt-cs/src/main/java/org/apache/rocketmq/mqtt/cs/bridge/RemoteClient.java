@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.bridge;
+
+import java.net.URI;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.Bridge;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.jspecify.annotations.Nullable;
+
+/** Connects to other servers with MQTT 5.0. Safe for any thread; no method blocks. */
+public interface RemoteClient {
+    /**
+     * Makes one attempt to connect, with the persistent session of the bridge's client id. The connection never
+     * reconnects, and repeats nothing.
+     */
+    Connection connect(URI url, Bridge bridge, Listener listener);
+
+    /** Gets the events of one connection in their order, on any thread. */
+    interface Listener {
+        void connected(boolean hasSession);
+
+        /**
+         * @param fault null unless MQTT allows a topic that the gateway does not; the message then has a similar one
+         * @param done acknowledges the message, as soon as all earlier ones are done too. The connection reads only a
+         *     limited amount that is not done, so a message of QoS 0 needs the call as well
+         */
+        void received(Message message, @Nullable String fault, Runnable done);
+
+        /**
+         * The last event, also if the attempt fails or the connection is closed.
+         *
+         * @param blamesMessage whether the server has probably refused a message in this way
+         */
+        void ended(String reason, boolean blamesMessage);
+    }
+
+    /** After the end, the stages of unanswered requests never complete. */
+    interface Connection {
+        /**
+         * Subscribes to the inbound filters with No Local, and then leaves the former ones. Only a new subscription
+         * brings retained messages.
+         *
+         * @return a text for each filter that the server has refused, or granted with a lower QoS
+         */
+        CompletionStage<List<String>> subscribe();
+
+        /**
+         * Sends a message after the earlier ones. One of QoS 0 counts as accepted when it is written.
+         *
+         * @return why the server refuses the message; empty if it has accepted it
+         */
+        CompletionStage<Optional<String>> publish(Message message);
+
+        /** Sends the acknowledgements that are due, and DISCONNECT. */
+        void close(boolean endsSession);
+    }
+}
