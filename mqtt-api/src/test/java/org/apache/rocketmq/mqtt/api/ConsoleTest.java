@@ -439,6 +439,29 @@ final class ConsoleTest {
     }
 
     @Test
+    void addsAndChangesABridge() throws Exception {
+        show("#/forwards");
+        browser.click("summary", "Add a bridge");
+        browser.type(".bridge [name=name]", "old");
+        browser.type(".bridge [name=url]", "mqtt://127.0.0.1:1");
+        browser.type(".bridge [name=inbound]", "plant/#");
+        browser.type(".bridge [name=password]", "hidden");
+        browser.click(".bridge button", "Save");
+        browser.await(".notice", "old is saved");
+        browser.click("td a", "old");
+        browser.await("dd", "In: plant/#");
+        browser.await("dd", "<b>connection</b> refused");
+
+        browser.click("summary", "Change this bridge");
+        browser.type("[name=filters]", "alarms/#");
+        browser.click("button", "Save");
+        browser.await("dd", "Out: alarms/#");
+
+        assertThat(gateway.send("DELETE", "/forwards/old", "").body())
+                .contains("\"inbound\":[\"plant/#\"]", "\"hasPassword\":true");
+    }
+
+    @Test
     void cancelsADelayedMessage() throws Exception {
         gateway.send("POST", "/publish?topic=plant/9&delaySeconds=3600", "later");
         show("#/pending");

@@ -50,9 +50,13 @@ final class CommandsTest {
                 .getAsJsonObject("schema")
                 .get("$ref")
                 .getAsString();
+        return propertiesOf(schema.substring(schema.lastIndexOf('/') + 1));
+    }
+
+    private static Set<String> propertiesOf(String schema) {
         return DOCUMENT.getAsJsonObject("components")
                 .getAsJsonObject("schemas")
-                .getAsJsonObject(schema.substring(schema.lastIndexOf('/') + 1))
+                .getAsJsonObject(schema)
                 .getAsJsonObject("properties")
                 .keySet();
     }
@@ -69,7 +73,11 @@ final class CommandsTest {
                             .map(name -> name.startsWith("no-") ? name.substring(3) : name)
                             .map(name -> command.hasJsonBody() ? name.replace(JsonBody.FILE, "") : name)
                             .toList();
-                    assertThat(command.hasJsonBody() ? properties(operation) : parameters(operation))
+                    boolean isBridge = command.parameters().contains(Command.DIRECTED_FILTERS);
+                    assertThat(
+                                    isBridge
+                                            ? propertiesOf("BridgeRequest")
+                                            : command.hasJsonBody() ? properties(operation) : parameters(operation))
                             .as(command.words())
                             .containsAll(sent);
                     if (command.path().contains("?")) {

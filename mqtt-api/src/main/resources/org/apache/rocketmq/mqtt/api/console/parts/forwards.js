@@ -12,9 +12,9 @@ import { act } from './notice.js';
 export const forwardLink = ({ name }) => html`<a href=${link('forward', { name })}>${visible(name)}</a>`;
 
 /** @param {any} forward @returns {import('./verdict.js').Finding} */
-export function forwardState({ gateway, problem, oldestAt, deadLetters }) {
+export function forwardState({ gateway, problem, oldestAt, deadLetters, bridge }) {
   if (!gateway) return { severity: 'error', text: t('forwardState.stopped'), advice: t('forwardState.stopped.advice') };
-  if (problem) return { severity: 'error', text: t('forwardState.failing'), advice: visible(problem) };
+  if (problem) return { severity: 'error', text: bridge ? t('bridge.failing') : t('forwardState.failing'), advice: visible(problem) };
   const isBehind = oldestAt && secondsSince(oldestAt) >= attention.slowSeconds;
   if (isBehind) return { severity: 'warning', text: t('groupState.behind') };
   return deadLetters > 0 ? { severity: 'warning', text: t('forwardState.refused', { n: deadLetters }) } : { severity: 'ok', text: t('groupState.ok') };

@@ -6,6 +6,7 @@ import { offers } from '../core/contract.js';
 import { duration, number, secondsSince, visible } from '../core/format.js';
 import { go, link } from '../core/route.js';
 import { t } from '../core/texts.js';
+import { bridgeFacts, bridgeForm, filterLines } from '../parts/bridges.js';
 import { confirm } from '../parts/confirm.js';
 import { deadLetterTable } from '../parts/dead-letters.js';
 import { figures } from '../parts/figures.js';
@@ -34,27 +35,26 @@ export const forward = {
       { label: t('deadLetters'), value: number(one.deadLetters) },
     ])}
     <div class="actions">
-      ${offers('testForward') ? html`<button @click=${(event) => test(one.name, event.target)}>${t('forward.test')}</button>` : nothing}
+      ${offers('testForward') ? html`<button @click=${(event) => test(one.name, event.target)}>${one.bridge ? t('bridge.test') : t('forward.test')}</button>` : nothing}
       ${offers('movePosition') ? html`<button @click=${() => move(one)}>${t('group.move')}</button>` : nothing}
       ${offers('deleteForward') ? html`<button @click=${() => remove(one.name)}>${t('group.delete')}</button>` : nothing}
     </div>
-    ${trial?.name === one.name ? answerOf(trial) : nothing}
+    ${trial?.name === one.name ? answerOf(trial, one.bridge) : nothing}
     <div class="box">${facts(one)}</div>
-    ${offers('saveForward') ? forwardForm(one) : nothing} ${deadLetterTable(deadLetters, one.session, one.deadLetters, one.name)}
+    ${offers('saveForward') ? (one.bridge ? bridgeForm : forwardForm)(one) : nothing} ${deadLetterTable(deadLetters, one.session, one.deadLetters, one.name)}
   `,
 };
 
-function facts({ url, filters, mode, batchSize, maxRequests, isSigned, hasToken, gateway }) {
-  const rows = [
-    ['URL', visible(url)],
-    [t('filter'), filters.map((one) => html`<div>${visible(one)}</div>`)],
-    [t('forward.mode'), t(`forward.mode.${mode}`)],
-    [t('forward.batchSize'), number(batchSize)],
-    [t('forward.maxRequests'), number(maxRequests)],
-    [t('forward.secret'), isSigned ? t('yes') : t('no')],
-    [t('forward.token'), hasToken ? t('yes') : t('no')],
-    [t('gateway'), gateway ?? '–'],
-  ];
+const httpFacts = ({ mode, batchSize, maxRequests, isSigned, hasToken }) => [
+  [t('forward.mode'), t(`forward.mode.${mode}`)],
+  [t('forward.batchSize'), number(batchSize)],
+  [t('forward.maxRequests'), number(maxRequests)],
+  [t('forward.secret'), isSigned ? t('yes') : t('no')],
+  [t('forward.token'), hasToken ? t('yes') : t('no')],
+];
+
+function facts(one) {
+  const rows = [['URL', visible(one.url)], [t('filter'), filterLines(one)], ...(one.bridge ? bridgeFacts : httpFacts)(one), [t('gateway'), one.gateway ?? '–']];
   return html`<dl class="facts">${rows.map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>`;
 }
 
@@ -70,7 +70,8 @@ async function test(name, button) {
   );
 }
 
-function answerOf({ isAccepted, status, text }) {
+function answerOf({ isAccepted, status, text }, bridge) {
+  if (bridge) return verdict([isAccepted ? { severity: 'ok', text: t('bridge.test.accepted') } : { severity: 'error', text: t('bridge.failing'), advice: visible(text) }]);
   const finding = status ? t(isAccepted ? 'forward.test.accepted' : 'forward.test.failed', { status: String(status) }) : t('forward.test.silent');
   return html`${verdict([{ severity: isAccepted ? 'ok' : 'error', text: finding }])} ${text ? html`<pre class="payload" tabindex="0">${text}</pre>` : nothing}`;
 }

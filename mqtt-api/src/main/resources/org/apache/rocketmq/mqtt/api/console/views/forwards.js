@@ -3,8 +3,9 @@
 import { html, nothing } from '../lit/lit-html.js';
 import { call } from '../core/api.js';
 import { offers } from '../core/contract.js';
-import { ago, number, visible } from '../core/format.js';
+import { ago, number } from '../core/format.js';
 import { t } from '../core/texts.js';
+import { bridgeForm, filterLines } from '../parts/bridges.js';
 import { forwardForm, forwardLink, forwardState } from '../parts/forwards.js';
 import { table } from '../parts/table.js';
 import { unreachedNote } from '../parts/verdict.js';
@@ -24,13 +25,13 @@ export const forwards = {
       columns: [
         { label: t('tokens.name'), cell: forwardLink },
         { label: t('state'), cell: stateOf },
-        { label: t('filter'), kind: 'wide', cell: ({ filters }) => filters.map((one) => html`<div>${visible(one)}</div>`) },
+        { label: t('filter'), kind: 'wide', cell: filterLines },
         { label: t('behind'), kind: 'number', cell: ({ behind }) => number(behind) },
         { label: t('oldest'), kind: 'wide', cell: ({ oldestAt }) => ago(oldestAt) },
         { label: t('deadLetters'), kind: 'wide number', cell: ({ deadLetters }) => number(deadLetters) },
       ],
     })}
-    ${offers('saveForward') ? forwardForm(undefined, items.map(({ name }) => name)) : nothing}
+    ${offers('saveForward') ? [forwardForm, bridgeForm].map((form) => form(undefined, items.map(({ name }) => name))) : nothing}
   `,
 };
 
