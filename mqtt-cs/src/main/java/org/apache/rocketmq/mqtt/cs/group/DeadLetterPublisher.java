@@ -30,11 +30,13 @@ import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 import org.apache.rocketmq.mqtt.cs.memory.CachedMessage;
 import org.apache.rocketmq.mqtt.cs.memory.MessageCache;
+import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes the messages that a named queue gives up to its dead-letter exchange, in their order and many at a time. Each
- * has a key that follows from its position, so the next holder of the queue does not store it again. The session's window
+ * Publishes the messages that a named queue gives up to its dead-letter exchange, in their order and many at a time. The
+ * session first records that they are given up. So only these may be stored after a crash, and the next holder searches
+ * for their keys, which follow from their positions. The session's window
  * limits their number. Event loop only; ends with the session.
  */
 final class DeadLetterPublisher {
@@ -44,10 +46,14 @@ final class DeadLetterPublisher {
     /** What a message of unknown size counts for a batch. */
     private static final int ASSUMED_BYTES = 256 << 10;
 
+    /** Searches follow each other, and a long wait for the store would count as overload. */
+    private static final int BATCH_SEARCHES = 32;
+
     private static final Backoff RETRIES = new Backoff(100, 2_000);
 
     private final GroupName name;
     private final GroupServices loop;
+    private final SessionWriter writer;
     private final Results results;
     private final ArrayDeque<Letter> waiting = new ArrayDeque<>(0);
     private boolean isSending;
@@ -67,7 +73,8 @@ final class DeadLetterPublisher {
         final Death death;
         final QueuePolicy.Target target;
         int weight = ASSUMED_BYTES;
-        boolean mayBeStored = true;
+        boolean mayBeStored;
+        boolean isRecorded;
 
         /** Null if the message must be read from its broker. */
         @Nullable
@@ -88,7 +95,8 @@ final class DeadLetterPublisher {
         }
     }
 
-    DeadLetterPublisher(GroupName name, GroupServices loop, Results results) {
+    DeadLetterPublisher(GroupName name, GroupServices loop, SessionWriter writer, Results results) {
+        this.writer = writer;
         this.name = name;
         this.loop = loop;
         this.results = results;
@@ -97,7 +105,7 @@ final class DeadLetterPublisher {
     void add(GroupMessage message, Death death, QueuePolicy.Target target) {
         Letter letter = new Letter(message.packetId(), message.source(), death, target);
         letter.weight = message.content().weight();
-        letter.mayBeStored = message.isRedelivered(); // the last holder may have given it up too
+
         MessageCache cache = loop.delivery().cache();
         Message whole = message.content().get();
         if (whole != null && cache.budget().room(Use.GROUPS) > 0) {
@@ -108,7 +116,9 @@ final class DeadLetterPublisher {
 
     /** For a message that the last holder has given up. */
     void resume(int packetId, Delivery.Queued source, Death death, QueuePolicy.Target target) {
-        add(new Letter(packetId, source, death, target));
+        Letter letter = new Letter(packetId, source, death, target);
+        letter.mayBeStored = true;
+        add(letter);
     }
 
     private void add(Letter letter) {
@@ -121,14 +131,29 @@ final class DeadLetterPublisher {
 
     private void sendBatch() {
         isSending = !waiting.isEmpty();
-        if (!isSending) {
-            return;
+        if (isSending && waiting.element().isRecorded) {
+            send(takeBatch());
+        } else if (isSending) {
+            List<Letter> recording = List.copyOf(waiting);
+            writer.flush(() -> {
+                recording.forEach(letter -> letter.isRecorded = true);
+                sendBatch();
+            });
         }
+    }
+
+    private List<Letter> takeBatch() {
+        int most = waiting.element().mayBeStored ? BATCH_SEARCHES : BATCH_MESSAGES;
         List<Letter> batch = new ArrayList<>();
-        for (long bytes = 0; !waiting.isEmpty() && batch.size() < BATCH_MESSAGES && bytes < BATCH_BYTES; ) {
+        for (long bytes = 0;
+                !waiting.isEmpty() && waiting.element().isRecorded && batch.size() < most && bytes < BATCH_BYTES; ) {
             bytes += waiting.element().weight;
             batch.add(waiting.remove());
         }
+        return batch;
+    }
+
+    private void send(List<Letter> batch) {
         long begunAt = loop.ports().pauses().now();
         List<CompletableFuture<List<Message>>> routed = batch.stream()
                 .map(letter -> PortCall.invoke(() -> route(letter)).toCompletableFuture())

@@ -31,7 +31,7 @@ final class DyingMessages {
     DyingMessages(GroupSession session, InflightNotes notes) {
         this.session = session;
         this.notes = notes;
-        this.publisher = new DeadLetterPublisher(session.name, session.loop, this::published);
+        this.publisher = new DeadLetterPublisher(session.name, session.loop, session.writer(), this::published);
     }
 
     void add(GroupMessage message, Death death, QueuePolicy.@Nullable Target target) {

@@ -142,6 +142,18 @@ final class QueuePolicyTest extends QueueTestBase {
     }
 
     @Test
+    void deadLetterIsPublishedOnlyWhenTheSessionHasRecordedIt() {
+        declare(0, limits(0, UNLIMITED));
+        fakes.writes.shut();
+
+        store("a", "1");
+        assertThat(published()).isEmpty();
+        fakes.writes.open();
+
+        assertThat(published()).containsExactly("1 MAXLEN");
+    }
+
+    @Test
     void messageThatTheExchangeRefusesStaysAsADeadLetterOfTheQueue() {
         declare(0, limits(0, UNLIMITED));
         refusal = GatewayException.Category.REFUSED;
