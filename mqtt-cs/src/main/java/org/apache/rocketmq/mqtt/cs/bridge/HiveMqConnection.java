@@ -94,7 +94,10 @@ final class HiveMqConnection implements RemoteClient.Connection {
         thread.execute(() -> {
             try {
                 connect(newClient(url), connectPacket(maxPacketSize));
-            } catch (GeneralSecurityException | IOException | RuntimeException e) {
+            } catch (GeneralSecurityException
+                    | IOException
+                    | RuntimeException
+                    | LinkageError e) { // the executor would hide it
                 ended(e, false);
             }
         });
