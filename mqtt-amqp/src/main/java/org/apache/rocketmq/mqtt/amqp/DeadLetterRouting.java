@@ -14,6 +14,7 @@ import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.QueueIds;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.group.QueueProtocol;
@@ -29,6 +30,11 @@ record DeadLetterRouting(Exchanges exchanges, Host host) implements QueueProtoco
     public CompletionStage<List<Message>> route(DeadLetter letter) {
         return PortCall.invoke(() -> routed(letter, host.millis())).handle((routed, fault) -> {
             if (fault == null && routed.exchange() != null) {
+                for (TopicName each : routed.passedTo()) {
+                    if (!letter.mayPublish().test(each)) {
+                        throw refused("the user who declared the queue may not publish to " + each);
+                    }
+                }
                 return routed.messages();
             } else if (fault == null) {
                 throw refused("no exchange '" + letter.target().exchange() + "'");

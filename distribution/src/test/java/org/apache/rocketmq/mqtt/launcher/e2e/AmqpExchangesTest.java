@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -275,6 +276,16 @@ final class AmqpExchangesTest extends AmqpFixture {
         other.exchangeBind(guarded, open, "#");
         send(open, "public");
         assertRefused(403, () -> send(open, "closed.a"));
+
+        String behind = other.queueDeclare().getQueue();
+        other.queueBind(behind, guarded, "*." + first);
+        BlockingQueue<String> keys = new LinkedBlockingQueue<>();
+        other.basicConsume(
+                behind, true, (tag, dead) -> keys.add(dead.getEnvelope().getRoutingKey()), tag -> {});
+        channel.queueDeclare(first, false, true, false, Map.of("x-dead-letter-exchange", open, "x-max-length", 0));
+        channel.queueBind(first, exchange("f", "fanout"), "");
+        send(first + "f", "closed." + first, "public." + first);
+        assertThat(next(keys)).isEqualTo("public." + first);
     }
 
     @Test

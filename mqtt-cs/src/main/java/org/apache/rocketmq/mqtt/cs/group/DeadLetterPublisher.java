@@ -193,7 +193,20 @@ final class DeadLetterPublisher {
         String queue = Objects.requireNonNull(QueueIds.nameOf(name.session()));
         return loop.ofQueues()
                 .protocol()
-                .route(new QueueProtocol.DeadLetter(queue, letter.target, message, letter.source, letter.death))
+                .route(new QueueProtocol.DeadLetter(
+                        queue,
+                        letter.target,
+                        message,
+                        letter.source,
+                        letter.death,
+                        topic -> loop.ofQueues()
+                                        .permissions()
+                                        .publish(
+                                                Objects.requireNonNull(letter.target.author()),
+                                                topic,
+                                                message.qos(),
+                                                false)
+                                == null))
                 .thenApply(routed -> routed.stream()
                         .map(each -> DeadLetterTrail.extend(each, message, direct, letter.death))
                         .toList());

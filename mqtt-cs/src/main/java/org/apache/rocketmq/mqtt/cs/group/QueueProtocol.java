@@ -4,9 +4,11 @@ package org.apache.rocketmq.mqtt.cs.group;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.internal.QueuePolicy;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 
 /** What named queues need from AMQP, which knows exchanges and the properties of messages. Any thread. */
@@ -28,11 +30,18 @@ public interface QueueProtocol {
     int priorityOf(Message message);
 
     /**
-     * Returns what must be stored to publish a dead letter. Checks no rights.
+     * Returns what must be stored to publish a dead letter. Checks the rights only in the exchanges behind the first.
      *
      * @return fails with REFUSED if the exchange does not exist, or cannot take the message
      */
     CompletionStage<List<Message>> route(DeadLetter letter);
 
-    record DeadLetter(String queue, QueuePolicy.Target target, Message message, Delivery.Queued source, Death death) {}
+    /** @param mayPublish the rights of the user who declared the queue; any thread */
+    record DeadLetter(
+            String queue,
+            QueuePolicy.Target target,
+            Message message,
+            Delivery.Queued source,
+            Death death,
+            Predicate<TopicName> mayPublish) {}
 }

@@ -60,7 +60,7 @@ record ConnectionExcuses(History history, Limits limits, Disturbances faults, Ca
                         !withMetadata.isEmpty() && faults.hit(connection.gateway, sent, to, META_CUT)))
                 .or(() -> earlierAttemptOpen(connection, sent, to))
                 .or(() -> newGroupWaits(connection, sent, to))
-                .or(() -> withMetadata.stream().anyMatch(each -> each.packet.startsWith("queue."))
+                .or(() -> withMetadata.stream().anyMatch(each -> each.packet.matches("(queue|exchange)\\..*"))
                         ? holderWaits(connection, sent, to)
                         : Optional.empty());
     }

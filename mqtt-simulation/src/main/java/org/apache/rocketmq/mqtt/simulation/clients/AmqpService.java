@@ -4,8 +4,11 @@ package org.apache.rocketmq.mqtt.simulation.clients;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
 
 import com.rabbitmq.client.AMQP;
+import com.rabbitmq.client.Method;
 import com.rabbitmq.client.impl.AMQCommand;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -21,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A service that publishes with confirms, and consumes durable queues. The filter {@code $share/QUEUE/FILTER} stands for
- * a queue with one binding. A queue whose name begins with {@code temporary} is exclusive. The service does not repeat
+ * a queue with one binding. A queue whose name begins with {@code temporary} is exclusive, and one that begins with {@code linked} has two ways
+ * through further exchanges. The service does not repeat
  * unconfirmed messages.
  */
 final class AmqpService extends Client<AmqpLink> {
@@ -110,14 +114,49 @@ final class AmqpService extends Client<AmqpLink> {
                         .exclusive(isTemporary)
                         .build(),
                 true,
-                () -> link.call(
-                        new AMQP.Queue.Bind.Builder()
-                                .queue(parts[1])
-                                .exchange(EXCHANGE)
-                                .routingKey(key(parts[2]))
-                                .build(),
-                        true,
-                        bound));
+                () -> bind(link, parts[1], key(parts[2]), bound));
+    }
+
+    private static void bind(AmqpLink link, String queue, String key, Runnable then) {
+        List<Method> calls = new ArrayList<>();
+        if (queue.startsWith("linked")) {
+            String headers = queue + "-headers";
+            calls.add(new AMQP.Exchange.Declare.Builder()
+                    .exchange(queue)
+                    .type("fanout")
+                    .build());
+            calls.add(new AMQP.Exchange.Declare.Builder()
+                    .exchange(headers)
+                    .type("headers")
+                    .build());
+            calls.add(exchangeBind(EXCHANGE, headers, key));
+            calls.add(new AMQP.Queue.Bind.Builder().queue(queue).exchange(queue).build());
+            calls.add(exchangeBind(headers, queue, ""));
+            calls.add(exchangeBind(EXCHANGE, queue, key));
+        } else {
+            calls.add(new AMQP.Queue.Bind.Builder()
+                    .queue(queue)
+                    .exchange(EXCHANGE)
+                    .routingKey(key)
+                    .build());
+        }
+        callAll(link, calls, then);
+    }
+
+    private static Method exchangeBind(String source, String destination, String key) {
+        return new AMQP.Exchange.Bind.Builder()
+                .source(source)
+                .destination(destination)
+                .routingKey(key)
+                .build();
+    }
+
+    private static void callAll(AmqpLink link, List<Method> calls, Runnable then) {
+        if (calls.isEmpty()) {
+            then.run();
+        } else {
+            link.call(calls.get(0), true, () -> callAll(link, calls.subList(1, calls.size()), then));
+        }
     }
 
     private void receive(AmqpLink link, AMQCommand command) {

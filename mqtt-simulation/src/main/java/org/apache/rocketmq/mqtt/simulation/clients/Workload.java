@@ -38,11 +38,13 @@ public final class Workload {
 
     private final List<Supplier<Action>> features = new ArrayList<>();
     private final boolean hasTimetables;
+    private final boolean hasLinks;
     private int newNames;
 
     /** @param allowed what {@code compatibleWith} leaves. Replays need a rule, which only the newest format stores */
     public Workload(RandomGenerator random, Set<Feature> allowed) {
         this.hasTimetables = allowed.contains(Feature.TIMETABLES);
+        this.hasLinks = allowed.contains(Feature.FLEETS);
         this.random = random;
         int count = random.nextInt(4, 7);
         for (int i = 0; i < count; i++) {
@@ -146,7 +148,8 @@ public final class Workload {
     }
 
     private void addQueue() {
-        String filter = "$share/q/" + pick(List.of("a/#", "a/x/+", "+/x/0"));
+        String topics = pick(List.of("a/#", "a/x/+", "+/x/0"));
+        String filter = (hasLinks && topics.equals("a/x/+") ? "$share/linked/" : "$share/q/") + topics;
         List<Action> then = List.of(new Action.Publish(pick(devices), Content.of("a/x/0", 1)));
         for (int i = random.nextInt(2); i >= 0; i--) {
             Profile service = Profile.of("q" + i, Protocol.AMQP, random.nextInt(3), 0);
