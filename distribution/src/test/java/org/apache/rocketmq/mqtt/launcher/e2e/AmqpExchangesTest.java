@@ -107,6 +107,19 @@ final class AmqpExchangesTest extends AmqpFixture {
     }
 
     @Test
+    void builtInExchangesReturnMessagesAsSoonAsTheirBindingsEnd() throws Exception {
+        String queue = bound("amq.direct", first);
+        send("amq.direct", first);
+        channel.queueUnbind(queue, "amq.direct", first);
+        send("amq.direct", first);
+        assertThat(drain(queue)).containsExactly(first);
+        channel.queueDelete(queue);
+        send("", queue);
+
+        assertThat(returned).containsExactly(first, queue);
+    }
+
+    @Test
     void aHashMatchesInAnyPlace() throws Exception {
         String topic = exchange("t", "topic");
         String queue = bound(topic, "a.#.z.*");

@@ -67,7 +67,8 @@ final class QueueFlow {
         String key = keyOf(method.getQueue(), method.getRoutingKey());
         String source = Names.ofExchange(method.getExchange());
 
-        return queues.onLoop(connection.services().exchanges().latest())
+        return queues.topology
+                .beforeBindingTo(source)
                 .thenCompose(topology -> queues.bindings.bind(
                         topology, name, BindingArguments.bindingOf(topology, source, null, key, method.getArguments())))
                 .thenRun(() -> output.answer(method.getNowait(), new Queue.BindOk()));

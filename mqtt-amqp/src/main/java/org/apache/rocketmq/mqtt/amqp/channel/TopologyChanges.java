@@ -13,6 +13,7 @@ import org.apache.rocketmq.mqtt.amqp.topology.Exchange;
 import org.apache.rocketmq.mqtt.amqp.topology.Exchanges;
 import org.apache.rocketmq.mqtt.amqp.topology.Topology;
 import org.apache.rocketmq.mqtt.common.internal.Binding;
+import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 
 /**
@@ -57,7 +58,24 @@ record TopologyChanges(Queues queues, AmqpServices services) {
     }
 
     CompletionStage<List<String>> queuesWith(Predicate<List<Binding>> ways) {
-        return queues.onLoop(services.queues().withWays(ways));
+        return queues.onLoop(services.queues().find(queue -> ways.test(queue.ways())));
+    }
+
+    /** Lets publishers rely on the listed bindings of {@code amq.direct}, unless a queue has one of an earlier release. */
+    CompletionStage<Topology> beforeBindingTo(String source) {
+        Exchanges exchanges = services.exchanges();
+        return queues.onLoop(exchanges.latest()).thenCompose(seen -> {
+            if (!source.equals(Topology.DIRECT) || seen.isListed(source) || !exchanges.beginListingOfDirect()) {
+                return CompletableFuture.completedStage(seen);
+            }
+            Predicate<QueueDefinition> isEarlier = queue -> queue.periods().isEmpty()
+                    && queue.ways().stream().anyMatch(each -> each.source().equals(source));
+            return change(topology -> services.queues()
+                            .find(isEarlier)
+                            .thenApply(names -> names.isEmpty() ? Topology.listDirect() : Map.of()))
+                    .thenCompose(stored -> exchanges.announce())
+                    .thenCompose(known -> queues.onLoop(exchanges.latest()));
+        });
     }
 
     /** Whether an exchange is the source of any binding. */

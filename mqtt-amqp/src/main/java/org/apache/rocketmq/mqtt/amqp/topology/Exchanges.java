@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -51,6 +52,7 @@ public final class Exchanges {
     private final AtomicLong notices = new AtomicLong();
     private final AtomicLong reads = new AtomicLong();
     private final AtomicLong refreshedAt;
+    private final AtomicBoolean hasBegunListing = new AtomicBoolean();
     private final AtomicReference<Copy> copy = new AtomicReference<>(new Copy(new Topology(Map.of()), 0, -1, false));
     private final AtomicReference<CompletionStage<?>> lastChange =
             new AtomicReference<>(CompletableFuture.completedStage(null));
@@ -90,6 +92,11 @@ public final class Exchanges {
     /** Whether all gateways know conditions of bindings, and exchanges that are not {@link Exchange#isBasic}. */
     public boolean hasConditions() {
         return nodes.allSupport(Feature.FLEETS);
+    }
+
+    /** True at most once, because the caller then reads all queues. */
+    public boolean beginListingOfDirect() {
+        return hasConditions() && !hasBegunListing.getAndSet(true);
     }
 
     private void refresh() {

@@ -13,7 +13,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.amqp.codec.ReplyCode;
-import org.apache.rocketmq.mqtt.common.internal.Binding;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
 import org.apache.rocketmq.mqtt.common.internal.QueueIds;
@@ -74,8 +73,8 @@ public final class QueueDirectory {
                 });
     }
 
-    /** The names of the queues whose {@link QueueDefinition#ways} pass a test. Reads all queues, a few at a time. */
-    public CompletionStage<List<String>> withWays(Predicate<List<Binding>> test) {
+    /** The names of the queues that pass a test. Reads all queues, a few at a time. */
+    public CompletionStage<List<String>> find(Predicate<QueueDefinition> test) {
         return all(null, new ArrayList<>()).thenCompose(all -> {
             Set<String> found = new ConcurrentSkipListSet<>();
             CompletionStage<Void> read = CompletableFuture.completedStage(null);
@@ -90,10 +89,10 @@ public final class QueueDirectory {
         });
     }
 
-    private static void add(ClientDirectory.Found session, Predicate<List<Binding>> test, Set<String> found) {
+    private static void add(ClientDirectory.Found session, Predicate<QueueDefinition> test, Set<String> found) {
         QueueDefinition queue = QueueDefinition.of(session.state());
         String name = QueueIds.nameOf(session.entry().client());
-        if (queue != null && name != null && test.test(queue.ways())) {
+        if (queue != null && name != null && test.test(queue)) {
             found.add(name);
         }
     }

@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * of bookmarks. If it affects queues, the topology is <i>pending</i> until these follow it. Immutable.
  */
 public final class Topology {
+    public static final String DIRECT = "amq.direct";
+
     static final String PREFIX = "amqp/";
 
     /** Each change gives it another number. */
@@ -57,7 +59,7 @@ public final class Topology {
     private static final Map<String, Exchange> BUILT_IN = Map.of(
             "",
             Exchange.builtIn(Exchange.Type.DIRECT),
-            "amq.direct",
+            DIRECT,
             Exchange.builtIn(Exchange.Type.DIRECT),
             Addresses.TOPIC_EXCHANGE,
             Exchange.builtIn(Exchange.Type.TOPIC),
@@ -218,6 +220,11 @@ public final class Topology {
             change.put(PENDING, FOR_ALL);
         }
         return change;
+    }
+
+    /** The change after which {@link #DIRECT} is {@linkplain #isListed listed}. */
+    public static Map<String, Long> listDirect() {
+        return Map.of(bookmarkOf(DIRECT), Exchange.builtIn(Exchange.Type.DIRECT).stored() | LISTED);
     }
 
     /** Empty if the link exists. */
