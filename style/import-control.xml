@@ -91,6 +91,11 @@
       <allow pkg="com.google.common.cache"/>
     </subpackage>
 
+    <!-- The cache of entries that were counted. -->
+    <subpackage name="inspect">
+      <allow pkg="com.google.common.cache"/>
+    </subpackage>
+
     <!-- Event loops own the state of the sends. -->
     <subpackage name="send">
       <allow pkg="io.netty.util.concurrent"/>

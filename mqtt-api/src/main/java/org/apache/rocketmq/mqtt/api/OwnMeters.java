@@ -6,6 +6,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.mqtt.api.chart.Reading;
 import org.apache.rocketmq.mqtt.api.report.SystemSource.Counters;
+import org.apache.rocketmq.mqtt.common.internal.BacklogCounter;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 
 /** Reads the meters of this gateway for the charts. Safe for any thread. */
@@ -35,10 +36,14 @@ final class OwnMeters {
         if (now < due || !backlogDueMillis.compareAndSet(due, now + pause)) {
             return CompletableFuture.completedStage(reading(connections));
         }
-        return ports.insight().subscriptions().get().backlog().thenApply(messages -> {
-            backlog = messages;
-            return reading(connections);
-        });
+        return ports.insight()
+                .subscriptions()
+                .get()
+                .backlog(BacklogCounter.of(ports.storedQueues()))
+                .thenApply(messages -> {
+                    backlog = messages;
+                    return reading(connections);
+                });
     }
 
     private Reading reading(long connections) {

@@ -17,6 +17,7 @@ import org.apache.rocketmq.mqtt.api.resource.AccessResource;
 import org.apache.rocketmq.mqtt.api.resource.AnswerTopics;
 import org.apache.rocketmq.mqtt.api.resource.AuditResource;
 import org.apache.rocketmq.mqtt.api.resource.Backlog;
+import org.apache.rocketmq.mqtt.api.resource.BacklogRanking;
 import org.apache.rocketmq.mqtt.api.resource.BanResource;
 import org.apache.rocketmq.mqtt.api.resource.BoundedSearch;
 import org.apache.rocketmq.mqtt.api.resource.BrokerResource;
@@ -92,12 +93,15 @@ final class Resources {
         this.calls = calls;
         host = calls.host();
         texts = new Texts(host);
-        operations = new ClientOperations(calls, ports.clients(), ports.queues());
+        Backlog backlog = new Backlog(
+                ports.queues(), ports.storedQueues(), ports.devices().ports().backlogs(), host);
+        operations =
+                new ClientOperations(calls, ports.clients(), ports.insight().subscriptions(), backlog);
         evidence = new EvidenceFinder(ports.history(), ports.traces().omissions(), calls);
         checks = new PublishChecks(
                 ports.messages().authorizer(), ports.messages().topicLimits(), host);
-        Backlog backlog = new Backlog(ports.queues(), ports.storedQueues());
-        groups = new Groups(ports.directory(), backlog, ports.insight().subscriptions(), calls);
+
+        groups = new Groups(ports.directory(), backlog, ports.insight().subscriptions(), operations, calls);
         clients = new ClientResource(
                 ports.directory(),
                 operations,
@@ -134,7 +138,11 @@ final class Resources {
         RefusalResource refusals = new RefusalResource(ports.insight().refusals(), calls);
         HistoryResource history =
                 new HistoryResource(ports.history(), ports.traces().omissions(), refusals, calls);
-        routes.addAll(new ClientList(ports.directory(), operations).routes());
+        routes.addAll(new ClientList(
+                        ports.directory(),
+                        operations,
+                        new BacklogRanking(ports.directory(), operations, clients.backlog()))
+                .routes());
         routes.addAll(clients.routes());
         routes.addAll(positions.routes());
         routes.addAll(refusals.routes());

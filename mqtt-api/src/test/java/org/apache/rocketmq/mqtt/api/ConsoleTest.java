@@ -11,11 +11,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.apache.rocketmq.mqtt.api.report.SystemSource;
+import org.apache.rocketmq.mqtt.common.internal.Count;
 import org.apache.rocketmq.mqtt.common.internal.LocalSubscriptions;
 import org.apache.rocketmq.mqtt.common.internal.QueueIds;
 import org.apache.rocketmq.mqtt.common.internal.RefusalReason;
 import org.apache.rocketmq.mqtt.common.internal.RefusedConnection;
 import org.apache.rocketmq.mqtt.common.internal.Replays;
+import org.apache.rocketmq.mqtt.common.internal.Unread;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.MessagesExpired;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -360,10 +362,24 @@ final class ConsoleTest {
     }
 
     @Test
+    void sortsClientsByTheirBacklogsAndNamesBounds() throws Exception {
+        gateway.system.unread.put("pump/1", Unread.of(new Count(1_500, Count.OPEN)));
+        try {
+            show("#/clients?sort=behind");
+
+            browser.await("td", "at least 1,500");
+            browser.await("p", "Compared: the connected clients and");
+        } finally {
+            gateway.system.unread.clear();
+        }
+    }
+
+    @Test
     void leadsFromTheOverviewToAGroupThatFallsBehind() throws Exception {
         String id = "$share/workers/a/#";
         directory.connect(id, "one", true);
-        gateway.system.groups = List.of(new LocalSubscriptions.Group(id, 1, 32, 584, 264_000, 5, 0.5));
+        gateway.system.groups =
+                List.of(new LocalSubscriptions.Group(id, 1, 32, FakeSystem.exactly(584), 264_000, 5, 0.5));
 
         show("#/clients");
         show("#/overview");
@@ -378,7 +394,7 @@ final class ConsoleTest {
         String name = "erp/orders#1";
         String session = QueueIds.sessionOf(name).value();
         gateway.queues.declare(name, FakeNamedQueues.boundTo("orders/+/new"));
-        gateway.system.groups = List.of(new LocalSubscriptions.Group(session, 2, 5, 300, 0, 5, 1));
+        gateway.system.groups = List.of(new LocalSubscriptions.Group(session, 2, 5, FakeSystem.exactly(300), 0, 5, 1));
         show("#/queues");
         browser.await("td", "orders/+/new");
         show("#/overview");

@@ -132,7 +132,7 @@ final class FakeDevices implements Delays, Receipts, Forwarding, ServerSubscript
                                 each.name(),
                                 each.version(),
                                 7,
-                                3,
+                                FakeSystem.exactly(3),
                                 0,
                                 problem,
                                 each.bridge() == null

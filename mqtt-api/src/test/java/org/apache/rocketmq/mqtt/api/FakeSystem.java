@@ -2,12 +2,21 @@
 package org.apache.rocketmq.mqtt.api;
 
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.rocketmq.mqtt.api.diagnosis.Group;
 import org.apache.rocketmq.mqtt.api.report.SystemSource;
+import org.apache.rocketmq.mqtt.common.internal.BacklogCounter;
+import org.apache.rocketmq.mqtt.common.internal.Count;
 import org.apache.rocketmq.mqtt.common.internal.LocalSubscriptions;
 import org.apache.rocketmq.mqtt.common.internal.TopicLevels;
+import org.apache.rocketmq.mqtt.common.internal.Unread;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +31,8 @@ final class FakeSystem implements SystemSource, LocalSubscriptions {
     volatile String brokerState = "ok";
     volatile List<Group> groups = List.of();
     volatile List<String> filters = List.of();
+    /** By client id. For other clients, the estimate is right. */
+    final Map<String, Unread> unread = new ConcurrentHashMap<>();
 
     FakeSystem(FakeClients clients) {
         this.clients = clients;
@@ -63,8 +74,22 @@ final class FakeSystem implements SystemSource, LocalSubscriptions {
     }
 
     @Override
-    public List<Group> groups() {
-        return groups;
+    public CompletionStage<List<Group>> groups(Predicate<String> isWanted) {
+        return CompletableFuture.completedStage(
+                groups.stream().filter(each -> isWanted.test(each.id())).toList());
+    }
+
+    @Override
+    public CompletionStage<Map<ClientId, Unread>> unread(Collection<ClientId> ids) {
+        return clients.find(ids)
+                .thenApply(found -> found.stream()
+                        .collect(Collectors.toMap(
+                                ConnectedClients.Connection::client,
+                                each -> unread.getOrDefault(each.client().value(), exactly(each.behind())))));
+    }
+
+    static Unread exactly(long messages) {
+        return Unread.of(Count.exactly(messages));
     }
 
     /** All connected clients. */
@@ -81,7 +106,7 @@ final class FakeSystem implements SystemSource, LocalSubscriptions {
     }
 
     @Override
-    public CompletionStage<Long> backlog() {
+    public CompletionStage<Long> backlog(BacklogCounter counter) {
         return CompletableFuture.completedStage(3 * clients.count());
     }
 }

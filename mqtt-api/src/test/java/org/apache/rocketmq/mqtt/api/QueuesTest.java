@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Map;
 import org.apache.rocketmq.mqtt.api.ctl.Ctl;
 import org.apache.rocketmq.mqtt.common.internal.LocalSubscriptions;
+import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
 import org.apache.rocketmq.mqtt.common.internal.QueueIds;
+import org.apache.rocketmq.mqtt.common.internal.QueuePolicy;
+import org.apache.rocketmq.mqtt.common.internal.QueueSettings;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -31,7 +34,7 @@ final class QueuesTest extends TwoGateways {
 
     private void consumeAtTwo() {
         directory.connect(SESSION, "two", two.queues.declare(NAME, boundTo("a/#")));
-        two.system.groups = List.of(new LocalSubscriptions.Group(SESSION, 2, 5, 300, 60_000, 5, 1));
+        two.system.groups = List.of(new LocalSubscriptions.Group(SESSION, 2, 5, FakeSystem.exactly(300), 60_000, 5, 1));
     }
 
     private String ctl(int exitCode, String... line) {
@@ -50,9 +53,26 @@ final class QueuesTest extends TwoGateways {
                 NAME, boundTo("a/#", "b/#").unbound(new TopicFilter("b/#"), new StartPoint(Map.of("b", 6L))));
 
         assertThat(firstQueue().toString())
-                .contains(NAME, "\"bindings\":[\"a/#\"]", "\"consumers\":0,\"waiting\":8,\"unacknowledged\":0");
+                .contains(
+                        NAME,
+                        "\"bindings\":[\"a/#\"]",
+                        "\"consumers\":0,\"waiting\":8,\"waitingBound\":\"at_most\",\"unacknowledged\":0");
         assertThat(ctl(0, "queues", "show", NAME)).contains("messageTtlMillis: 60000");
         assertThat(one.queues.calls).isEmpty();
+    }
+
+    @Test
+    void showsTheArgumentsOfAQueue() throws Exception {
+        QueuePolicy policy = new QueuePolicy(
+                new QueuePolicy.Target("retry", null, null), true, 5, QueuePolicy.UNLIMITED, 3, 0, true);
+        one.queues.declare(
+                NAME,
+                new QueueDefinition(
+                        new QueueSettings(true, false, "", 0, 0, policy), List.of(new TopicFilter("a/#")), List.of()));
+
+        assertThat(firstQueue().toString())
+                .contains(
+                        "\"messageTtlMillis\":0,\"maxLength\":5,\"deadLetterExchange\":\"retry\",\"deliveryLimit\":3,\"hasSingleActiveConsumer\":true");
     }
 
     @Test
@@ -62,7 +82,7 @@ final class QueuesTest extends TwoGateways {
 
         assertThat(one.get("/queues/-?name=" + URLEncoder.encode(NAME, UTF_8), "QueueDetails")
                         .toString())
-                .contains("\"consumers\":2,\"waiting\":300,\"unacknowledged\":5", "amqp-1");
+                .contains("\"consumers\":2,\"waiting\":300,\"waitingBound\":\"exact\",\"unacknowledged\":5", "amqp-1");
         assertThat(one.get("/messages/a.1/deliveries?client=amqp-1", "Delivery").toString())
                 .contains("unknown", "AMQP queue");
         assertThat(ctl(0, "status")).contains("AMQP queues that fall behind");

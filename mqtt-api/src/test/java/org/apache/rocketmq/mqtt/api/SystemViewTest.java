@@ -102,7 +102,7 @@ final class SystemViewTest extends TwoGateways {
     void aGroupThatFallsBehindIsNamedEverywhere() throws Exception {
         directory.connect(GROUP, "two", true);
         two.clients.connect("worker", "workers");
-        two.system.groups = List.of(new Group(GROUP, 1, 32, 584, 264_000, 5, 0.5));
+        two.system.groups = List.of(new Group(GROUP, 1, 32, FakeSystem.exactly(584), 264_000, 5, 0.5));
 
         assertThat(one.get("/groups", "GroupPage").toString()).contains("\"behind\":616", "\"gateway\":\"two\"");
         assertThat(one.get("/top/behind", "TopPage")
@@ -129,7 +129,7 @@ final class SystemViewTest extends TwoGateways {
     @Test
     void aDeletedGroupContinuesWithoutAGapForItsMembers() throws Exception {
         directory.connect(GROUP, "two", true);
-        two.system.groups = List.of(new Group(GROUP, 1, 32, 584, 264_000, 5, 0.5));
+        two.system.groups = List.of(new Group(GROUP, 1, 32, FakeSystem.exactly(584), 264_000, 5, 0.5));
 
         assertThat(one.send("DELETE", GROUP_PATH, "").statusCode()).isEqualTo(200);
         assertThat(two.clients.changed).containsExactly(GROUP);
@@ -139,7 +139,7 @@ final class SystemViewTest extends TwoGateways {
     @Test
     void aBusyGroupThatKeepsUpIsWell() throws Exception {
         directory.connect(GROUP, "two", true);
-        two.system.groups = List.of(new Group(GROUP, 8, 250, 0, 20, 900, 900));
+        two.system.groups = List.of(new Group(GROUP, 8, 250, FakeSystem.exactly(0), 20, 900, 900));
 
         assertThat(one.get(GROUP_PATH, "GroupDetails").toString()).contains("keeps up, with 8 members");
         assertThat(one.get("/top/behind", "TopPage").getAsJsonArray("items")).isEmpty();

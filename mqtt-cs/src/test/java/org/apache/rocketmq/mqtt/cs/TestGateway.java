@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.cs;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.ChannelPipeline;
@@ -11,13 +12,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.internal.AccessChanges;
 import org.apache.rocketmq.mqtt.common.internal.BacklogLimits;
 import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.LocalSubscriptions;
 import org.apache.rocketmq.mqtt.common.internal.TrafficObserver;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -38,6 +42,7 @@ import org.apache.rocketmq.mqtt.cs.session.EventLoopServices;
 import org.apache.rocketmq.mqtt.cs.session.LocalClients;
 import org.apache.rocketmq.mqtt.cs.session.NodeServices;
 import org.apache.rocketmq.mqtt.cs.session.SubscriptionEditor;
+import org.apache.rocketmq.mqtt.cs.session.SubscriptionSurvey;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -277,6 +282,17 @@ public final class TestGateway implements AutoCloseable {
                 operations().describe(new ClientId(clientId));
         run();
         return details.toCompletableFuture().join().orElseThrow();
+    }
+
+    /** Asks the event loop, and waits for the answer. */
+    public <T> T survey(Function<LocalSubscriptions, CompletionStage<T>> question) {
+        CompletableFuture<T> answer =
+                question.apply(new SubscriptionSurvey(node)).toCompletableFuture();
+        await().pollInSameThread().pollDelay(Duration.ZERO).until(() -> {
+            run();
+            return answer.isDone();
+        });
+        return answer.join();
     }
 
     public long count(String name, String... tags) {

@@ -73,6 +73,7 @@ import org.apache.rocketmq.mqtt.ds.fetch.RecentBursts;
 import org.apache.rocketmq.mqtt.ds.inspect.MessageFinder;
 import org.apache.rocketmq.mqtt.ds.inspect.MessageHistory;
 import org.apache.rocketmq.mqtt.ds.inspect.QueueInspector;
+import org.apache.rocketmq.mqtt.ds.inspect.QueueScanner;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerState;
 import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
@@ -112,6 +113,7 @@ public final class DataServer implements AutoCloseable {
     private final TopicDirectory topics;
     private final BrokerHealth health;
     private final BucketUse buckets;
+    private final QueueInspector inspector;
     private final LightQueueDispatcher dispatcher;
     private final BackendReader backend;
     private final SubscribedQueues subscribedQueues;
@@ -229,6 +231,7 @@ public final class DataServer implements AutoCloseable {
                 gateways.nodes()::allSupport,
                 scheduler,
                 host::nanos);
+        inspector = new QueueInspector(cluster, buckets, new QueueScanner(cluster, buckets));
         QueuePlacement placement = new QueuePlacement(
                 cluster::lightQueueRoom,
                 cluster::onLightQueueUse,
@@ -521,7 +524,7 @@ public final class DataServer implements AutoCloseable {
 
     /** For operators. */
     public StoredQueues inspector() {
-        return new QueueInspector(cluster, buckets);
+        return inspector;
     }
 
     /** For operators. */

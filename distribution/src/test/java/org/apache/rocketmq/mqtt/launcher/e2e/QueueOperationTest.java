@@ -75,10 +75,10 @@ final class QueueOperationTest extends DeviceFixture {
 
     @Test
     void showsTheListenerTheQueueAndItsConsumer() throws Exception {
-        awaitShown(first + "/+", "consumers:0,waiting:3,unacknowledged:0");
+        awaitShown(first + "/+", "consumers:0,waiting:3,waitingBound:exact,unacknowledged:0");
         consume();
 
-        awaitShown("consumers:1,waiting:2,unacknowledged:1", "protocol:AMQP 0-9-1");
+        awaitShown("consumers:1,waiting:2,waitingBound:exact,unacknowledged:1", "protocol:AMQP 0-9-1");
         assertThat(get("/queues").items().toString()).contains(first);
         for (String list : List.of("/groups", "/clients", "/topics")) {
             assertThat(get(list).items().toString()).doesNotContain("/queue/", "$queue-mark");

@@ -4,7 +4,7 @@ package org.apache.rocketmq.mqtt.api.chart;
 /**
  * The meters of a gateway at one moment. All but the connections and the backlog are totals since its start.
  *
- * @param backlog messages that wait for connected clients and shared groups
+ * @param backlog at least so many messages wait for connected clients and shared groups
  * @param stored number of stored messages; {@code storeMillis} is their total time
  */
 public record Reading(

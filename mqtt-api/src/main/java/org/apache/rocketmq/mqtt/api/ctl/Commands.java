@@ -19,6 +19,9 @@ final class Commands {
             "connection.behind",
             "disconnectedAt");
 
+    /** For the list that is sorted by the waiting messages. */
+    static final List<String> BACKLOG_COLUMNS = List.of("id", "behind", "state", "gateway", "disconnectedAt");
+
     private static final List<String> MESSAGE_COLUMNS =
             List.of("storedAt", "message.topic", "message.publisher", "message.qos", "id", "message.payload");
 
@@ -68,9 +71,9 @@ final class Commands {
                     "clients list",
                     List.of(),
                     "/clients",
-                    List.of("prefix", "state", "gateway", "user", "address", "limit"),
+                    List.of("prefix", "state", "gateway", "user", "address", "sort", "after", "limit"),
                     CLIENT_COLUMNS,
-                    "connected clients and stored sessions"),
+                    "connected clients and stored sessions (--sort behind: those with the most waiting messages)"),
             Command.show(
                             "clients show",
                             List.of("ID"),

@@ -23,6 +23,7 @@ public final class Ctl {
     static final int WRONG_USAGE = 64;
 
     private static final int MAX_PAGE = 1_000;
+    private static final String RANKED = "100";
     private static final String NONE_FOUND = "mqttctl: none found";
 
     private final ApiClient api;
@@ -187,7 +188,8 @@ public final class Ctl {
     private int list(Arguments arguments, String path) throws IOException {
         Map<String, String> query = arguments.options();
         boolean isOnePage = arguments.command().addition() == Command.Addition.ONE_PAGE && !query.containsKey("limit");
-        int wanted = limit(query.remove("limit"));
+        boolean isRanking = "behind".equals(query.get("sort")); // its pages are sorted one by one
+        int wanted = limit(isRanking && !query.containsKey("limit") ? RANKED : query.remove("limit"));
         JsonArray all = new JsonArray();
         Answer answer;
         while (true) {
@@ -209,14 +211,19 @@ public final class Ctl {
             if (next != null && isOnePage) {
                 messages.println("mqttctl: for older messages: --after " + Printer.printable(next.getAsString()));
             }
-            if (next == null || all.size() >= wanted || isOnePage) {
+            if (answer.body().get("covers") instanceof JsonObject covers) {
+                printCoverage(covers, next);
+            }
+            if (next == null || all.size() >= wanted || isOnePage || isRanking) {
                 break;
             }
             query.put("after", next.getAsString());
         }
         if (arguments.output().equals("table")) {
             Printer printer = new Printer(out);
-            printer.table(all, arguments.command().columns());
+            printer.table(
+                    all,
+                    isRanking ? Commands.BACKLOG_COLUMNS : arguments.command().columns());
             if (all.isEmpty()) { // the heading stays, for scripts that skip the first line
                 messages.println(NONE_FOUND);
             }
@@ -229,6 +236,18 @@ public final class Ctl {
             out.println(all);
         }
         return 0;
+    }
+
+    private void printCoverage(JsonObject covers, @Nullable JsonElement next) {
+        String connected = covers.get("connected").getAsBoolean() ? "the connected clients and " : "";
+        messages.println("mqttctl: compared " + connected + covers.get("away").getAsInt() + " absent clients");
+        if (covers.get("uncounted").getAsInt() > 0) {
+            messages.println(
+                    "mqttctl: " + covers.get("uncounted").getAsInt() + " absent clients are not counted completely");
+        }
+        if (next != null) {
+            messages.println("mqttctl: for further absent clients: --after " + Printer.printable(next.getAsString()));
+        }
     }
 
     private static int limit(@Nullable String option) {

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.apache.rocketmq.mqtt.common.internal.Count;
 import org.apache.rocketmq.mqtt.common.internal.PlainText;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class Printer {
 
     private static final String GAP = "  ";
+    private static final String BOUND = "Bound";
     private static final int PAYLOAD_IN_TABLE = 60;
 
     private final PrintStream out;
@@ -43,7 +45,7 @@ final class Printer {
             String heading = column.substring(Math.max(named, column.lastIndexOf('.')) + 1);
             int width = heading.length();
             for (JsonElement item : items) {
-                String cell = shortened(text(find(item, property)), property);
+                String cell = shortened(figure(item, property), property);
                 cells.add(cell);
                 isEmpty &= cell.isEmpty();
                 width = Math.max(width, cell.length());
@@ -61,6 +63,16 @@ final class Printer {
             }
         }
         lines.forEach(line -> out.println(line.stripTrailing()));
+    }
+
+    /** Writes a number with its bound, which another property has. */
+    private static String figure(JsonElement item, String property) {
+        String bound = text(find(item, property + BOUND));
+        String value = text(find(item, property));
+        if (bound.equals(Count.AT_LEAST)) {
+            return ">=" + value;
+        }
+        return bound.equals(Count.AT_MOST) ? "<=" + value : value;
     }
 
     private static String shortened(String cell, String property) {
@@ -131,13 +143,15 @@ final class Printer {
 
     private void properties(JsonObject object, String prefix) {
         for (Map.Entry<String, JsonElement> each : object.entrySet()) {
-            if (each.getKey().equals("counters")) {
-                continue; // a gateway has many; they are for programs
+            if (each.getKey().equals("counters") || each.getKey().endsWith(BOUND)) {
+                continue; // they are for programs
             }
             if (each.getValue() instanceof JsonObject inner) {
                 properties(inner, prefix + each.getKey() + ".");
             } else if (!(each.getValue() instanceof JsonArray items)) {
-                out.println(prefix + each.getKey() + ": " + text(each.getValue()));
+                String value =
+                        object.has(each.getKey() + BOUND) ? figure(object, each.getKey()) : text(each.getValue());
+                out.println(prefix + each.getKey() + ": " + value);
             } else if (!items.isEmpty() && !items.get(0).isJsonObject()) {
                 out.println(prefix + each.getKey() + ": " + text(items));
             }
@@ -149,6 +163,7 @@ final class Printer {
         for (JsonElement item : items) {
             for (Map.Entry<String, JsonElement> each : item.getAsJsonObject().entrySet()) {
                 if (!columns.contains(each.getKey())
+                        && !each.getKey().endsWith(BOUND)
                         && (each.getValue() instanceof JsonPrimitive
                                 || each.getKey().equals("capabilities"))) {
                     columns.add(each.getKey());

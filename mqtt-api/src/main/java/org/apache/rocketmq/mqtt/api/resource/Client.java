@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.api.resource;
 
 import java.time.Instant;
 import java.util.Locale;
+import org.apache.rocketmq.mqtt.common.internal.Count;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory.State;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param gateway null unless it is connected
  * @param disconnectedAt null unless it is away
  * @param connection null if it is not connected, or its gateway does not answer
+ * @param behind messages that wait for it; only in a list that is sorted by them
  */
 record Client(
         String id,
@@ -25,8 +27,11 @@ record Client(
         @Nullable String gateway,
         @Nullable Instant disconnectedAt,
         @Nullable Instant expiresAt,
-        @Nullable Connection connection) {
+        @Nullable Connection connection,
+        @Nullable Long behind,
+        @Nullable String behindBound) {
 
+    /** @param behindBound null if {@code behind} is the estimate of an earlier release */
     record Connection(
             String gateway,
             Instant connectedAt,
@@ -35,12 +40,14 @@ record Client(
             String protocol,
             int keepAliveSeconds,
             int inflight,
-            long behind) {}
+            long behind,
+            @Nullable String behindBound) {}
 
     /** What a gateway tells others about one of its clients. */
     record Connected(String client, long epoch, boolean persistent, Connection connection) {
 
-        static Connected of(String gateway, ConnectedClients.Connection connection) {
+        /** @param behind null if it was not counted */
+        static Connected of(String gateway, ConnectedClients.Connection connection, @Nullable Count behind) {
             return new Connected(
                     connection.client().value(),
                     connection.epoch(),
@@ -53,7 +60,8 @@ record Client(
                             connection.protocol(),
                             connection.keepAliveSeconds(),
                             connection.inflight(),
-                            connection.behind()));
+                            behind == null ? connection.behind() : behind.value(),
+                            behind == null ? null : behind.bound()));
         }
     }
 
@@ -68,7 +76,9 @@ record Client(
                 entry.node(),
                 isConnected ? null : Instant.ofEpochMilli(entry.endedAtMillis()),
                 isConnected ? null : Instant.ofEpochMilli(entry.expiresAtMillis()),
-                connection);
+                connection,
+                null,
+                null);
     }
 
     static Client of(Connected connected) {
@@ -80,7 +90,14 @@ record Client(
                 connected.connection.gateway,
                 null,
                 null,
-                connected.connection);
+                connected.connection,
+                null,
+                null);
+    }
+
+    Client withBehind(long messages, @Nullable String bound) {
+        return new Client(
+                id, state, persistent, epoch, gateway, disconnectedAt, expiresAt, connection, messages, bound);
     }
 
     static String text(State state) {

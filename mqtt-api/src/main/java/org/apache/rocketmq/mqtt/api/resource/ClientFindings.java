@@ -114,8 +114,17 @@ record ClientFindings(
                         ? texts.text("diagnosis.awayUnknown")
                         : texts.text("diagnosis.away", Map.of("time", texts.since(since))),
                 behind() > 0
-                        ? texts.text("diagnosis.away.waiting", Map.of("n", behind()))
-                        : texts.text(hasReplay() ? "diagnosis.away.replay" : "diagnosis.away.nothing"));
+                        ? texts.counted(
+                                "diagnosis.away.waiting",
+                                Map.of("n", behind()),
+                                details == null ? null : details.behindBound())
+                        : withoutMessages());
+    }
+
+    private @Nullable String withoutMessages() {
+        return details != null && !details.isComplete()
+                ? null
+                : texts.text(hasReplay() ? "diagnosis.away.replay" : "diagnosis.away.nothing");
     }
 
     private boolean hasReplay() {
@@ -231,7 +240,7 @@ record ClientFindings(
                 : new Finding(
                         Finding.WARNING,
                         "slow",
-                        texts.text("diagnosis.slow", Map.of("n", connection.behind())),
+                        texts.counted("diagnosis.slow", Map.of("n", connection.behind()), connection.behindBound()),
                         (unacknowledged + " " + texts.text("diagnosis.slow.remedy")).strip());
     }
 

@@ -33,11 +33,9 @@ import org.apache.rocketmq.mqtt.common.port.ClientDirectory.State;
 import org.jspecify.annotations.Nullable;
 
 /** Lists clients, and disconnects several. Pages are ranges of the metadata, completed by the clients' gateways. */
-public record ClientList(ClientDirectory directory, ClientOperations operations) {
+public record ClientList(ClientDirectory directory, ClientOperations operations, BacklogRanking ranking) {
 
     private static final int MAX_IDS = 1_000;
-
-    record ClientPage(List<Client> items, @Nullable String next, List<Unreached> unreached) {}
 
     /** The body of a request to disconnect clients: either ids or a prefix. */
     record DisconnectRequest(
@@ -61,6 +59,12 @@ public record ClientList(ClientDirectory directory, ClientOperations operations)
         List<String> ids = request.all("id");
         String user = request.query("user");
         String address = request.query("address");
+        boolean isByBacklog = isByBacklog(request.query("sort"));
+        if (isByBacklog && (!ids.isEmpty() || user != null || address != null)) {
+            throw new ApiException(
+                    ApiException.Code.INVALID_REQUEST,
+                    "sort: behind with id, user or address (expected: with prefix, state or gateway)");
+        }
         if (!ids.isEmpty()) {
             return find(ids).thenCompose(this::complete);
         }
@@ -75,9 +79,17 @@ public record ClientList(ClientDirectory directory, ClientOperations operations)
         String state = request.query("state");
         Selection selection = new Selection(
                 prefix == null ? "" : prefix, state == null ? null : state(state), request.query("gateway"));
-        return directory
-                .list(selection, request.query("after"), request.limit())
-                .thenCompose(this::complete);
+        String after = request.query("after");
+        return isByBacklog
+                ? ranking.rank(selection, after, request.limit())
+                : directory.list(selection, after, request.limit()).thenCompose(this::complete);
+    }
+
+    private static boolean isByBacklog(@Nullable String sort) {
+        if (sort != null && !sort.equals("id") && !sort.equals("behind")) {
+            throw ApiException.invalidText("sort", sort, "id or behind");
+        }
+        return "behind".equals(sort);
     }
 
     private static State state(String text) {

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.api.resource;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
@@ -17,6 +18,8 @@ import org.apache.rocketmq.mqtt.api.resource.ClientOperations.Details;
 import org.apache.rocketmq.mqtt.api.resource.ClientOperations.DisconnectRequest;
 import org.apache.rocketmq.mqtt.api.resource.ClientOperations.Ids;
 import org.apache.rocketmq.mqtt.api.resource.Groups.GroupView;
+import org.apache.rocketmq.mqtt.common.internal.BacklogCounter;
+import org.apache.rocketmq.mqtt.common.internal.Count;
 import org.apache.rocketmq.mqtt.common.internal.GroupIds;
 import org.apache.rocketmq.mqtt.common.internal.QueueIds;
 import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
@@ -40,15 +43,25 @@ public record ClientResource(
      * Everything about a client.
      *
      * @param behind messages that wait for it
-     * @param isComplete whether {@code behind} has all parts
+     * @param behindBound null if a gateway of an earlier release has estimated a part
+     * @param isComplete false if more messages may wait, or its gateway does not answer
      * @param deadLetters messages that were given up for it; null if RocketMQ does not answer
      */
     record ClientDetails(
             Client client,
             List<Backlog.Subscription> subscriptions,
             long behind,
+            @Nullable String behindBound,
             boolean isComplete,
             @Nullable Long deadLetters,
+            List<Unreached> unreached) {}
+
+    /** What is known of a client without its groups and dead letters. */
+    private record Own(
+            Client client,
+            List<Backlog.Subscription> subscriptions,
+            Count behind,
+            boolean isEstimate,
             List<Unreached> unreached) {}
 
     record InflightPage(List<InflightReader.InflightMessage> items) {}
@@ -91,35 +104,31 @@ public record ClientResource(
     CompletionStage<ClientDetails> describe(Found found) {
         ClientId client = found.entry().client();
         CompletionStage<@Nullable Long> deadLetters = backlog.deadLetters(client);
-        return details(found)
-                .thenCompose(this::withGroups)
-                .thenCombine(
-                        deadLetters,
-                        (details, dead) -> new ClientDetails(
-                                details.client,
-                                details.subscriptions,
-                                details.behind,
-                                details.isComplete,
-                                dead,
-                                details.unreached));
+        return (found.entry().node() == null
+                        ? stored(found, List.of())
+                        : backlog.patiently(
+                                () -> connected(found), own -> own.behind.isOpen() && own.client.connection() != null))
+                .thenCompose(own -> groups.withMembers(groupsOf(own.subscriptions))
+                        .thenCombine(deadLetters, (running, dead) -> details(own, running, dead)));
     }
 
     /** What waits for a group waits for its members. */
-    private CompletionStage<ClientDetails> withGroups(ClientDetails details) {
-        List<String> ids = groupsOf(details.subscriptions);
-        return groups.withMembers(ids)
-                .thenApply(running -> new ClientDetails(
-                        details.client,
-                        details.subscriptions.stream()
-                                .map(each -> withGroup(each, running.byId()))
-                                .toList(),
-                        details.behind
-                                + running.byId().values().stream()
-                                        .mapToLong(GroupView::waiting)
-                                        .sum(),
-                        details.isComplete && !running.mayLack(ids),
-                        null,
-                        details.unreached));
+    private static ClientDetails details(Own own, Groups.Running running, @Nullable Long deadLetters) {
+        Count behind = running.byId().values().stream()
+                .map(GroupView::count)
+                .reduce(own.behind, Count::plus)
+                .plus(running.mayLack(groupsOf(own.subscriptions)) ? Count.UNKNOWN : Count.ZERO);
+        boolean isEstimate = own.isEstimate || running.byId().values().stream().anyMatch(GroupView::isEstimate);
+        return new ClientDetails(
+                own.client,
+                own.subscriptions.stream()
+                        .map(each -> withGroup(each, running.byId()))
+                        .toList(),
+                behind.value(),
+                isEstimate ? null : behind.bound(),
+                !behind.isOpen() && own.unreached.isEmpty(),
+                deadLetters,
+                own.unreached);
     }
 
     private static Backlog.Subscription withGroup(Backlog.Subscription subscription, Map<String, GroupView> running) {
@@ -129,7 +138,12 @@ public record ClientResource(
                 .orElse(null);
         return group == null
                 ? subscription
-                : new Backlog.Subscription(subscription.filter(), subscription.qos(), group.behind(), group.oldestAt());
+                : new Backlog.Subscription(
+                        subscription.filter(),
+                        subscription.qos(),
+                        group.behind(),
+                        group.behindBound(),
+                        group.oldestAt());
     }
 
     static List<String> groupsOf(List<Backlog.Subscription> subscriptions) {
@@ -155,24 +169,24 @@ public record ClientResource(
         });
     }
 
-    /** Without the number of dead letters. */
-    private CompletionStage<ClientDetails> details(Found found) {
-        return found.entry().node() == null ? absent(found) : connected(found);
-    }
-
-    private CompletionStage<ClientDetails> absent(Found found) {
-        return backlog.count(found.entry().client(), found.state())
-                .thenApply(counted -> new ClientDetails(
+    /** @param unreached its gateway, which alone knows the subscriptions of a session that is not stored */
+    private CompletionStage<Own> stored(Found found, List<Unreached> unreached) {
+        boolean lacksSession = !unreached.isEmpty() && !found.entry().isStored();
+        return backlog.ofClient(found, BacklogCounter.Effort.STORED)
+                .thenApply(count -> new Own(
                         Client.of(found.entry(), null),
-                        counted.subscriptions(),
-                        counted.behind(),
-                        counted.isComplete(),
-                        null,
-                        List.of()));
+                        found.state().subscriptions().entrySet().stream()
+                                .sorted(Map.Entry.comparingByKey())
+                                .map(each -> Backlog.Subscription.of(
+                                        each.getKey(), each.getValue(), count, backlog.queues()))
+                                .toList(),
+                        lacksSession ? Count.UNKNOWN : count.messages(),
+                        false,
+                        unreached));
     }
 
     /** The gateway of a connected client knows its exact position; the stored one is some messages old. */
-    private CompletionStage<ClientDetails> connected(Found found) {
+    private CompletionStage<Own> connected(Found found) {
         Ids question = new Ids(List.of(found.entry().client().value()));
         return operations
                 .describe
@@ -183,28 +197,20 @@ public record ClientResource(
                             : answers.answers().get(0);
                     Connected connected = details == null ? null : details.connected();
                     if (details == null || connected == null) {
-                        return absent(found)
-                                .thenApply(stored -> new ClientDetails(
-                                        stored.client,
-                                        stored.subscriptions,
-                                        stored.behind,
-                                        details != null
-                                                && stored.isComplete, // its gateway may know that it is just connecting
-                                        null,
-                                        answers.unreached()));
+                        return stored(found, answers.unreached());
                     }
-                    return CompletableFuture.completedStage(new ClientDetails(
-                            Client.of(found.entry(), connected.connection()),
+                    Client.Connection connection = connected.connection();
+                    return CompletableFuture.completedStage(new Own(
+                            Client.of(found.entry(), connection),
                             details.subscriptions().stream()
-                                    .map(each -> new Backlog.Subscription(
-                                            each.filter(),
-                                            each.qos(),
-                                            ReplayFilter.isOne(each.filter()) ? null : each.behind(),
-                                            null))
+                                    .map(each -> ReplayFilter.isOne(each.filter()) // an earlier release has a figure
+                                            ? new Backlog.Subscription(each.filter(), each.qos(), null, null, null)
+                                            : each)
                                     .toList(),
-                            connected.connection().behind(),
-                            true,
-                            null,
+                            Count.of(
+                                    connection.behind(),
+                                    Objects.requireNonNullElse(connection.behindBound(), Count.EXACT)),
+                            connection.behindBound() == null,
                             List.of()));
                 });
     }

@@ -20,6 +20,7 @@ import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
 import org.apache.rocketmq.mqtt.common.http.Urls;
 import org.apache.rocketmq.mqtt.common.internal.Bridge;
+import org.apache.rocketmq.mqtt.common.internal.Count;
 import org.apache.rocketmq.mqtt.common.internal.Forward;
 import org.apache.rocketmq.mqtt.common.internal.ForwardTarget;
 import org.apache.rocketmq.mqtt.common.internal.Forwarding;
@@ -47,7 +48,35 @@ public final class ForwardResource {
 
     record Question(boolean reloads) {}
 
-    record Part(String gateway, List<Forwarding.Status> running) {}
+    record Part(String gateway, List<Status> running) {}
+
+    /**
+     * A {@link Forwarding.Status} with its count.
+     *
+     * @param behindBound null if {@code behind} is the estimate of an earlier release
+     */
+    record Status(
+            String name,
+            long version,
+            long forwarded,
+            long behind,
+            @Nullable String behindBound,
+            long oldestAtMillis,
+            @Nullable String problem,
+            Bridge.@Nullable State bridge) {
+
+        Status(Forwarding.Status status, Count behind) {
+            this(
+                    status.name(),
+                    status.version(),
+                    status.forwarded(),
+                    behind.value(),
+                    behind.bound(),
+                    status.oldestAtMillis(),
+                    status.problem(),
+                    status.bridge());
+        }
+    }
 
     /**
      * @param url only scheme and host, except for admins
@@ -67,6 +96,7 @@ public final class ForwardResource {
             @Nullable String gateway,
             @Nullable Long forwarded,
             @Nullable Long behind,
+            @Nullable String behindBound,
             @Nullable Instant oldestAt,
             @Nullable Long deadLetters,
             @Nullable String problem,
@@ -74,7 +104,7 @@ public final class ForwardResource {
 
     record ForwardList(List<ForwardView> items, List<Unreached> unreached) {}
 
-    private record Running(String gateway, Forwarding.Status status) {
+    private record Running(String gateway, Status status) {
         boolean isConnecting() {
             return status.bridge() != null && status.bridge().phase() == Bridge.Phase.CONNECTING;
         }
@@ -95,8 +125,21 @@ public final class ForwardResource {
         this.read = calls.define("forwards.read", Question.class, Part.class, question -> {
             Forwarding here = forwarding.get();
             CompletionStage<Void> current = question.reloads ? here.reload() : CompletableFuture.completedStage(null);
-            return current.thenCompose(done -> here.running()).thenApply(running -> new Part(nodes.self(), running));
+            return current.thenCompose(done -> here.running()).thenCompose(this::count);
         });
+    }
+
+    private CompletionStage<Part> count(List<Forwarding.Status> running) {
+        List<CompletableFuture<Status>> counted = running.stream()
+                .map(each -> clients.backlog()
+                        .count(each.behind())
+                        .thenApply(count -> new Status(each, count.messages()))
+                        .toCompletableFuture())
+                .toList();
+        return Stages.all(counted)
+                .thenApply(done -> new Part(
+                        nodes.self(),
+                        counted.stream().map(CompletableFuture::join).toList()));
     }
 
     public List<Route> routes() {
@@ -113,7 +156,13 @@ public final class ForwardResource {
     }
 
     private CompletionStage<ForwardList> describe(List<Forward> forwards, Request request) {
-        return read.askLiving(new Question(false)).thenCompose(answers -> {
+        CompletionStage<Operation.Answers<Part>> counted = clients.backlog()
+                .patiently(
+                        () -> read.askLiving(new Question(false)),
+                        answers -> answers.answers().stream()
+                                .flatMap(part -> part.running.stream())
+                                .anyMatch(status -> Count.AT_LEAST.equals(status.behindBound)));
+        return counted.thenCompose(answers -> {
             List<CompletableFuture<ForwardView>> views = forwards.stream()
                     .map(each -> clients.backlog()
                             .deadLetters(Forward.sessionOf(each.name()))
@@ -135,7 +184,7 @@ public final class ForwardResource {
 
     private static ForwardView view(
             Forward forward, Optional<Running> running, @Nullable Long deadLetters, Request request) {
-        Optional<Forwarding.Status> status = running.map(Running::status);
+        Optional<Status> status = running.map(Running::status);
         URI url = forward.url();
         Bridge bridge = forward.bridge();
         return new ForwardView(
@@ -149,19 +198,20 @@ public final class ForwardResource {
                 !forward.token().isEmpty(),
                 Forward.sessionOf(forward.name()).value(),
                 running.map(Running::gateway).orElse(null),
-                status.map(Forwarding.Status::forwarded).orElse(null),
-                status.map(Forwarding.Status::behind).orElse(null),
-                status.map(Forwarding.Status::oldestAtMillis)
+                status.map(Status::forwarded).orElse(null),
+                status.map(Status::behind).orElse(null),
+                status.map(Status::behindBound).orElse(null),
+                status.map(Status::oldestAtMillis)
                         .filter(millis -> millis > 0)
                         .map(Instant::ofEpochMilli)
                         .orElse(null),
                 deadLetters,
-                status.map(Forwarding.Status::problem).orElse(null),
+                status.map(Status::problem).orElse(null),
                 bridge == null
                         ? null
                         : BridgeView.of(
                                 bridge,
-                                status.map(Forwarding.Status::bridge).orElse(null),
+                                status.map(Status::bridge).orElse(null),
                                 request.caller().role() == Role.ADMIN));
     }
 

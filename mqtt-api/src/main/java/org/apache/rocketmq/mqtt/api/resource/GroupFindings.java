@@ -24,13 +24,17 @@ final class GroupFindings {
         if (group.members() == 0) {
             String advice = texts.text("diagnosis.group.empty.advice");
             return new Finding(
-                    Finding.WARNING, "groupEmpty", texts.text("diagnosis.group.empty", values), advice, group.id());
+                    Finding.WARNING,
+                    "groupEmpty",
+                    texts.counted("diagnosis.group.empty", values, group.behindBound()),
+                    advice,
+                    group.id());
         }
         return isBehind(group, texts.clock())
                 ? new Finding(
                         Finding.WARNING,
                         "groupBehind",
-                        texts.text("diagnosis.group.behind", values),
+                        texts.counted("diagnosis.group.behind", values, group.behindBound()),
                         advice(group, texts),
                         group.id())
                 : new Finding(

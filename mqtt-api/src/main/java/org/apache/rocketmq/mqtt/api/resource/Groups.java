@@ -5,25 +5,26 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
 import org.apache.rocketmq.mqtt.api.cluster.Operation;
 import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
-import org.apache.rocketmq.mqtt.api.resource.Client.Connected;
 import org.apache.rocketmq.mqtt.api.resource.ClientOperations.Connections;
+import org.apache.rocketmq.mqtt.common.internal.BacklogCount;
+import org.apache.rocketmq.mqtt.common.internal.Count;
 import org.apache.rocketmq.mqtt.common.internal.LocalSubscriptions;
 import org.apache.rocketmq.mqtt.common.internal.LocalSubscriptions.Group;
 import org.apache.rocketmq.mqtt.common.internal.QueueIds;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
-import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory.Found;
-import org.apache.rocketmq.mqtt.common.port.StoredQueues.Waiting;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +37,7 @@ public final class Groups {
 
     private final ClientDirectory directory;
     private final Backlog backlog;
+    private final String self;
     private final Operation<Wanted, Part> read;
     private final Operation<MemberQuestion, Connections> members;
 
@@ -51,6 +53,7 @@ public final class Groups {
      *
      * @param gateway reads for all members; null if none is connected
      * @param behind messages that no member has acknowledged, with the {@code unfinished} ones; null if not known
+     * @param behindBound null if {@code behind} is, or if it is the estimate of an earlier release
      * @param unfinished those that members have, or get next
      * @param oldestAt when the oldest one was stored, or reached the group
      */
@@ -59,20 +62,29 @@ public final class Groups {
             @Nullable String gateway,
             int members,
             @Nullable Long behind,
+            @Nullable String behindBound,
             int unfinished,
             @Nullable Instant oldestAt,
             double arrivingPerSecond,
             double finishedPerSecond,
             @Nullable Instant expiresAt) {
 
-        static GroupView of(Group group, String gateway, Instant now) {
+        static GroupView of(Group group, BacklogCount unread, String gateway, Instant now) {
+            Count behind = unread.messages().plus(Count.exactly(group.unfinished()));
+            Instant oldest = Stream.of(
+                            Backlog.oldestOf(unread),
+                            group.unfinished() == 0 ? null : now.minusMillis(group.oldestMillis()))
+                    .filter(Objects::nonNull)
+                    .min(Comparator.naturalOrder())
+                    .orElse(null);
             return new GroupView(
                     group.id(),
                     gateway,
                     group.members(),
-                    group.backlog() + group.unfinished(),
+                    behind.value(),
+                    behind.bound(),
                     group.unfinished(),
-                    group.unfinished() == 0 ? null : now.minusMillis(group.oldestMillis()),
+                    oldest,
                     Numbers.rounded(group.arrivingPerSecond()),
                     Numbers.rounded(group.finishedPerSecond()),
                     null);
@@ -82,12 +94,14 @@ public final class Groups {
             return behind == null ? 0 : behind;
         }
 
-        GroupView since(long storedAtMillis) {
-            Instant storedAt = Instant.ofEpochMilli(storedAtMillis);
-            Instant oldest =
-                    storedAtMillis == 0 || (oldestAt != null && oldestAt.isBefore(storedAt)) ? oldestAt : storedAt;
-            return new GroupView(
-                    id, gateway, members, behind, unfinished, oldest, arrivingPerSecond, finishedPerSecond, expiresAt);
+        boolean isEstimate() {
+            return behind != null && behindBound == null;
+        }
+
+        Count count() {
+            return behind == null
+                    ? Count.UNKNOWN
+                    : Count.of(behind, Objects.requireNonNullElse(behindBound, Count.EXACT));
         }
     }
 
@@ -95,32 +109,40 @@ public final class Groups {
             ClientDirectory directory,
             Backlog backlog,
             Supplier<LocalSubscriptions> subscriptions,
+            ClientOperations operations,
             GatewayCalls calls) {
         this.directory = directory;
         this.backlog = backlog;
-        String self = calls.nodes().self();
+        self = calls.nodes().self();
         read = calls.define(
                 "groups.read",
                 Wanted.class,
                 Part.class,
-                wanted -> CompletableFuture.completedStage(new Part(subscriptions.get().groups().stream()
-                        .filter(group -> wanted.ids == null
-                                ? !group.id().startsWith(QueueIds.PREFIX)
-                                : wanted.ids.contains(group.id()))
-                        .map(group -> GroupView.of(group, self, calls.host().instant()))
-                        .sorted(Comparator.comparingLong(GroupView::waiting).reversed())
-                        .limit(MAX_REPORTED)
-                        .toList())));
+                wanted -> subscriptions
+                        .get()
+                        .groups(id -> wanted.ids == null ? !id.startsWith(QueueIds.PREFIX) : wanted.ids.contains(id))
+                        .thenCompose(this::count));
         members = calls.define(
                 "groups.members",
                 MemberQuestion.class,
                 Connections.class,
-                question -> subscriptions
-                        .get()
-                        .members(new ClientId(question.group), question.most)
-                        .thenApply(found -> new Connections(found.stream()
-                                .map(each -> Connected.of(self, each))
-                                .toList())));
+                question -> operations.connections(
+                        subscriptions.get().members(new ClientId(question.group), question.most)));
+    }
+
+    private CompletionStage<Part> count(List<Group> groups) {
+        Instant now = backlog.host().instant();
+        List<CompletableFuture<GroupView>> views = groups.stream()
+                .map(group -> backlog.count(group.unread())
+                        .thenApply(unread -> GroupView.of(group, unread, self, now))
+                        .toCompletableFuture())
+                .toList();
+        return Stages.all(views)
+                .thenApply(done -> new Part(views.stream()
+                        .map(CompletableFuture::join)
+                        .sorted(Comparator.comparingLong(GroupView::waiting).reversed())
+                        .limit(MAX_REPORTED)
+                        .toList()));
     }
 
     /** The groups that have connected members, by their ids. Those of gateways that do not answer are missing. */
@@ -136,7 +158,11 @@ public final class Groups {
         if (ids != null && ids.isEmpty()) {
             return CompletableFuture.completedStage(new Running(Map.of(), List.of()));
         }
-        return read.askLiving(new Wanted(ids))
+        return backlog.patiently(
+                        () -> read.askLiving(new Wanted(ids)),
+                        answers -> answers.answers().stream()
+                                .flatMap(part -> part.items.stream())
+                                .anyMatch(group -> group.count().isOpen()))
                 .thenApply(answers -> new Running(
                         answers.answers().stream()
                                 .flatMap(part -> part.items.stream())
@@ -157,36 +183,27 @@ public final class Groups {
     }
 
     private CompletionStage<Optional<GroupView>> describe(String id, @Nullable GroupView running) {
-        if (running != null && running.waiting() == running.unfinished) { // brokers know nothing older
+        if (running != null) {
             return CompletableFuture.completedStage(Optional.of(running));
         }
         return directory
                 .find(new ClientId(id))
                 .thenCompose(found -> found.isEmpty()
-                        ? CompletableFuture.completedStage(Optional.ofNullable(running))
-                        : waiting(found.get())
-                                .thenApply(waiting ->
-                                        Optional.of((running == null ? stored(found.get(), waiting) : running)
-                                                .since(waiting.oldestAtMillis()))));
+                        ? CompletableFuture.completedStage(Optional.empty())
+                        : backlog.ofGroup(found.get()).thenApply(count -> Optional.of(stored(found.get(), count))));
     }
 
-    private CompletionStage<Waiting> waiting(Found group) {
-        TopicFilter filter = new TopicFilter(group.entry().client().value()).withoutGroup();
-        return filter == null
-                ? CompletableFuture.completedStage(Waiting.UNKNOWN)
-                : backlog.count(backlog.queues().queueOf(filter), group.state().positions());
-    }
-
-    private static GroupView stored(Found group, Waiting waiting) {
+    private static GroupView stored(Found group, BacklogCount count) {
         ClientDirectory.Entry entry = group.entry();
         int unfinished = group.state().inflight().size();
         return new GroupView(
                 entry.client().value(),
                 entry.node(),
                 0,
-                waiting.isComplete() || waiting.messages() > 0 ? waiting.messages() + unfinished : null,
-                unfinished,
-                null,
+                Backlog.valueOf(count.messages()),
+                Backlog.boundOf(count.messages()),
+                (int) Math.min(unfinished, count.messages().value()),
+                Backlog.oldestOf(count),
                 0,
                 0,
                 entry.node() == null ? Instant.ofEpochMilli(entry.expiresAtMillis()) : null);

@@ -48,6 +48,7 @@ public record MessageResource(
     record TopClient(
             String client,
             long value,
+            @Nullable String valueBound,
             String gateway,
             @Nullable Boolean isGroup) {}
 
@@ -134,13 +135,18 @@ public record MessageResource(
                 .thenCombine(groups.withMembers(null), (answers, running) -> {
                     Stream<TopClient> shared = running.byId().values().stream()
                             .filter(group -> GroupFindings.isBehind(group, host))
-                            .map(group ->
-                                    new TopClient(group.id(), group.waiting(), String.valueOf(group.gateway()), true));
+                            .map(group -> new TopClient(
+                                    group.id(),
+                                    group.waiting(),
+                                    group.behindBound(),
+                                    String.valueOf(group.gateway()),
+                                    true));
                     Stream<TopClient> clients = answers.answers().stream()
                             .flatMap(answer -> answer.connections().stream())
                             .map(each -> new TopClient(
                                     each.client(),
                                     each.connection().behind(),
+                                    each.connection().behindBound(),
                                     each.connection().gateway(),
                                     null));
                     List<TopClient> top = Stream.concat(clients, shared)

@@ -9,15 +9,13 @@ import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
 import org.apache.rocketmq.mqtt.api.resource.Groups.GroupView;
 import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
 import org.apache.rocketmq.mqtt.common.internal.QueueIds;
+import org.apache.rocketmq.mqtt.common.internal.QueuePolicy;
 import org.apache.rocketmq.mqtt.common.internal.QueueSettings;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
-import org.apache.rocketmq.mqtt.common.model.QueueName;
-import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory.Found;
-import org.apache.rocketmq.mqtt.common.port.StoredQueues.Waiting;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,16 +24,13 @@ import org.jspecify.annotations.Nullable;
  */
 public record Queues(ClientDirectory directory, Backlog backlog, Groups groups) {
 
-    /** Filters for one answer. Each takes requests to all brokers. */
-    private static final int MAX_COUNTED = 1_000;
-
     /**
      * A queue, as the API shows it. A figure is null if it is not known.
      *
      * @param session client id for its dead letters
      * @param exclusiveTo client id of the only connection that may use it
      * @param gateway reads for all consumers; null if the queue is not in use
-     * @param waiting messages that no consumer has; an estimate
+     * @param waiting messages that no consumer has
      */
     record QueueView(
             String name,
@@ -46,9 +41,17 @@ public record Queues(ClientDirectory directory, Backlog backlog, Groups groups) 
             @Nullable String exclusiveTo,
             @Nullable Long expiresMillis,
             @Nullable Long messageTtlMillis,
+            @Nullable Long maxLength,
+            @Nullable Long maxBytes,
+            @Nullable String deadLetterExchange,
+            @Nullable String deadLetterRoutingKey,
+            @Nullable Long deliveryLimit,
+            @Nullable Integer maxPriority,
+            boolean hasSingleActiveConsumer,
             @Nullable String gateway,
             @Nullable Integer consumers,
             @Nullable Long waiting,
+            @Nullable String waitingBound,
             @Nullable Integer unacknowledged,
             @Nullable Long deadLetters) {}
 
@@ -57,11 +60,13 @@ public record Queues(ClientDirectory directory, Backlog backlog, Groups groups) 
     private record Load(
             @Nullable Integer consumers,
             @Nullable Long waiting,
+            @Nullable String waitingBound,
             @Nullable Integer unacknowledged) {
-        static final Load UNKNOWN = new Load(null, null, null);
+        static final Load UNKNOWN = new Load(null, null, null, null);
 
         static Load of(GroupView group) {
-            return new Load(group.members(), group.waiting() - group.unfinished(), group.unfinished());
+            return new Load(
+                    group.members(), group.waiting() - group.unfinished(), group.behindBound(), group.unfinished());
         }
     }
 
@@ -70,8 +75,7 @@ public record Queues(ClientDirectory directory, Backlog backlog, Groups groups) 
         return groups.withMembers(sessions.stream().map(ClientId::value).toList())
                 .thenCompose(running -> {
                     List<CompletableFuture<Optional<QueueView>>> all = sessions.stream()
-                            .map(id -> describe(id, running, MAX_COUNTED / sessions.size())
-                                    .toCompletableFuture())
+                            .map(id -> describe(id, running).toCompletableFuture())
                             .toList();
                     return Stages.all(all)
                             .thenApply(done -> new QueuePage(
@@ -83,7 +87,7 @@ public record Queues(ClientDirectory directory, Backlog backlog, Groups groups) 
                 });
     }
 
-    private CompletionStage<Optional<QueueView>> describe(ClientId id, Groups.Running running, int mostFilters) {
+    private CompletionStage<Optional<QueueView>> describe(ClientId id, Groups.Running running) {
         String name = QueueIds.nameOf(id);
         return directory.find(id).thenCompose(found -> {
             QueueDefinition definition =
@@ -94,46 +98,19 @@ public record Queues(ClientDirectory directory, Backlog backlog, Groups groups) 
             Found session = found.orElseThrow();
             GroupView group = running.byId().get(id.value());
             boolean isUnreached = session.entry().node() != null && running.mayLack(List.of(id.value()));
-            CompletionStage<Load> load = group != null && group.members() > 0
+            CompletionStage<Load> load = group != null
                     ? CompletableFuture.completedStage(Load.of(group))
-                    : isUnreached
-                            ? CompletableFuture.completedStage(Load.UNKNOWN)
-                            : stored(session, definition, mostFilters);
+                    : isUnreached ? CompletableFuture.completedStage(Load.UNKNOWN) : stored(session, definition);
             return load.thenCombine(
                     backlog.deadLetters(id),
                     (figures, dead) -> Optional.of(view(name, session.entry(), definition, figures, dead)));
         });
     }
 
-    private CompletionStage<Load> stored(Found session, QueueDefinition definition, int mostFilters) {
-        if (definition.filters().size() > mostFilters) {
-            return CompletableFuture.completedStage(new Load(0, null, 0));
-        }
-        SessionState state = session.state();
-        CompletionStage<Waiting> all =
-                backlog.count(backlog.queues().peerQueueOf(session.entry().client()), state.positions());
-        for (TopicFilter filter : definition.filters()) {
-            all = all.thenCombine(count(filter, definition, state), Waiting::plus);
-        }
-        return all.thenApply(waiting -> new Load(
-                0, waiting.isComplete() ? waiting.messages() + state.inflight().size() : null, 0));
-    }
-
-    /** The light queue of a removed binding still grows, but its later messages are not for this queue. */
-    private CompletionStage<Waiting> count(TopicFilter filter, QueueDefinition definition, SessionState state) {
-        QueueName queue = backlog.queues().queueOf(filter);
-        CompletionStage<Waiting> all = backlog.count(queue, state.positions());
-        return definition.gaps().stream()
-                .filter(gap -> gap.until() == null && gap.filter().equals(filter))
-                .findFirst()
-                .map(gap -> all.thenCombine(backlog.stored().waitingAtLeast(queue, gap.from()), Queues::without))
-                .orElse(all);
-    }
-
-    private static Waiting without(Waiting all, Waiting later) {
-        return all.isComplete() && later.isComplete()
-                ? new Waiting(Math.max(0, all.messages() - later.messages()), all.oldestAtMillis())
-                : Waiting.UNKNOWN;
+    private CompletionStage<Load> stored(Found session, QueueDefinition definition) {
+        return backlog.ofQueue(session, definition)
+                .thenApply(
+                        count -> new Load(0, Backlog.valueOf(count.messages()), Backlog.boundOf(count.messages()), 0));
     }
 
     private static QueueView view(
@@ -143,6 +120,8 @@ public record Queues(ClientDirectory directory, Backlog backlog, Groups groups) 
             Load load,
             @Nullable Long deadLetters) {
         QueueSettings settings = definition.settings();
+        QueuePolicy policy = settings.policy();
+        QueuePolicy.Target target = policy.deadLetters();
         return new QueueView(
                 name,
                 session.client().value(),
@@ -151,11 +130,23 @@ public record Queues(ClientDirectory directory, Backlog backlog, Groups groups) 
                 settings.isAutoDelete(),
                 settings.isExclusive() ? settings.owner() : null,
                 settings.expiresMillis() == 0 ? null : settings.expiresMillis(),
-                settings.messageTtlMillis() == 0 ? null : settings.messageTtlMillis(),
+                settings.messageTtlMillis() == 0 && !policy.hasZeroTtl() ? null : settings.messageTtlMillis(),
+                limit(policy.maxLength()),
+                limit(policy.maxBytes()),
+                target == null ? null : target.exchange(),
+                target == null ? null : target.routingKey(),
+                limit(policy.deliveryLimit()),
+                policy.maxPriority() == 0 ? null : policy.maxPriority(),
+                policy.isSingleActive(),
                 session.node(),
                 load.consumers,
                 load.waiting,
+                load.waitingBound,
                 load.unacknowledged,
                 deadLetters);
+    }
+
+    private static @Nullable Long limit(long value) {
+        return value == QueuePolicy.UNLIMITED ? null : value;
     }
 }

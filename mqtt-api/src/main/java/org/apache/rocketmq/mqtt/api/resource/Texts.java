@@ -67,6 +67,12 @@ public final class Texts {
                     .replaceAll(name -> Matcher.quoteReplacement(shown(values.get(name.group(1)))));
         }
 
+        /** A text about a number of messages, which says if that is a bound. */
+        String counted(String key, Map<String, ?> values, @Nullable String bound) {
+            String note = bound == null ? null : find("boundNote." + bound);
+            return text(key, values) + (note == null ? "" : " " + note);
+        }
+
         private static String shown(@Nullable Object value) {
             return value instanceof Number number
                     ? NumberFormat.getInstance(Locale.ROOT).format(number)

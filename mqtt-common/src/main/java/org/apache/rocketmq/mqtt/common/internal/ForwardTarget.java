@@ -19,6 +19,11 @@ public interface ForwardTarget extends AutoCloseable {
         return true;
     }
 
+    /** The same for a count of the waiting messages. */
+    default MessageRule wanted() {
+        return MessageRule.ALL;
+    }
+
     /**
      * Makes one attempt to send messages in their order.
      *

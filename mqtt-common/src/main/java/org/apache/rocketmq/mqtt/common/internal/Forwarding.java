@@ -25,7 +25,7 @@ public interface Forwarding {
             String name,
             long version,
             long forwarded,
-            long behind,
+            Unread behind,
             long oldestAtMillis,
             @Nullable String problem,
             Bridge.@Nullable State bridge) {}

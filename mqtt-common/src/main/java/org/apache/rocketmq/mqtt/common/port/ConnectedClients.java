@@ -84,7 +84,7 @@ public interface ConnectedClients {
      * @param isStored whether its session continues after the connection
      * @param protocol version of MQTT, for example {@code 3.1.1}
      * @param inflight messages that were sent and not acknowledged
-     * @param behind messages that wait in the light queues of the client
+     * @param behind an estimate of the messages that wait in the light queues of the client
      */
     record Connection(
             ClientId client,
@@ -119,7 +119,7 @@ public interface ConnectedClients {
         }
     }
 
-    /** @param behind waiting messages; -1 for a shared subscription, whose members have no messages of their own */
+    /** @param behind an estimate of the waiting messages; -1 for a shared subscription, whose members have no messages of their own */
     record Subscribed(TopicFilter filter, Qos qos, long behind, SubscriptionOptions options) {
 
         public Subscribed(TopicFilter filter, Qos qos, long behind) {

@@ -92,7 +92,7 @@ public interface StoredQueues {
      * Messages that wait in a queue.
      *
      * @param oldestAtMillis when the oldest was stored, by the clock of its broker; 0 if there is none
-     * @param isComplete false if the messages of a broker are not counted, or samples have found none
+     * @param isComplete false if the messages of a broker are not counted, or the queue is too long to read
      */
     record Waiting(long messages, long oldestAtMillis, boolean isComplete) {
 

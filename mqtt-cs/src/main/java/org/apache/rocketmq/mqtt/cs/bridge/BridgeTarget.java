@@ -15,6 +15,7 @@ import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.Bridge;
 import org.apache.rocketmq.mqtt.common.internal.Forward;
 import org.apache.rocketmq.mqtt.common.internal.ForwardTarget;
+import org.apache.rocketmq.mqtt.common.internal.MessageRule;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -82,6 +83,12 @@ public final class BridgeTarget implements ForwardTarget {
     public boolean wants(Message message) {
         ClientId publisher = message.publisher();
         return publisher == null || !Forward.isSession(publisher);
+    }
+
+    @Override
+    public MessageRule wanted() {
+        MessageRule byHead = MessageRule.taking(this::wants);
+        return (broker, run) -> run.isOrdinary() ? MessageRule.Verdict.TAKEN : byHead.test(broker, run);
     }
 
     @Override

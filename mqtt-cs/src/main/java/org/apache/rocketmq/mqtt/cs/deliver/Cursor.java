@@ -9,6 +9,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
+import org.apache.rocketmq.mqtt.common.internal.MessageRun;
+import org.apache.rocketmq.mqtt.common.internal.QueueTally;
 import org.apache.rocketmq.mqtt.common.model.MessageWindow;
 import org.apache.rocketmq.mqtt.common.model.Skipped;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
@@ -135,7 +137,35 @@ final class Cursor {
         return sentUpTo > from ? sentUpToOffset : -1;
     }
 
-    /** How many messages are in the queue behind the last one that was passed. Entries before the window are estimated. */
+    /** Shows a count the messages that the cursor has yet to pass, as far as they are in memory. */
+    void show(QueueTally tally) {
+        boolean isCatchingUp = queue.unreadFrom() != Long.MAX_VALUE;
+        MessageWindow window = queue.window();
+        long first = window.firstFrom(lowestPosition());
+        boolean isInWindow =
+                first > window.first() || (hasOffset && generation == window.generation() && offset >= window.first());
+        if (isCatchingUp || !isInWindow) {
+            tally.leaveOut(0);
+        }
+        for (long at = first; at < window.end(); at++) {
+            StoredMessage entry = window.get(at);
+            (entry.isDeliverable() ? List.of(entry) : entry.parts()).forEach(message -> tally.add(runOf(message)));
+        }
+        for (long number = window.early().first(); number < window.early().end(); number++) {
+            StoredMessage message = window.early().get(number);
+            if (message.isDeliverable()) {
+                tally.add(runOf(message));
+            } else if (!hasTaken(message.commitLogOffset())) {
+                tally.leaveOut(0);
+            }
+        }
+    }
+
+    private static MessageRun runOf(StoredMessage stored) {
+        return MessageRun.of(stored.message(), stored.commitLogOffset(), stored.storedAtMillis());
+    }
+
+    /** See {@link SessionDelivery#backlog}. Entries before the window are taken to have as many messages as those in it. */
     long backlog() {
         if (state == State.UNLOCATED) { // a session that resumes with a full output has not looked for its next message
             locate();

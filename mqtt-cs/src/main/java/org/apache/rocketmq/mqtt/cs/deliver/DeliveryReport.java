@@ -2,11 +2,19 @@
 package org.apache.rocketmq.mqtt.cs.deliver;
 
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.apache.rocketmq.mqtt.common.internal.BacklogQuery;
+import org.apache.rocketmq.mqtt.common.internal.BacklogTally;
+import org.apache.rocketmq.mqtt.common.internal.Count;
+import org.apache.rocketmq.mqtt.common.internal.Unread;
+import org.apache.rocketmq.mqtt.common.internal.UnreadQueue;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.QueuePosition;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
 
 /** What operators see of the delivery to a session. Event loop of the session only. */
 public final class DeliveryReport {
@@ -37,5 +45,23 @@ public final class DeliveryReport {
         Map<QueueName, QueuePosition> positions = new HashMap<>();
         session.subscriptions.forEach(each -> positions.put(each.queue, each.position()));
         return positions;
+    }
+
+    /** The messages of its light queues that the session has yet to send. */
+    public static Unread unread(SessionDelivery session) {
+        return unread(session, UnaryOperator.identity());
+    }
+
+    /** @param narrow adds the rules of the outlet */
+    public static Unread unread(SessionDelivery session, UnaryOperator<UnreadQueue> narrow) {
+        EventLoopDelivery loop = session.context.loop;
+        StartPoint known = loop.queues.recentPoint();
+        Map<QueueSubscription, UnreadQueue> queues = new LinkedHashMap<>();
+        session.subscriptions.forEach(each -> queues.put(each, narrow.apply(each.unread(known))));
+        BacklogQuery query = new BacklogQuery(List.copyOf(queues.values()), loop.limits, false, loop.host.millis());
+        BacklogTally tally = new BacklogTally(query);
+        queues.forEach((subscription, unread) ->
+                subscription.brokers(known).forEach(broker -> subscription.show(broker, tally.of(unread, broker))));
+        return new Unread(query, tally.result(), Count.ZERO);
     }
 }

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 import java.util.List;
 import java.util.Objects;
 import org.apache.rocketmq.mqtt.common.internal.FilterLimits;
+import org.apache.rocketmq.mqtt.common.internal.QueueTally;
 import org.apache.rocketmq.mqtt.common.internal.Receipts;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Omission;
@@ -112,6 +113,14 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
 
     long backlog() {
         return cursor == null ? 0 : cursor.backlog();
+    }
+
+    /** See {@link Cursor#show}. Returns false without a cursor. */
+    boolean show(QueueTally tally) {
+        if (cursor != null) {
+            cursor.show(tally);
+        }
+        return cursor != null;
     }
 
     void messagesArrived(SharedQueue queue) {

@@ -5,8 +5,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.MessageRule;
 import org.apache.rocketmq.mqtt.common.internal.Offer;
+import org.apache.rocketmq.mqtt.common.internal.QueueTally;
+import org.apache.rocketmq.mqtt.common.internal.UnreadQueue;
 import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -439,7 +443,37 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
                         .toList();
     }
 
-    /** How many messages are in the queue behind the last one that was read. */
+    /** The given brokers, and those that have had messages for the subscription. */
+    List<String> brokers(StartPoint known) {
+        return Stream.concat(
+                        known.marks().keySet().stream(), deliveries.stream().map(QueueDelivery::broker))
+                .distinct()
+                .toList();
+    }
+
+    /** Tells a count what {@link #omission} will decide, apart from expiry and limits. */
+    UnreadQueue unread(StartPoint known) {
+        UnreadQueue all = UnreadQueue.of(queue, filter, position());
+        if (readable != null || !isOrdered) { // the client may have acknowledged the original of a retry
+            all = all.and(MessageRule.SOME);
+        }
+        if (options.get(0).noLocal()) {
+            all = all.and(MessageRule.notFrom(context.receiver.id()));
+        }
+        return all.and(MessageRule.afterAbsence(
+                brokers(known).stream().collect(Collectors.toMap(broker -> broker, this::unwanted))));
+    }
+
+    /** Shows a count the unread messages that are in memory. */
+    void show(String broker, QueueTally tally) {
+        QueueDelivery delivery = find(broker);
+        boolean hasCursor = delivery != null && delivery.show(tally);
+        if (lacksRoute || (!hasCursor && expectedFrom(broker) != Cursor.NONE)) {
+            tally.leaveOut(0);
+        }
+    }
+
+    /** See {@link SessionDelivery#backlog}. */
     public long backlog() {
         long messages = 0;
         for (QueueDelivery each : deliveries) {

@@ -278,7 +278,10 @@ public final class SessionDelivery {
                 : retained.waitForStore(subscription);
     }
 
-    /** How many messages are in the light queues behind the last ones that were read. */
+    /**
+     * A quick estimate of the unread messages, for rates and to choose the sessions that are worth a count. Operators get
+     * {@link DeliveryReport#unread} instead.
+     */
     public long backlog() {
         long messages = 0; // not a stream: the charts ask each session
         for (QueueSubscription each : subscriptions) {

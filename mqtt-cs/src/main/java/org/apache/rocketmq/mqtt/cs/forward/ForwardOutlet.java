@@ -11,13 +11,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.internal.Answer;
+import org.apache.rocketmq.mqtt.common.internal.Count;
 import org.apache.rocketmq.mqtt.common.internal.Forward;
 import org.apache.rocketmq.mqtt.common.internal.ForwardTarget;
 import org.apache.rocketmq.mqtt.common.internal.ForwardTarget.Item;
 import org.apache.rocketmq.mqtt.common.internal.Forwarding;
 import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.internal.MemoryBudget.Use;
+import org.apache.rocketmq.mqtt.common.internal.MessageRule;
 import org.apache.rocketmq.mqtt.common.internal.OrderedRequests;
+import org.apache.rocketmq.mqtt.common.internal.Unread;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -130,10 +133,21 @@ final class ForwardOutlet implements Outlet {
 
     /** Any publisher can address the direct queue of the session. */
     private boolean isChosen(Message message, Delivery.Queued source) {
-        return source.queue().equals(direct)
-                ? Forward.sessionOf(forward.name()).equals(message.publisher()) // an inbound dead letter of a bridge
-                        || forward.filters().stream().anyMatch(filter -> filter.matches(message.topic()))
-                : target.wants(message);
+        return source.queue().equals(direct) ? isRedelivered(message) : target.wants(message);
+    }
+
+    private boolean isRedelivered(Message message) {
+        return Forward.sessionOf(forward.name()).equals(message.publisher()) // an inbound dead letter of a bridge
+                || forward.filters().stream().anyMatch(filter -> filter.matches(message.topic()));
+    }
+
+    private Unread unread() {
+        Map<String, List<Long>> done = progress.inherited();
+        MessageRule ofDirect = MessageRule.taking(this::isRedelivered);
+        return DeliveryReport.unread(
+                        delivery(),
+                        all -> all.without(done).and(all.queue().equals(direct) ? ofDirect : target.wanted()))
+                .plus(Count.exactly(progress.openCount()));
     }
 
     private void hold(long change) {
@@ -247,7 +261,7 @@ final class ForwardOutlet implements Outlet {
                 forward.name(),
                 forward.version(),
                 forwarded,
-                delivery().backlog() + progress.openCount(),
+                unread(),
                 progress.oldestAtMillis(),
                 own == null ? requests.problem() : own,
                 target.bridge());

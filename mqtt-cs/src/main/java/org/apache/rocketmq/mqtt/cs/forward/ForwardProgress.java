@@ -73,6 +73,14 @@ final class ForwardProgress {
         return log.open.isEmpty() ? Long.MAX_VALUE : log.open.firstKey();
     }
 
+    /** The messages that an earlier session has done, by broker. The reader may not have passed them yet. */
+    Map<String, List<Long>> inherited() {
+        Map<String, List<Long>> done = new HashMap<>();
+        logs.forEach((broker, log) -> done.put(
+                broker, log.inherited.values().stream().flatMap(Set::stream).toList()));
+        return done;
+    }
+
     int openCount() {
         return logs.values().stream().mapToInt(log -> log.open.size()).sum();
     }

@@ -606,6 +606,13 @@ final class GroupDispatcher {
         return unfinished.size() - waiting.size();
     }
 
+    /** How many messages wait for a member, and have not expired. */
+    int ready() {
+        return (int) waiting.stream()
+                .filter(pending -> !pending.message.hasExpired(host))
+                .count();
+    }
+
     /** How many messages are not finished. */
     int unfinished() {
         return unfinished.size();

@@ -9,16 +9,20 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.internal.Count;
+import org.apache.rocketmq.mqtt.common.internal.LocalSubscriptions;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.deliver.DeliveryReport;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
@@ -124,6 +128,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
                 dispatcher.members(),
                 dispatcher.unfinished(),
                 session.backlog(),
+                isReady() ? session.unread().known() : Count.UNKNOWN,
                 TimeUnit.NANOSECONDS.toMillis(dispatcher.oldestNanos()),
                 finishedInSecond);
         if (seconds++ < SETTLING_SECONDS) {
@@ -145,6 +150,28 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
                         changeRemote(() -> expected.reported(upTo));
                     }
                 }));
+    }
+
+    private boolean isReady() {
+        return joining == null && session.isReading();
+    }
+
+    /** The group at this moment; empty until its session is ready. A named queue tells what its consumers have. */
+    Optional<LocalSubscriptions.Group> describe() {
+        if (!isReady()) {
+            return Optional.empty();
+        }
+        int ready = dispatcher.ready();
+        // Some messages in flight may still be on their way to the dispatcher.
+        int coming = DeliveryReport.inflightCount(session.delivery()) - dispatcher.unfinished() - session.dyingCount();
+        return Optional.of(new LocalSubscriptions.Group(
+                name.toString(),
+                dispatcher.members(),
+                dispatcher.held() + (name.isQueue() ? 0 : ready),
+                session.unread().plus(Count.exactly(name.isQueue() ? ready : 0)).plus(Count.upTo(Math.max(0, coming))),
+                TimeUnit.NANOSECONDS.toMillis(dispatcher.oldestNanos()),
+                status.arrivingPerSecond(),
+                status.finishedPerSecond()));
     }
 
     /** As it was within the last second. Safe for any thread. */

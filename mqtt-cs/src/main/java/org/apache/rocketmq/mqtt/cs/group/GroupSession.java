@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.internal.MemoryBudget.Use;
+import org.apache.rocketmq.mqtt.common.internal.Unread;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -27,6 +28,7 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.SessionOwner;
+import org.apache.rocketmq.mqtt.cs.deliver.DeliveryReport;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 import org.apache.rocketmq.mqtt.cs.deliver.OutgoingMessage;
@@ -196,7 +198,12 @@ abstract class GroupSession implements Outlet, SessionOwner {
         return new SessionChange.Subscribed(filter, Qos.AT_MOST_ONCE, queues.queueOf(filter), StartPoint.EARLIEST);
     }
 
-    /** How many messages are in the group's light queue behind the last one that was received. */
+    /** The messages behind the last one that was received. Only while the session {@linkplain #isReading reads}. */
+    Unread unread() {
+        return DeliveryReport.unread(delivery());
+    }
+
+    /** See {@link SessionDelivery#backlog}. */
     long backlog() {
         return delivery == null || ended ? 0 : delivery.backlog();
     }

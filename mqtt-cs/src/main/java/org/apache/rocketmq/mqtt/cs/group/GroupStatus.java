@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.group;
 
+import org.apache.rocketmq.mqtt.common.internal.Count;
 import org.apache.rocketmq.mqtt.cs.LogText;
 
 /**
@@ -8,14 +9,16 @@ import org.apache.rocketmq.mqtt.cs.LogText;
  *
  * @param members on all gateways
  * @param unfinished messages that members have, or wait for, and have not acknowledged
- * @param backlog messages behind these in the group's light queue
+ * @param estimate of the backlog, for the rate of arrivals
+ * @param backlog messages behind the unfinished ones
  * @param oldestMillis age of the oldest unfinished message; 0 if there is none
  */
 public record GroupStatus(
         GroupName name,
         int members,
         int unfinished,
-        long backlog,
+        long estimate,
+        Count backlog,
         long oldestMillis,
         double arrivingPerSecond,
         double finishedPerSecond) {
@@ -24,17 +27,24 @@ public record GroupStatus(
     private static final int SMOOTHING = 10;
 
     static GroupStatus idle(GroupName name) {
-        return new GroupStatus(name, 0, 0, 0, 0, 0, 0);
+        return new GroupStatus(name, 0, 0, 0, Count.UNKNOWN, 0, 0, 0);
     }
 
     /** @param finished messages in the second since this status */
-    GroupStatus next(int nowMembers, int nowUnfinished, long nowBacklog, long nowOldestMillis, long finished) {
+    GroupStatus next(
+            int nowMembers,
+            int nowUnfinished,
+            long nowEstimate,
+            Count nowBacklog,
+            long nowOldestMillis,
+            long finished) {
         long grown =
-                members == 0 ? 0 : nowUnfinished + nowBacklog - unfinished - backlog; // not what waited for a member
+                members == 0 ? 0 : nowUnfinished + nowEstimate - unfinished - estimate; // not what waited for a member
         return new GroupStatus(
                 name,
                 nowMembers,
                 nowUnfinished,
+                nowEstimate,
                 nowBacklog,
                 nowOldestMillis,
                 smoothed(arrivingPerSecond, finished + grown),
@@ -42,7 +52,22 @@ public record GroupStatus(
     }
 
     GroupStatus withoutArrivals() {
-        return new GroupStatus(name, members, unfinished, backlog, oldestMillis, 0, finishedPerSecond);
+        return new GroupStatus(name, members, unfinished, estimate, backlog, oldestMillis, 0, finishedPerSecond);
+    }
+
+    /** Takes the result of a recent count at the brokers if the memory lacks messages. */
+    GroupStatus completedBy(Count counted) {
+        return backlog.isOpen() && (!counted.isOpen() || counted.atLeast() > backlog.atLeast())
+                ? new GroupStatus(
+                        name,
+                        members,
+                        unfinished,
+                        estimate,
+                        counted,
+                        oldestMillis,
+                        arrivingPerSecond,
+                        finishedPerSecond)
+                : this;
     }
 
     private static double smoothed(double average, long latest) {
@@ -51,7 +76,14 @@ public record GroupStatus(
 
     /** A line for the page {@code /status}. */
     public String text() {
-        return "group " + LogText.of(name.toString()) + " members=" + members + " unfinished=" + unfinished
-                + " backlog=" + backlog + " oldest=" + oldestMillis + "ms";
+        return "group " + LogText.of(name.toString()) + " members=" + members + " unfinished=" + unfinished + " backlog"
+                + relation() + backlog.value() + " oldest=" + oldestMillis + "ms";
+    }
+
+    private String relation() {
+        if (backlog.isExact()) {
+            return "=";
+        }
+        return backlog.isOpen() ? ">=" : "<=";
     }
 }

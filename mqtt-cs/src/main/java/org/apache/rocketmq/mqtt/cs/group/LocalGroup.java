@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.apache.rocketmq.mqtt.common.internal.LocalSubscriptions;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.cs.PortCall;
@@ -90,6 +91,12 @@ public final class LocalGroup implements SharedGroup {
     /** Empty if another gateway holds the group. Safe for any thread. */
     Optional<GroupStatus> status() {
         return connection instanceof GroupHolder held ? Optional.of(held.status()) : Optional.empty();
+    }
+
+    /** See {@link GroupHolder#describe}. Empty if another gateway holds the group. */
+    CompletionStage<Optional<LocalSubscriptions.Group>> describe() {
+        return CompletableFuture.supplyAsync(
+                () -> connection instanceof GroupHolder held ? held.describe() : Optional.empty(), loop.executor());
     }
 
     CompletionStage<List<GroupMember>> members() {

@@ -16,11 +16,14 @@ import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.internal.Binding;
 import org.apache.rocketmq.mqtt.common.internal.BindingGraph;
 import org.apache.rocketmq.mqtt.common.internal.BindingPeriod;
+import org.apache.rocketmq.mqtt.common.internal.Count;
+import org.apache.rocketmq.mqtt.common.internal.QueueBacklog;
 import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
 import org.apache.rocketmq.mqtt.common.internal.QueueDefinition.Gap;
 import org.apache.rocketmq.mqtt.common.internal.QueueDefinition.Span;
 import org.apache.rocketmq.mqtt.common.internal.QueuePolicy;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.internal.Unread;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -330,6 +333,15 @@ final class QueueSession extends GroupSession {
     boolean hasPassed(StartPoint point) {
         return (direct == null || direct.hasPassed(point))
                 && subscriptions.values().stream().allMatch(each -> each.hasPassed(point));
+    }
+
+    @Override
+    Unread unread() {
+        QueueDefinition queue = definition();
+        long now = loop.host().millis();
+        return queue == null
+                ? Unread.of(Count.ZERO)
+                : DeliveryReport.unread(delivery(), new QueueBacklog(queue, now)::narrow);
     }
 
     /** The messages that the session has not taken yet. */

@@ -4,10 +4,17 @@ package org.apache.rocketmq.mqtt.cs.group;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import org.apache.rocketmq.mqtt.common.internal.BacklogCounter;
+import org.apache.rocketmq.mqtt.common.internal.Count;
+import org.apache.rocketmq.mqtt.common.internal.LocalSubscriptions;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.Peers;
@@ -19,6 +26,8 @@ public final class SharedGroups {
     private final GroupPeers peers;
 
     private final ConcurrentHashMap<GroupName, Entry> groups = new ConcurrentHashMap<>();
+    /** The results of the last {@link #count}, by the ids of the groups. */
+    private volatile Map<String, Count> counted = Map.of();
 
     private volatile QueueProtocol queueProtocol = QueueProtocol.NONE;
 
@@ -30,7 +39,10 @@ public final class SharedGroups {
         meters.gauge("mqtt_shared_groups", () -> status().size());
         meters.gauge("mqtt_shared_members", () -> sum(GroupStatus::members));
         meters.gauge("mqtt_shared_unfinished", () -> sum(GroupStatus::unfinished));
-        meters.gauge("mqtt_shared_backlog", () -> sum(GroupStatus::backlog));
+        meters.gauge("mqtt_shared_backlog", () -> sum(group -> group.backlog().atLeast()));
+        meters.gauge(
+                "mqtt_shared_backlog_inexact",
+                () -> sum(group -> group.backlog().isExact() ? 0 : 1));
         meters.gauge(
                 "mqtt_shared_oldest_ms",
                 () -> status().stream()
@@ -102,8 +114,40 @@ public final class SharedGroups {
     public List<GroupStatus> status() {
         return groups.values().stream()
                 .flatMap(entry -> entry.group.status().stream())
+                .map(status ->
+                        status.completedBy(counted.getOrDefault(status.name().toString(), Count.UNKNOWN)))
                 .sorted(Comparator.comparing(status -> status.name().toString()))
                 .toList();
+    }
+
+    /** Those of the groups that this gateway reads whose ids pass a test, at this moment. */
+    public CompletionStage<List<LocalSubscriptions.Group>> describe(Predicate<String> isWanted) {
+        List<CompletableFuture<Optional<LocalSubscriptions.Group>>> all = groups.values().stream()
+                .filter(entry -> isWanted.test(entry.group.name().toString()))
+                .map(entry -> entry.group.describe().toCompletableFuture())
+                .toList();
+        return Stages.all(all)
+                .thenApply(done ->
+                        all.stream().flatMap(each -> each.join().stream()).toList());
+    }
+
+    /** Counts the backlogs for the {@link #status}. The result is a lower bound of all unfinished and unread messages. */
+    public CompletionStage<Long> count(BacklogCounter counter) {
+        return describe(id -> true).thenCompose(all -> {
+            Map<String, Count> counts = new ConcurrentHashMap<>();
+            List<CompletionStage<Void>> counting = all.stream()
+                    .map(group -> group.unread()
+                            .count(counter, BacklogCounter.Effort.BACKGROUND)
+                            .thenAccept(count -> counts.put(group.id(), count.messages())))
+                    .toList();
+            return Stages.all(counting).thenApply(done -> {
+                counted = counts;
+                return all.stream()
+                                .mapToLong(LocalSubscriptions.Group::unfinished)
+                                .sum()
+                        + counts.values().stream().mapToLong(Count::atLeast).sum();
+            });
+        });
     }
 
     /** The members of a group that are connected to this gateway. */

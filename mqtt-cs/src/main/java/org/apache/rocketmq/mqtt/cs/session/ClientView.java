@@ -6,6 +6,8 @@ import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.Collection;
 import java.util.List;
+import org.apache.rocketmq.mqtt.common.internal.Count;
+import org.apache.rocketmq.mqtt.common.internal.Unread;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
@@ -33,9 +35,14 @@ interface ClientView {
     @Nullable
     PublishRate rate();
 
-    /** Messages that wait for the client alone. */
+    /** A quick estimate of {@link #unread}. */
     default long backlog() {
         return 0;
+    }
+
+    /** Messages that wait for the client alone. */
+    default Unread unread() {
+        return Unread.of(Count.ZERO);
     }
 
     default Collection<SubscriptionState> subscriptions() {

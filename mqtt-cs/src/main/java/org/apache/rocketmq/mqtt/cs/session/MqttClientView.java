@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.cs.session;
 
 import java.util.Collection;
+import org.apache.rocketmq.mqtt.common.internal.Unread;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
@@ -58,6 +59,11 @@ record MqttClientView(ConnectionSlot slot, Session session) implements ClientVie
     @Override
     public long backlog() {
         return session.delivery.backlog();
+    }
+
+    @Override
+    public Unread unread() {
+        return DeliveryReport.unread(session.delivery);
     }
 
     @Override

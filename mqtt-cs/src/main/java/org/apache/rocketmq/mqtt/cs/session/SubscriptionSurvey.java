@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -9,12 +10,15 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.BacklogCounter;
 import org.apache.rocketmq.mqtt.common.internal.LocalSubscriptions;
 import org.apache.rocketmq.mqtt.common.internal.QueueIds;
 import org.apache.rocketmq.mqtt.common.internal.TopicLevels;
+import org.apache.rocketmq.mqtt.common.internal.Unread;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
@@ -23,12 +27,14 @@ import org.apache.rocketmq.mqtt.cs.deliver.SharedSubscription;
 import org.apache.rocketmq.mqtt.cs.group.GroupName;
 import org.apache.rocketmq.mqtt.cs.group.QueueMember;
 import org.apache.rocketmq.mqtt.cs.session.SessionSurvey.Surveyed;
+import org.jspecify.annotations.Nullable;
 
 /** Shows the subscriptions of this node to operators. Costs nothing while it is not used. */
 public final class SubscriptionSurvey implements LocalSubscriptions {
 
     private static final int SESSIONS_PER_SECOND = 2_000;
     private static final int MAX_COUNTS = 32;
+    private static final int MOST_COUNTED = 32;
 
     private final NodeServices node;
     private final Map<Question, Count> counts = new HashMap<>(); // guarded by this object
@@ -42,17 +48,23 @@ public final class SubscriptionSurvey implements LocalSubscriptions {
     }
 
     @Override
-    public List<Group> groups() {
-        return node.groups().status().stream()
-                .map(each -> new Group(
-                        each.name().toString(),
-                        each.members(),
-                        each.unfinished(),
-                        each.backlog(),
-                        each.oldestMillis(),
-                        each.arrivingPerSecond(),
-                        each.finishedPerSecond()))
+    public CompletionStage<List<Group>> groups(Predicate<String> isWanted) {
+        return node.groups().describe(isWanted).thenApplyAsync(groups -> groups, node.survey().threads);
+    }
+
+    @Override
+    public CompletionStage<Map<ClientId, Unread>> unread(Collection<ClientId> clients) {
+        List<Surveyed> sessions = clients.stream()
+                .distinct()
+                .map(client -> SessionSurvey.of(node.registry().find(client)))
+                .filter(Objects::nonNull)
                 .toList();
+        return node.survey()
+                .read(
+                        sessions,
+                        each -> Map.entry(
+                                each.view().person().client(), each.view().unread()))
+                .thenApply(all -> all.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
     }
 
     private List<Surveyed> all() {
@@ -125,10 +137,38 @@ public final class SubscriptionSurvey implements LocalSubscriptions {
     }
 
     @Override
-    public CompletionStage<Long> backlog() {
-        LongAdder messages = new LongAdder();
-        groups().forEach(group -> messages.add(group.backlog() + group.unfinished()));
-        return visit(session -> messages.add(session.backlog())).thenApply(done -> messages.sum());
+    public CompletionStage<Long> backlog(BacklogCounter counter) {
+        return node.survey()
+                .read(all(), SubscriptionSurvey::lagOf)
+                .thenCompose(lags -> sum(lags, counter))
+                .thenCombine(node.groups().count(counter), Long::sum);
+    }
+
+    /** @param known messages in memory */
+    private record Lag(ClientId client, long estimate, long known) {}
+
+    private static @Nullable Lag lagOf(Surveyed session) {
+        ClientView view = session.view();
+        long estimate = view.backlog();
+        return estimate == 0
+                ? null
+                : new Lag(
+                        view.person().client(), estimate, view.unread().known().atLeast());
+    }
+
+    /** Only the longest backlogs are counted at the brokers. */
+    private CompletionStage<Long> sum(List<Lag> lags, BacklogCounter counter) {
+        List<Lag> longest = lags.stream()
+                .sorted(Comparator.comparingLong(Lag::estimate).reversed())
+                .toList();
+        long others = longest.stream().skip(MOST_COUNTED).mapToLong(Lag::known).sum();
+        return unread(longest.stream().limit(MOST_COUNTED).map(Lag::client).toList())
+                .thenCompose(found -> found.values().stream()
+                        .map(each -> each.count(counter, BacklogCounter.Effort.BACKGROUND)
+                                .thenApply(count -> count.messages().atLeast()))
+                        .reduce(
+                                CompletableFuture.completedStage(others),
+                                (sum, next) -> sum.thenCombine(next, Long::sum)));
     }
 
     private CompletionStage<?> visit(Consumer<ClientView> visitor) {

@@ -53,7 +53,7 @@ public final class LateCopies {
      *
      * @param first offset of the entries
      */
-    CompletionStage<Set<Long>> among(LightQueue queue, long first, List<MessageExt> entries) {
+    public CompletionStage<Set<Long>> among(LightQueue queue, long first, List<MessageExt> entries) {
         if (entries.isEmpty()) {
             return NONE;
         }

@@ -2,77 +2,61 @@
 package org.apache.rocketmq.mqtt.ds.inspect;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.internal.BacklogCount;
+import org.apache.rocketmq.mqtt.common.internal.BacklogCounter;
+import org.apache.rocketmq.mqtt.common.internal.BacklogLimits;
+import org.apache.rocketmq.mqtt.common.internal.BacklogQuery;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
+import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
+import org.apache.rocketmq.mqtt.common.internal.UnreadQueue;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.QueuePosition;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.StoredQueues;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
-import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch;
 import org.apache.rocketmq.mqtt.ds.bucket.BucketUse;
 import org.apache.rocketmq.mqtt.ds.bucket.LightQueue;
-import org.apache.rocketmq.mqtt.ds.format.Reference;
 
-/**
- * Counts the messages in light queues. Offsets have no gaps, so the number of entries is the difference of two. An entry
- * that is a {@link Reference} has several messages, and one in a bucket may have none of this queue: up to 256 entries are
- * counted, with buckets up to 2,048, and more are estimated from samples. Any thread.
- */
-public record QueueInspector(Cluster cluster, BucketUse buckets) implements StoredQueues {
+/** Looks into light queues for operators. The {@link QueueScanner} counts their messages. Any thread. */
+public record QueueInspector(Cluster cluster, BucketUse buckets, QueueScanner scanner)
+        implements StoredQueues, BacklogCounter {
 
     /** Bytes of the payloads that are read from one queue. The oldest messages are left out. */
     private static final long MOST_BYTES = 8 << 20;
 
     private static final int PULLED_IN_SEARCH = 16;
-    private static final int SAMPLES = 8;
 
     /** Entries in which the messages of a queue are looked for, if others share its bucket. */
     private static final int SEARCHED_IN_BUCKET = 2_048;
 
-    private static final int SAMPLE_SIZE = 32;
+    @Override
+    public CompletionStage<BacklogCount> count(BacklogQuery query, Effort effort) {
+        return scanner.count(query, cluster.expected(), effort).thenApply(QueueScanner.Result::count);
+    }
 
     @Override
     public CompletionStage<Waiting> waiting(QueueName queue, StartPoint from) {
-        return sum(broker -> waiting(broker, queue, from));
+        return stored(UnreadQueue.of(queue, null, QueuePosition.at(from)), cluster.expected())
+                .thenCompose(QueueInspector::unlessFailed);
     }
 
     @Override
     public CompletionStage<Waiting> waitingAtLeast(QueueName queue, StartPoint from) {
-        return sum(broker -> waiting(broker, queue, from).exceptionally(fault -> Waiting.UNKNOWN));
-    }
-
-    private LightQueue open(Broker broker, QueueName name) {
-        return new LightQueue(cluster.calls(), buckets, broker, name, (queue, offset, response) -> {});
-    }
-
-    private CompletionStage<Waiting> sum(Function<Broker, CompletionStage<Waiting>> part) {
-        CompletionStage<Waiting> all = CompletableFuture.completedStage(Waiting.NONE);
-        for (Broker broker : cluster.expected()) {
-            all = all.thenCombine(part.apply(broker), Waiting::plus);
-        }
-        return all;
-    }
-
-    private CompletionStage<Waiting> waiting(Broker broker, QueueName queue, StartPoint from) {
-        return BrokerQuestion.ask(broker, () -> waiting(open(broker, queue), from.at(broker.name())));
-    }
-
-    private CompletionStage<Waiting> waiting(LightQueue queue, long position) {
-        return queue.locate(position)
-                .thenCompose(found -> found.isAtEnd()
-                        ? CompletableFuture.completedStage(Waiting.NONE)
-                        : count(queue, found.offset(), found.end() - found.offset(), position, Long.MAX_VALUE));
+        return stored(UnreadQueue.of(queue, null, QueuePosition.at(from)), cluster.expected())
+                .thenApply(result -> waitingIn(result.count()));
     }
 
     @Override
@@ -81,89 +65,37 @@ public record QueueInspector(Cluster cluster, BucketUse buckets) implements Stor
         if (known == null) {
             return CompletableFuture.completedStage(0L);
         }
-        LightQueue address = open(known, queue);
-        return BrokerQuestion.ask(
-                known,
-                () -> offsetOf(address, from)
-                        .thenCombine(
-                                offsetOf(address, end),
-                                (first, last) -> count(address, first, Math.max(0, last - first), from, end))
-                        .thenCompose(counted -> counted.thenApply(Waiting::messages)));
+        QueueDefinition.Gap later =
+                new QueueDefinition.Gap(new TopicFilter("#"), StartPoint.EARLIEST.with(broker, end), null);
+        UnreadQueue between = UnreadQueue.of(queue, null, QueuePosition.at(StartPoint.EARLIEST.with(broker, from)))
+                .withGaps(List.of(later));
+        return stored(between, List.of(known))
+                .thenCompose(QueueInspector::unlessFailed)
+                .thenApply(Waiting::messages);
     }
 
-    private CompletionStage<Long> offsetOf(LightQueue queue, long position) {
-        return queue.locate(position).thenApply(QueueOffsetSearch.Found::offset);
+    /** Counts as of the year 1970, when no message has expired. */
+    private CompletionStage<QueueScanner.Result> stored(UnreadQueue queue, Collection<Broker> brokers) {
+        return scanner.count(new BacklogQuery(List.of(queue), BacklogLimits.NONE, true, 0), brokers, Effort.STORED);
     }
 
-    /** Counts the messages between two log positions, which are in so many entries, and in a part of the next. */
-    private CompletionStage<Waiting> count(LightQueue queue, long offset, long entries, long from, long end) {
-        long each = Math.max(SAMPLE_SIZE, (entries + SAMPLES - 1) / SAMPLES);
-        boolean isShared = queue.mayHaveEntriesOfOthers();
-        long read = isShared && entries <= SEARCHED_IN_BUCKET ? each : SAMPLE_SIZE;
-        CompletionStage<Waiting> all = CompletableFuture.completedStage(Waiting.NONE);
-        for (long first = 0; first < entries; first += each) {
-            all = all.thenCombine(
-                    sample(queue, offset + first, Math.min(each, entries - first), read, from, end), Waiting::plus);
-        }
-        if (isShared && read < each) { // samples easily miss the few messages of one device
-            all = all.thenApply(estimate -> estimate.messages() == 0 ? Waiting.UNKNOWN : estimate);
-        }
-        return end == Long.MAX_VALUE
-                ? all
-                : all.thenCompose(
-                        before -> partOfNext(queue, offset + entries, from, end).thenApply(before::plus));
+    private static CompletionStage<Waiting> unlessFailed(QueueScanner.Result result) {
+        Throwable fault = result.fault();
+        return fault == null
+                ? CompletableFuture.completedStage(waitingIn(result.count()))
+                : CompletableFuture.failedStage(fault);
     }
 
-    /** Asks for the end of the queue first, because a pull may create it. */
-    private CompletionStage<Waiting> partOfNext(LightQueue queue, long offset, long from, long end) {
-        return queue.end()
-                .thenCompose(last -> offset >= last
-                        ? CompletableFuture.completedStage(Waiting.NONE)
-                        : countIn(queue, offset, 1, from, end).thenApply(read -> new Waiting(read.messages(), 0)));
+    /** An entry that was not read counts as one message, which is right for dead letters. */
+    private static Waiting waitingIn(BacklogCount count) {
+        return new Waiting(
+                count.messages().atLeast() + count.unseenEntries(),
+                count.oldestAtMillis(),
+                count.messages().isExact());
     }
 
-    /** Reads the first of some entries, and takes the others to have as many messages. */
-    private CompletionStage<Waiting> sample(
-            LightQueue queue, long offset, long entries, long most, long from, long end) {
-        return countIn(queue, offset, (int) Math.min(entries, most), from, end)
-                .thenApply(read -> new Waiting(
-                        read.entries() == 0 ? entries : read.messages() * entries / read.entries(),
-                        read.firstAtMillis()));
-    }
-
-    private record Counted(int entries, long messages, long firstAtMillis) {
-        Counted plus(Counted later) {
-            return new Counted(
-                    entries + later.entries,
-                    messages + later.messages,
-                    firstAtMillis == 0 ? later.firstAtMillis : firstAtMillis);
-        }
-    }
-
-    /** Reads on if the broker returns fewer entries than it has, as it may where two queues are merged. */
-    private CompletionStage<Counted> countIn(LightQueue queue, long offset, int most, long from, long end) {
-        return queue.pull(offset, most).thenCompose(pulled -> {
-            Counted counted = countIn(queue, pulled.messages(), from, end);
-            int left = most - counted.entries();
-            return queue.mayHaveEntriesOfOthers() && counted.entries() > 0 && left > 0 && pulled.next() < pulled.max()
-                    ? countIn(queue, pulled.next(), left, from, end).thenApply(counted::plus)
-                    : CompletableFuture.completedStage(counted);
-        });
-    }
-
-    private static Counted countIn(LightQueue queue, List<MessageExt> entries, long from, long end) {
-        List<MessageExt> own = entries.stream().filter(queue::has).toList();
-        long messages = 0;
-        for (MessageExt stored : own) {
-            long position = queue.broker().positionOf(stored.getCommitLogOffset());
-            Reference reference = Reference.decode(stored);
-            List<Integer> numbers = reference == null ? List.of(0) : reference.numbersIn(queue.name());
-            messages += numbers.stream()
-                    .filter(number -> position + number >= from && position + number < end)
-                    .count();
-        }
-        return new Counted(
-                entries.size(), messages, own.isEmpty() ? 0 : own.get(0).getStoreTimestamp());
+    private LightQueue open(Broker broker, QueueName name) {
+        return new LightQueue(cluster.calls(), buckets, broker, name, (queue, offset, response) -> {});
     }
 
     @Override

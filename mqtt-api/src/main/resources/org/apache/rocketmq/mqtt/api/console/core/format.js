@@ -19,6 +19,19 @@ export function number(value) {
   return value === undefined ? '–' : value.toLocaleString(currentLanguage());
 }
 
+const isBound = (bound) => bound === 'at_least' || bound === 'at_most';
+
+/** A number of messages, which may be a bound. @param {number | undefined} value @param {string} [bound] */
+export function counted(value, bound) {
+  return isBound(bound) ? t(`bound.${bound}`, { n: value }) : number(value);
+}
+
+/** The same as a sentence. @param {number} value @param {string} [bound] */
+export function waitingText(value, bound) {
+  const text = t('top.behind.what', { n: value });
+  return isBound(bound) ? `${text} ${t(`boundNote.${bound}`)}` : text;
+}
+
 /** A rate or a mean with three digits, such as 0.25 or 12.4K. @param {number | undefined} value */
 export function compact(value) {
   if (value === undefined) return '–';

@@ -2,6 +2,7 @@
 /** The clients, groups, queues and forwards that need attention, in one list. */
 import { html, nothing } from '../lit/lit-html.js';
 import { call, settled } from '../core/api.js';
+import { waitingText } from '../core/format.js';
 import { link } from '../core/route.js';
 import { t } from '../core/texts.js';
 import { forwardLink, forwardState } from './forwards.js';
@@ -31,7 +32,7 @@ async function loadForwards(signal) {
   return { list: FORWARDS, problem, items: items.filter((item) => forwardState(item).severity === 'error') };
 }
 
-const QUEUES = { name: 'queues', severity: 'warning', subject: queueLink, all: link('queues'), describe: ({ waiting }) => t('top.behind.what', { n: waiting }) };
+const QUEUES = { name: 'queues', severity: 'warning', subject: queueLink, all: link('queues'), describe: ({ waiting, waitingBound }) => waitingText(waiting, waitingBound) };
 
 async function loadQueues(signal) {
   const { problem, items = [] } = await settled(call('listQueues', {}, { signal }));

@@ -3,7 +3,7 @@
 import { html, nothing } from '../lit/lit-html.js';
 import { offers } from '../core/contract.js';
 import { link } from '../core/route.js';
-import { moment, number, size, visible } from '../core/format.js';
+import { counted, moment, number, size, visible } from '../core/format.js';
 import { rich, t, word } from '../core/texts.js';
 import { unsubscribe } from './subscriptions.js';
 import { table } from './table.js';
@@ -24,9 +24,8 @@ export function subscriptionTable(subscriptions, id) {
   const columns = [
     { label: t('filter'), cell: ({ filter }) => html`<a href=${addressOf(filter)}>${visible(filter)}</a>` },
     { label: 'QoS', kind: 'number', cell: ({ qos }) => qos },
-    { label: t('behind'), kind: 'number', cell: ({ behind }) => number(behind) },
+    { label: t('behind'), kind: 'number', cell: ({ behind, behindBound }) => counted(behind, behindBound) },
   ];
-  // Known only for absent clients, and for groups.
   if (subscriptions.some(({ oldestAt }) => oldestAt)) columns.push({ label: t('oldest'), cell: ({ oldestAt }) => moment(oldestAt) });
   if (offers('unsubscribeClient')) {
     columns.push({ label: t('actions'), cell: ({ filter }) => html`<button @click=${() => unsubscribe(id, filter)}>${t('users.remove')}</button>` });

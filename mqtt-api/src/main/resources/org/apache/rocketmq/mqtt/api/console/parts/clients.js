@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { html, nothing } from '../lit/lit-html.js';
-import { moment, number, visible } from '../core/format.js';
+import { counted, moment, number, visible } from '../core/format.js';
 import { link } from '../core/route.js';
 import { t, word } from '../core/texts.js';
 import { table } from './table.js';
@@ -30,13 +30,15 @@ export function clientTable({ items, caption, empty, selected, select }) {
       { label: t('client'), cell: ({ id }) => html`<a href=${link('client', { id })}>${visible(id)}</a>` },
       { label: t('state'), cell: clientState },
       { label: t('since'), cell: ({ connection, disconnectedAt }) => moment(connection?.connectedAt ?? disconnectedAt) },
-      { label: t('behind'), kind: 'number', cell: ({ connection }) => number(connection?.behind) },
+      { label: t('behind'), kind: 'number', cell: (client) => waitingFor(client.connection ?? client) },
       { label: t('gateway'), kind: 'wide', cell: ({ gateway }) => gateway },
       { label: t('address'), kind: 'wide', cell: ({ connection }) => connection?.address },
       { label: t('user'), kind: 'wide', cell: ({ connection }) => (connection?.user === undefined ? nothing : visible(connection.user)) },
     ],
   });
 }
+
+const waitingFor = ({ behind, behindBound }) => counted(behind, behindBound);
 
 /** The connected clients of a group or a queue. @param {{items: any[], caption: unknown, empty: unknown}} options */
 export function memberTable(options) {

@@ -3,7 +3,7 @@
 import { html } from '../lit/lit-html.js';
 import { call, settled } from '../core/api.js';
 import { attention, offers } from '../core/contract.js';
-import { duration, secondsSince, size, visible } from '../core/format.js';
+import { duration, secondsSince, size, visible, waitingText } from '../core/format.js';
 import { link } from '../core/route.js';
 import { rich, t, word } from '../core/texts.js';
 import { table } from './table.js';
@@ -37,7 +37,7 @@ const LISTS = [
     operation: 'topBehind',
     severity: 'warning',
     isAlarming: ({ value, isGroup }) => !isGroup && value >= attention.behind,
-    describe: ({ value }) => t('top.behind.what', { n: value }),
+    describe: ({ value, valueBound }) => waitingText(value, valueBound),
   },
   { name: 'rate', operation: 'topRate', describe: ({ value, bytesPerSecond }) => t('top.rate.what', { n: value, size: size(bytesPerSecond) }) },
 ];
@@ -96,8 +96,8 @@ function describeRefusal({ count, reason, detail, address, at }) {
   return rich('top.refused.what', { n: count, reason: why, address, time: duration(secondsSince(at)) });
 }
 
-function describeGroup({ behind, members, oldestAt }) {
-  const parts = [t('top.behind.what', { n: behind }), oldestAt && t('diagnosis.group.oldest', { time: duration(secondsSince(oldestAt)) })];
+function describeGroup({ behind, behindBound, members, oldestAt }) {
+  const parts = [waitingText(behind, behindBound), oldestAt && t('diagnosis.group.oldest', { time: duration(secondsSince(oldestAt)) })];
   return [...parts, t('top.groups.members', { n: members })].filter(Boolean).join(' ');
 }
 

@@ -2,9 +2,10 @@
 import { html, nothing } from '../lit/lit-html.js';
 import { call } from '../core/api.js';
 import { offers } from '../core/contract.js';
+import { visible } from '../core/format.js';
 import { redraw } from '../core/page.js';
 import { go, link } from '../core/route.js';
-import { t } from '../core/texts.js';
+import { rich, t } from '../core/texts.js';
 import { clientTable } from '../parts/clients.js';
 import { disconnectAll, disconnectSelected } from '../parts/disconnect.js';
 import { pager } from '../parts/table.js';
@@ -28,16 +29,16 @@ export const clients = {
     selected.clear();
     return call('clients', params, { signal });
   },
-  render: ({ items, next, unreached }, params) => html`
+  render: ({ items, next, unreached, covers }, params) => html`
     ${filterForm(params)} ${unreachedNote(unreached)}
     ${clientTable({
       items,
-      caption: t('clients.caption'),
-      empty: next ? t('clients.noneHere') : t('clients.none'),
+      caption: covers ? t('clients.ranked') : t('clients.caption'),
+      empty: covers ? t('clients.ranked.none') : next ? t('clients.noneHere') : t('clients.none'),
       selected,
       select: offers('disconnectClients') ? select : undefined,
     })}
-    ${pager('clients', params, next)}
+    ${covers ? coverageNote(covers, next) : nothing} ${pager('clients', params, next)}
     ${offers('disconnectClients')
       ? html`<p class="actions">
           <button ?disabled=${selected.size === 0} @click=${() => disconnectSelected([...selected])}>
@@ -50,6 +51,14 @@ export const clients = {
       : nothing}
   `,
 };
+
+/** @param {{connected: boolean, away: number, uncounted: number}} covers @param {string} [next] */
+function coverageNote({ connected, away, uncounted }, next) {
+  return html`<p class="muted">
+    ${connected ? t('clients.covers.both', { n: away }) : t('clients.covers.away', { n: away })}
+    ${uncounted ? t('clients.covers.uncounted', { n: uncounted }) : nothing} ${next ? rich('clients.covers.next', { id: visible(next) }) : nothing}
+  </p>`;
+}
 
 /** @param {Record<string, string>} params */
 function filterForm(params) {
@@ -65,6 +74,13 @@ function filterForm(params) {
         ${['', 'connected', 'away'].map(
           (state) => html`<option value=${state} .selected=${state === (params.state ?? '')}>${t(`clientState.${state || 'all'}`)}</option>`,
         )}
+      </select>
+    </label>
+    <label>
+      ${t('clients.sort')}
+      <select name="sort">
+        <option value="" .selected=${params.sort !== 'behind'}>${t('clients.sort.id')}</option>
+        <option value="behind" .selected=${params.sort === 'behind'}>${t('clients.sort.behind')}</option>
       </select>
     </label>
     <button class="primary">${t('clients.show')}</button>

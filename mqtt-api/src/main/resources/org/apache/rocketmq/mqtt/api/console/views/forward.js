@@ -3,7 +3,7 @@
 import { html, nothing } from '../lit/lit-html.js';
 import { call, settled } from '../core/api.js';
 import { offers } from '../core/contract.js';
-import { duration, number, secondsSince, visible } from '../core/format.js';
+import { counted, duration, number, secondsSince, visible } from '../core/format.js';
 import { go, link } from '../core/route.js';
 import { t } from '../core/texts.js';
 import { bridgeFacts, bridgeForm, filterLines } from '../parts/bridges.js';
@@ -29,7 +29,7 @@ export const forward = {
   render: ({ one, deadLetters }) => html`
     ${verdict([forwardState(one)])}
     ${figures([
-      { label: t('behind'), value: number(one.behind) },
+      { label: t('behind'), value: counted(one.behind, one.behindBound) },
       { label: t('group.oldest'), value: one.oldestAt ? duration(secondsSince(one.oldestAt)) : '–' },
       { label: t('forward.forwarded'), value: number(one.forwarded) },
       { label: t('deadLetters'), value: number(one.deadLetters) },

@@ -3,7 +3,7 @@
 import { html, nothing } from '../lit/lit-html.js';
 import { call } from '../core/api.js';
 import { offers } from '../core/contract.js';
-import { ago, number } from '../core/format.js';
+import { ago, counted, number } from '../core/format.js';
 import { t } from '../core/texts.js';
 import { bridgeForm, filterLines } from '../parts/bridges.js';
 import { forwardForm, forwardLink, forwardState } from '../parts/forwards.js';
@@ -26,7 +26,7 @@ export const forwards = {
         { label: t('tokens.name'), cell: forwardLink },
         { label: t('state'), cell: stateOf },
         { label: t('filter'), kind: 'wide', cell: filterLines },
-        { label: t('behind'), kind: 'number', cell: ({ behind }) => number(behind) },
+        { label: t('behind'), kind: 'number', cell: ({ behind, behindBound }) => counted(behind, behindBound) },
         { label: t('oldest'), kind: 'wide', cell: ({ oldestAt }) => ago(oldestAt) },
         { label: t('deadLetters'), kind: 'wide number', cell: ({ deadLetters }) => number(deadLetters) },
       ],

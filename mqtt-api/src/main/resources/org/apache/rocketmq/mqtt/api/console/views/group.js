@@ -3,7 +3,7 @@
 import { html, nothing } from '../lit/lit-html.js';
 import { call } from '../core/api.js';
 import { offers } from '../core/contract.js';
-import { compact, duration, moment, number, secondsSince, visible } from '../core/format.js';
+import { compact, counted, duration, moment, number, secondsSince, visible } from '../core/format.js';
 import { go, link, replace } from '../core/route.js';
 import { currentLanguage, rich, t } from '../core/texts.js';
 import { memberTable } from '../parts/clients.js';
@@ -25,7 +25,7 @@ export const group = {
   render: ({ group: one, findings, members, unreached }) => html`
     ${verdict(findings)} ${unreachedNote(unreached)}
     ${figures([
-      { label: t('behind'), value: number(one.behind) },
+      { label: t('behind'), value: counted(one.behind, one.behindBound) },
       { label: t('group.oldest'), value: one.oldestAt ? duration(secondsSince(one.oldestAt)) : '–' },
       { label: t('group.arriving'), value: compact(one.arrivingPerSecond) },
       { label: t('group.finished'), value: compact(one.finishedPerSecond) },

@@ -2,7 +2,7 @@
 /** All shared groups. */
 import { html } from '../lit/lit-html.js';
 import { call } from '../core/api.js';
-import { ago, compact, number, visible } from '../core/format.js';
+import { ago, compact, counted, number, visible } from '../core/format.js';
 import { link } from '../core/route.js';
 import { t } from '../core/texts.js';
 import { pager, table } from '../parts/table.js';
@@ -23,7 +23,7 @@ export const groups = {
         { label: t('group'), cell: ({ id }) => html`<a href=${link('group', { id })}>${visible(id)}</a>` },
         { label: t('state'), cell: stateOf },
         { label: t('group.members'), kind: 'wide number', cell: ({ members }) => number(members) },
-        { label: t('behind'), kind: 'number', cell: ({ behind }) => number(behind) },
+        { label: t('behind'), kind: 'number', cell: ({ behind, behindBound }) => counted(behind, behindBound) },
         { label: t('oldest'), kind: 'wide', cell: ({ oldestAt }) => ago(oldestAt) },
         { label: t('group.arriving'), kind: 'wide number', cell: ({ arrivingPerSecond }) => compact(arrivingPerSecond) },
         { label: t('group.finished'), kind: 'wide number', cell: ({ finishedPerSecond }) => compact(finishedPerSecond) },

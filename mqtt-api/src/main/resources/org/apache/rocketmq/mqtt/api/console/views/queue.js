@@ -3,7 +3,7 @@
 import { html, nothing } from '../lit/lit-html.js';
 import { call, settled } from '../core/api.js';
 import { offers } from '../core/contract.js';
-import { duration, number, visible } from '../core/format.js';
+import { counted, duration, number, visible } from '../core/format.js';
 import { go, link } from '../core/route.js';
 import { t } from '../core/texts.js';
 import { memberTable } from '../parts/clients.js';
@@ -28,7 +28,7 @@ export const queue = {
   render: ({ queue: one, connections, unreached, deadLetters }) => html`
     ${verdict([queueState(one)])} ${unreachedNote(unreached)}
     ${figures([
-      { label: t('behind'), value: number(one.waiting) },
+      { label: t('behind'), value: counted(one.waiting, one.waitingBound) },
       { label: t('group.inflight'), value: number(one.unacknowledged) },
       { label: t('queue.consumers'), value: number(one.consumers) },
       { label: t('deadLetters'), value: number(one.deadLetters) },
@@ -43,7 +43,12 @@ export const queue = {
   `,
 };
 
-const period = (millis) => millis && (millis < 1000 ? `${millis} ms` : duration(millis / 1000));
+const limit = (value) => value !== undefined && number(value);
+
+/** The name of the default exchange is empty. */
+const quoted = (text) => text !== undefined && html`"${visible(text)}"`;
+
+const period = (millis) => millis !== undefined && (millis < 1000 ? `${millis} ms` : duration(millis / 1000));
 
 function facts(one) {
   const rows = [
@@ -53,6 +58,13 @@ function facts(one) {
     [t('queue.exclusive'), one.exclusiveTo && clientLink({ client: one.exclusiveTo })],
     [t('queue.expires'), period(one.expiresMillis)],
     [t('queue.messageTtl'), period(one.messageTtlMillis)],
+    ['x-max-length', limit(one.maxLength)],
+    ['x-max-length-bytes', limit(one.maxBytes)],
+    ['x-dead-letter-exchange', quoted(one.deadLetterExchange)],
+    ['x-dead-letter-routing-key', quoted(one.deadLetterRoutingKey)],
+    ['x-delivery-limit', limit(one.deliveryLimit)],
+    ['x-max-priority', limit(one.maxPriority)],
+    ['x-single-active-consumer', one.hasSingleActiveConsumer && t('yes')],
     [t('gateway'), one.gateway],
   ];
   return html`<dl class="facts">${rows.filter(([, value]) => value).map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>`;

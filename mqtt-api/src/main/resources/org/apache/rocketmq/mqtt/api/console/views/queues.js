@@ -2,7 +2,7 @@
 /** All AMQP queues. */
 import { html } from '../lit/lit-html.js';
 import { call } from '../core/api.js';
-import { number } from '../core/format.js';
+import { counted, number } from '../core/format.js';
 import { t } from '../core/texts.js';
 import { bindingList, queueLink, queueState } from '../parts/queues.js';
 import { pager, table } from '../parts/table.js';
@@ -25,7 +25,7 @@ export const queues = {
         { label: t('state'), cell: stateOf },
         { label: t('queue.bindings'), kind: 'wide', cell: bindingList },
         { label: t('queue.consumers'), kind: 'wide number', cell: ({ consumers }) => number(consumers) },
-        { label: t('behind'), kind: 'number', cell: ({ waiting }) => number(waiting) },
+        { label: t('behind'), kind: 'number', cell: ({ waiting, waitingBound }) => counted(waiting, waitingBound) },
         { label: t('group.inflight'), kind: 'wide number', cell: ({ unacknowledged }) => number(unacknowledged) },
         { label: t('deadLetters'), kind: 'wide number', cell: ({ deadLetters }) => number(deadLetters) },
       ],
