@@ -10,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 import com.rabbitmq.client.AMQP.BasicProperties;
 import com.rabbitmq.client.impl.AMQImpl.Basic;
 import com.rabbitmq.client.impl.AMQImpl.Channel;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.amqp.codec.Frames;
@@ -59,6 +60,15 @@ final class ChannelTest extends WireTestBase {
         client.send(1, new Basic.Ack(1, false));
 
         client.expect("basic.ack 1", "basic.deliver", "b");
+    }
+
+    @Test
+    void refusesAConsumerThatWantsNoMessagesOfItsOwnConnection() {
+        WireClient client = gateway.connect().consume(0);
+
+        client.send(1, new Basic.Consume(0, "q", "other", true, false, false, false, Map.of()));
+
+        client.expect("connection.close 540");
     }
 
     @Test
