@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.launcher;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.rocketmq.mqtt.api.ApiPorts;
+import org.apache.rocketmq.mqtt.common.internal.BacklogCounter;
 import org.apache.rocketmq.mqtt.common.internal.DelayedMessages;
 import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
 import org.apache.rocketmq.mqtt.common.internal.Forward;
@@ -141,6 +142,10 @@ final class DeviceFeatures {
 
     DevicePorts ports() {
         return ports;
+    }
+
+    BacklogCounter backlogCounter() {
+        return BacklogCounter.of(parts.storage.inspector());
     }
 
     ApiPorts.Devices forApi() {

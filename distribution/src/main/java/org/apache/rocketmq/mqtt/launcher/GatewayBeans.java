@@ -617,7 +617,7 @@ class GatewayBeans {
                 new AmqpSettings(settings.amqp().maxQueues(), settings.amqp().consumerTimeout(), Version.text());
         AmqpProtocol protocol = new AmqpProtocol(host, amqp, bookmarks, metadata.clients(), ports);
         server.serve(Listening.forAmqp(settings.amqp()), protocol);
-        server.serveQueues(protocol.forQueues());
+        server.serveQueues(protocol.forQueues(), deviceFeatures.backlogCounter());
         Listening.start(server, settings);
         server.keepQueues(metadata.clients());
         return server;

@@ -316,7 +316,7 @@ public final class TestGateway implements AutoCloseable {
     }
 
     public void serveQueues(QueueProtocol protocol) {
-        node.groups().serveQueues(protocol);
+        node.groups().serveQueues(protocol, node.groups().queueCounter());
     }
 
     public QueueMember joinQueue(String queue, QueueMember.Role role) {

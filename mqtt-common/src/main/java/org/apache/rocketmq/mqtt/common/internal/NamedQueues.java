@@ -16,6 +16,6 @@ public interface NamedQueues {
     /** Cancels the consumers. Answers with the status from before. */
     CompletionStage<Optional<Status>> delete(String name);
 
-    /** @param waiting messages that no consumer has; an estimate if they are many */
+    /** @param waiting messages that no consumer has; a lower bound if they are many */
     record Status(QueueDefinition definition, int consumers, long waiting, int unacknowledged) {}
 }

@@ -2,12 +2,17 @@
 package org.apache.rocketmq.mqtt.cs.group;
 
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.BacklogCounter;
+import org.apache.rocketmq.mqtt.common.internal.Count;
+import org.apache.rocketmq.mqtt.common.internal.QueueBacklog;
+import org.apache.rocketmq.mqtt.common.internal.Unread;
+import org.apache.rocketmq.mqtt.cs.deliver.DeliveryReport;
 import org.apache.rocketmq.mqtt.cs.deliver.Expiry;
 import org.apache.rocketmq.mqtt.cs.deliver.OutgoingMessage;
 
 /**
- * Counts the messages of a named queue by reading them, because offsets would count a message of two bindings twice.
- * Beyond its limits, it estimates by offsets. Used once, on the event loop.
+ * Counts the messages of a named queue by reading them, since only their content may tell whether they belong to it.
+ * Beyond its limits, the brokers count as many as are certain. Used once, on the event loop.
  */
 final class QueueCounter extends QueueReader {
     private static final int MOST_MESSAGES = 10_000;
@@ -16,7 +21,7 @@ final class QueueCounter extends QueueReader {
     private long messages;
     private long bytes;
 
-    /** @param isComplete whether all known messages were read */
+    /** @param isComplete false if there may be further messages */
     record Total(long messages, boolean isComplete) {}
 
     QueueCounter(GroupSession session, QueueContent content) {
@@ -26,10 +31,20 @@ final class QueueCounter extends QueueReader {
     /** Counts the messages behind the positions of the session. Completes on the event loop. */
     CompletionStage<Total> count() {
         start();
-        return afterKnownMessages().thenApply(isComplete -> {
-            long rest = isComplete ? 0 : delivery.backlog();
+        return afterKnownMessages().thenCompose(isComplete -> {
+            Unread rest = isComplete
+                    ? Unread.of(Count.ZERO)
+                    : DeliveryReport.unread(
+                            delivery,
+                            new QueueBacklog(
+                                    content.definition(), session.loop.host().millis())::narrow);
             delivery.close();
-            return new Total(messages + rest, isComplete);
+            return rest.count(session.loop.ofQueues().counter(), BacklogCounter.Effort.LIVE)
+                    .thenApplyAsync(
+                            count -> new Total(
+                                    messages + count.messages().atLeast(),
+                                    count.messages().isExact()),
+                            session.executor());
         });
     }
 

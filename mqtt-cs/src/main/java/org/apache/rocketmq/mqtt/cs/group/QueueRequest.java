@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What a member asks of a named queue. The gateway that holds the queue answers with a {@link QueueAnswer}. */
 public sealed interface QueueRequest {
-    /** The status, with an estimate of the waiting messages. */
+    /** The status, with a lower bound of the waiting messages. */
     record Inspect() implements QueueRequest {}
 
     /** The status, with a count of the waiting messages. */

@@ -33,7 +33,7 @@ final class QueueRequests implements GroupRules {
     /** The session is read and written as a whole. */
     private static final int MAX_CHARACTERS = 1 << 20;
 
-    /** Up to this backlog, the answer to a get has a count instead of an estimate. */
+    /** Up to this backlog, each get counts the queue again. */
     private static final int SHORT_BACKLOG = 32;
 
     /** A flush only orders the requests of a client, which must not wait for a broker that is away. */
@@ -147,17 +147,17 @@ final class QueueRequests implements GroupRules {
                             now -> new QueueDefinition(declare.settings(), List.of(declare.binding()), List.of()))
                     : CompletableFuture.completedStage(QueueAnswer.NOT_FOUND);
         } else if (request instanceof QueueRequest.Inspect) {
-            return estimated(dismissed.contains(member) ? Result.IN_USE : Result.DONE);
+            return uncounted(dismissed.contains(member) ? Result.IN_USE : Result.DONE);
         } else if (request instanceof QueueRequest.Bind bind) {
             return bind(queue, bind.filter());
         } else if (request instanceof QueueRequest.Unbind unbind) {
             return queue.bindings().contains(unbind.filter())
                     ? change(unbind.filter(), now -> queue.unbound(unbind.filter(), now))
-                    : estimated(Result.DONE);
+                    : uncounted(Result.DONE);
         } else if (request instanceof QueueRequest.Rebind rebind) {
             return rebind(queue, rebind);
         } else if (request instanceof QueueRequest.Flush) {
-            return flush().thenCompose(over -> estimated(Result.DONE));
+            return flush().thenCompose(over -> uncounted(Result.DONE));
         } else if (request instanceof QueueRequest.Purge) {
             return paused(() -> count().thenCompose(waiting -> purge(queue, waiting)));
         } else if (request instanceof QueueRequest.Delete delete) {
@@ -184,11 +184,9 @@ final class QueueRequests implements GroupRules {
                         unread.messages() + (isFollowed ? returned() : takenBefore), unread.isComplete()));
     }
 
-    private CompletionStage<QueueAnswer> estimated(Result result) {
-        long unread = session.policy().limitsLength() && session.isReading()
-                ? session.length().messages()
-                : session.backlog();
-        return CompletableFuture.completedStage(answerOf(result, unread + returned()));
+    /** With a lower bound of the waiting messages. */
+    private CompletionStage<QueueAnswer> uncounted(Result result) {
+        return CompletableFuture.completedStage(answerOf(result, session.unreadAtLeast() + returned()));
     }
 
     private QueueAnswer answerOf(Result result, long waiting) {
@@ -208,10 +206,10 @@ final class QueueRequests implements GroupRules {
 
     private CompletionStage<QueueAnswer> bind(QueueDefinition queue, TopicFilter filter) {
         if (queue.bindings().contains(filter)) {
-            return estimated(Result.DONE);
+            return uncounted(Result.DONE);
         }
         return isFull(queue, queue.bindings().size())
-                ? estimated(Result.OVER_LIMIT)
+                ? uncounted(Result.OVER_LIMIT)
                 : change(filter, now -> queue.bound(filter, now));
     }
 
@@ -226,9 +224,9 @@ final class QueueRequests implements GroupRules {
     private CompletionStage<QueueAnswer> rebind(QueueDefinition queue, QueueRequest.Rebind request) {
         List<Binding> ways = request.applyTo(queue.ways());
         if (ways == null || request.isEmpty()) {
-            return estimated(ways == null ? Result.CHANGED : Result.DONE);
+            return uncounted(ways == null ? Result.CHANGED : Result.DONE);
         } else if (ownIn(ways) > ownIn(queue.ways()) && isFull(queue, ownIn(queue.ways()))) {
-            return estimated(Result.OVER_LIMIT);
+            return uncounted(Result.OVER_LIMIT);
         }
         boolean isAwaited = Stream.concat(request.added().stream(), request.removed().stream())
                 .anyMatch(Binding::mattersToPublishers);
@@ -236,7 +234,7 @@ final class QueueRequests implements GroupRules {
                 .thenCompose(stored -> isAwaited
                         ? RouteLookup.of(session.loop.ports().routes()).knownToAll()
                         : CompletableFuture.<Void>completedStage(null))
-                .thenComposeAsync(known -> isClosed ? QueueAnswer.again() : estimated(Result.DONE), session.executor());
+                .thenComposeAsync(known -> isClosed ? QueueAnswer.again() : uncounted(Result.DONE), session.executor());
     }
 
     private static long ownIn(List<Binding> ways) {
@@ -244,7 +242,7 @@ final class QueueRequests implements GroupRules {
     }
 
     private CompletionStage<QueueAnswer> change(TopicFilter filter, Function<StartPoint, QueueDefinition> changed) {
-        return paused(() -> session.change(filter, changed)).thenCompose(done -> estimated(Result.DONE));
+        return paused(() -> session.change(filter, changed)).thenCompose(done -> uncounted(Result.DONE));
     }
 
     /** A message that an old binding delivered meanwhile would come again for a new one. */
@@ -269,7 +267,7 @@ final class QueueRequests implements GroupRules {
             return CompletableFuture.completedStage(QueueAnswer.NOT_FOUND);
         }
         if (isInUse(request)) {
-            return estimated(Result.IN_USE);
+            return uncounted(Result.IN_USE);
         }
         boolean needsCount = request.only() == null || request.ifEmpty(); // no client asks for an automatic deletion
         return paused(() -> (needsCount ? count() : CompletableFuture.completedStage(new QueueCounter.Total(0, false)))
@@ -284,9 +282,9 @@ final class QueueRequests implements GroupRules {
         if (isClosed) {
             return QueueAnswer.again();
         } else if (isInUse(request)) {
-            return estimated(Result.IN_USE);
+            return uncounted(Result.IN_USE);
         } else if (request.ifEmpty() && (waiting.messages() + returned() > 0 || !waiting.isComplete())) {
-            return estimated(Result.NOT_EMPTY);
+            return uncounted(Result.NOT_EMPTY);
         } else if (session.policy().deadLetters() != null && session.dyingCount() > 0) {
             return session.afterDeadLetters().thenCompose(stored -> deleteCounted(request, waiting));
         }
@@ -305,7 +303,7 @@ final class QueueRequests implements GroupRules {
         if (isClosed) {
             return QueueAnswer.again();
         } else if (dispatcher.held() >= GroupSession.MAX_IN_FLIGHT || !dispatcher.startAsking(member)) {
-            return estimated(Result.OVER_LIMIT);
+            return uncounted(Result.OVER_LIMIT);
         }
         StartPoint known = session.queues.recentPoint();
         return afterKnownMessages().thenCompose(done -> answerGet(dispatcher.stopAsking(member), known));
@@ -324,9 +322,11 @@ final class QueueRequests implements GroupRules {
         }
         boolean isAllRead = session.hasPassed(known);
         if (!isGiven) {
-            return isAllRead && returned() == 0 ? estimated(Result.EMPTY) : QueueAnswer.again();
-        } else if (isAllRead || session.backlog() > SHORT_BACKLOG) {
-            return estimated(Result.DONE);
+            return isAllRead && returned() == 0 ? uncounted(Result.EMPTY) : QueueAnswer.again();
+        } else if (isAllRead) {
+            return CompletableFuture.completedStage(answerOf(Result.DONE, returned()));
+        } else if (session.unreadAtLeast() > SHORT_BACKLOG) {
+            return uncounted(Result.DONE);
         }
         return count().thenApply(
                         waiting -> answerOf(Result.DONE, Math.max(waiting.messages(), waiting.isComplete() ? 0 : 1)));

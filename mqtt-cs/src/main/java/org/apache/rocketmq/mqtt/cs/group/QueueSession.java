@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.internal.Binding;
@@ -52,6 +53,9 @@ final class QueueSession extends GroupSession {
 
     private static final Qos QOS = Qos.AT_LEAST_ONCE;
 
+    /** A count is not used for longer, since its messages may expire. */
+    private static final long COUNT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     /** Earlier releases store it. */
     private static final String OBSOLETE_MARK = QueueDefinition.IN_USE + "-until/";
 
@@ -81,6 +85,14 @@ final class QueueSession extends GroupSession {
     private boolean holdsBrokerBack;
     private Runnable onGrowth = () -> {};
     private @Nullable QueueLength length;
+
+    /** How many messages the session has taken for the first time. */
+    private long taken;
+
+    /** By the last count, it will take at least so many in all. */
+    private long countedUpTo;
+
+    private long countedAtNanos;
 
     QueueSession(GroupName name, GroupServices loop, GroupSession.Listener listener) {
         super(name, loop, listener, ClaimRequest.LONGEST);
@@ -276,6 +288,7 @@ final class QueueSession extends GroupSession {
 
     private void use(@Nullable QueueDefinition definition) {
         closeLength();
+        countedUpTo = 0;
         Map<TopicFilter, StartPoint> starts = new HashMap<>();
         subscriptions.forEach((filter, subscription) -> starts.put(filter, subscription.start()));
         content = definition == null ? null : new QueueContent(definition, starts, directQueue);
@@ -307,6 +320,7 @@ final class QueueSession extends GroupSession {
             delivery().pubComp(outgoing.packetId());
             return;
         }
+        taken += outgoing.isRepeated() ? 0 : 1;
         if (length != null && !outgoing.isRepeated()) {
             length.taken(source, outgoing.message().payload().size());
         }
@@ -344,10 +358,25 @@ final class QueueSession extends GroupSession {
                 : DeliveryReport.unread(delivery(), new QueueBacklog(queue, now)::narrow);
     }
 
+    /** A lower bound of the messages that the session has not taken yet, without reading them. */
+    long unreadAtLeast() {
+        if (policy().limitsLength() && isReading()) {
+            return length().messages();
+        }
+        return loop.nanoTime() - countedAtNanos < COUNT_NANOS ? Math.max(0, countedUpTo - taken) : 0;
+    }
+
     /** The messages that the session has not taken yet. */
     CompletionStage<QueueCounter.Total> count() {
         if (!policy().limitsLength()) {
-            return new QueueCounter(this, Objects.requireNonNull(content)).count();
+            long takenBefore = taken;
+            return new QueueCounter(this, Objects.requireNonNull(content))
+                    .count()
+                    .thenApply(total -> {
+                        countedUpTo = takenBefore + total.messages();
+                        countedAtNanos = loop.nanoTime();
+                        return total;
+                    });
         }
         QueueLength unread = length();
         return unread.afterKnownMessages()

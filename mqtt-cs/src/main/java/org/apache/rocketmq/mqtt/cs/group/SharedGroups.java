@@ -11,6 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import org.apache.rocketmq.mqtt.common.internal.BacklogCount;
 import org.apache.rocketmq.mqtt.common.internal.BacklogCounter;
 import org.apache.rocketmq.mqtt.common.internal.Count;
 import org.apache.rocketmq.mqtt.common.internal.LocalSubscriptions;
@@ -30,6 +31,8 @@ public final class SharedGroups {
     private volatile Map<String, Count> counted = Map.of();
 
     private volatile QueueProtocol queueProtocol = QueueProtocol.NONE;
+    private volatile BacklogCounter queueCounter =
+            (query, effort) -> CompletableFuture.completedStage(BacklogCount.UNKNOWN);
 
     /** @param uses number of open memberships, and 1 if members on other gateways need the group; the last closes it */
     private record Entry(LocalGroup group, int uses) {}
@@ -55,8 +58,13 @@ public final class SharedGroups {
     }
 
     /** To be called before the first queue is opened. */
-    public void serveQueues(QueueProtocol protocol) {
+    public void serveQueues(QueueProtocol protocol, BacklogCounter counter) {
         queueProtocol = protocol;
+        queueCounter = counter;
+    }
+
+    public BacklogCounter queueCounter() {
+        return queueCounter;
     }
 
     public QueueProtocol queueProtocol() {

@@ -22,6 +22,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.AccessChanges;
+import org.apache.rocketmq.mqtt.common.internal.BacklogCounter;
 import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
 import org.apache.rocketmq.mqtt.common.internal.Forward;
 import org.apache.rocketmq.mqtt.common.internal.ForwardTarget;
@@ -271,8 +272,8 @@ public final class MqttServer implements AutoCloseable {
     }
 
     /** To be called before {@link #start}, also without listeners for AMQP: any gateway may come to hold a queue. */
-    public void serveQueues(QueueProtocol protocol) {
-        node.groups().serveQueues(protocol);
+    public void serveQueues(QueueProtocol protocol, BacklogCounter counter) {
+        node.groups().serveQueues(protocol, counter);
     }
 
     /** Takes over the queues that work without consumers, until the server is closed. To be called once, after {@link #start}. */

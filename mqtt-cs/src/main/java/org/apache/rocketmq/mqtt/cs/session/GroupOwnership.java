@@ -30,7 +30,8 @@ final class GroupOwnership implements GroupClaim {
                 loop.commits(),
                 (owner, id, expiry) -> new GroupOwnership(new SessionOwnership(loop, owner, id, false, expiry, null)),
                 (group, cause) -> node.meters().subscriptionDelayed(group.session(), group.filter(), cause),
-                new QueuePorts(node.groups().queueProtocol(), node.store(), node.permissions()));
+                new QueuePorts(
+                        node.groups().queueProtocol(), node.groups().queueCounter(), node.store(), node.permissions()));
     }
 
     @Override

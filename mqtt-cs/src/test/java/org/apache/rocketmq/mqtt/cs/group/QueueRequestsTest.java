@@ -36,6 +36,19 @@ final class QueueRequestsTest extends QueueTestBase {
     }
 
     @Test
+    void getCountsALongQueueWithoutTheMessagesOfARemovedBinding() {
+        User user = remote(DURABLE);
+        user.bind("b");
+        store("b", Collections.nCopies(100, "x").toArray(String[]::new));
+        user.unbind("b");
+        store("b", Collections.nCopies(50, "unbound").toArray(String[]::new));
+
+        for (int left = 99; left >= 0; left--) {
+            assertThat(await(user.get())).isEqualTo("x, " + left + " left");
+        }
+    }
+
+    @Test
     void getWaitsForABacklogThatCannotBeRead() {
         User user = remote(DURABLE);
         store("a", "1", "2", "3", "4", "5", "6");

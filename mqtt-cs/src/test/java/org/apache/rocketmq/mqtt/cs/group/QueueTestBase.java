@@ -37,7 +37,7 @@ abstract class QueueTestBase {
     static final ClientId SESSION = QueueIds.sessionOf(QUEUE);
     static final QueueSettings DURABLE = new QueueSettings(true, false, "", 0, 0);
 
-    final FakePorts fakes = new FakePorts(1, 4);
+    final FakePorts fakes = new FakePorts(brokers(), 4);
     final TestGateway here = gateway(fakes.member);
     final TestGateway there = gateway(fakes.cluster.join("there"));
     final TestGateway third = gateway(fakes.cluster.join("third"));
@@ -144,6 +144,11 @@ abstract class QueueTestBase {
     private TestGateway gateway(InMemoryCluster.Member node) {
         fakes.backlogs = backlogs();
         return new TestGateway(fakes, fakes.ports(node), ConnectSettings.builder());
+    }
+
+    /** Called before the fields of a subclass are set. */
+    int brokers() {
+        return 1;
     }
 
     /** Called before the fields of a subclass are set. */
