@@ -12,6 +12,7 @@ import org.apache.rocketmq.mqtt.amqp.topology.Exchanges;
 import org.apache.rocketmq.mqtt.amqp.topology.Routed;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.QueueIds;
+import org.apache.rocketmq.mqtt.common.internal.RoutingNote;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
@@ -51,7 +52,13 @@ record DeadLetterRouting(Exchanges exchanges, Host host) implements QueueProtoco
         AmqpMessage dead = MessageMapping.toAmqp(letter.message(), letter.source(), nowMillis);
         String reason = letter.death().name().toLowerCase(Locale.ROOT);
         return exchanges.route(
-                DeathHeaders.deadLetterOf(dead, letter.queue(), reason, letter.target(), nowMillis),
+                DeathHeaders.deadLetterOf(
+                        dead,
+                        RoutingNote.of(letter.message()).keys(),
+                        letter.queue(),
+                        reason,
+                        letter.target(),
+                        nowMillis),
                 QueueIds.sessionOf(letter.queue()),
                 nowMillis);
     }

@@ -88,6 +88,25 @@ final class AmqpDeadLettersTest extends AmqpFixture {
     }
 
     @Test
+    void keepsTheHiddenKeysOfAMessage() throws Exception {
+        String from = GatewayUnderTest.fresh();
+        String to = GatewayUnderTest.fresh();
+        channel.exchangeDeclare(from, "direct");
+        channel.exchangeDeclare(to, "direct");
+        declare(first, Map.of(EXCHANGE, to));
+        declare(second, Map.of());
+        channel.queueBind(first, from, "hidden");
+        channel.queueBind(second, to, "hidden");
+        publish(from, "shown", properties().headers(Map.of("BCC", List.of("hidden"))), "job");
+
+        channel.basicReject(channel.basicGet(first, false).getEnvelope().getDeliveryTag(), false);
+
+        assertThat(channel.basicGet(second, true).getProps().getHeaders())
+                .containsKey("x-death")
+                .doesNotContainKey("BCC");
+    }
+
+    @Test
     void requestAfterARejectionFindsItsDeadLetter() throws Exception {
         declare(first, Map.of(EXCHANGE, "", KEY, second));
         declare(second, Map.of());

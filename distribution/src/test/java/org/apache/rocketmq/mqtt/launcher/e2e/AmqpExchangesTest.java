@@ -302,6 +302,41 @@ final class AmqpExchangesTest extends AmqpFixture {
     }
 
     @Test
+    void bindingAgainWithFewerRightsTakesNoTopicsAway() throws Exception {
+        String pattern = "plant.7." + first;
+        Channel other = open(unrestricted());
+        other.queueDeclare(first, true, false, false, null);
+        other.queueBind(first, "amq.topic", pattern);
+
+        channel.queueBind(first, "amq.topic", pattern);
+        other.basicPublish("amq.topic", "plant.7/" + first, null, new byte[1]);
+        other.waitForConfirmsOrDie(PATIENCE_SECONDS * 1_000L);
+
+        assertThat(other.basicGet(first, true)).isNotNull();
+    }
+
+    @Test
+    void deadLettersGiveNoRights() throws Exception {
+        String dead = channel.queueDeclare().getQueue();
+        BlockingQueue<String> bodies = new LinkedBlockingQueue<>();
+        channel.basicConsume(dead, true, (tag, letter) -> bodies.add(new String(letter.getBody(), UTF_8)), tag -> {});
+        channel.queueDeclare(
+                first,
+                true,
+                false,
+                false,
+                Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", dead, "x-max-length", 0));
+        Channel other = open(unrestricted());
+        other.queueBind(first, "amq.topic", "plant.7." + first);
+
+        for (String topic : List.of("plant.7/" + first, "plant/7." + first)) {
+            other.basicPublish("amq.topic", topic, null, topic.getBytes(UTF_8));
+        }
+
+        assertThat(next(bodies)).isEqualTo("plant/7." + first);
+    }
+
+    @Test
     void dotsGiveNoRights() throws Exception {
         String pattern = "plant.7." + first;
         String own = bound("amq.topic", pattern);

@@ -146,13 +146,29 @@ record ExchangeFlow(Queues queues, AmqpServices services, ChannelOutput output) 
                     topology.require(destination);
                     Binding link = queues.access.limited(BindingArguments.bindingOf(
                             topology, source, destination, method.getRoutingKey(), method.getArguments()));
-                    Map<String, Long> change = topology.link(link);
+                    Map<String, Long> change = topology.link(link.widenedBy(topology.links()));
                     queues.access.link(link);
-                    return CompletableFuture.completedStage(change);
+                    return change.isEmpty()
+                            ? CompletableFuture.completedStage(change)
+                            : requireRoomBehind(destination).thenApply(checked -> change);
                 })
                 // The gateway that has stored the same link may have failed before it told the others.
                 .thenCompose(stored -> queues.onLoop(services.exchanges().announce()))
                 .thenRun(() -> output.answer(method.getNowait(), new AMQImpl.Exchange.BindOk()));
+    }
+
+    /** A queue keeps former links as long as it has messages from their time. It cannot refuse a link that is stored. */
+    private CompletionStage<Void> requireRoomBehind(String exchange) {
+        return queues.onLoop(services.queues()
+                        .find(queue -> queue.isFull()
+                                && queue.ways().stream()
+                                        .anyMatch(way -> way.source().equals(exchange))))
+                .thenAccept(full -> {
+                    if (!full.isEmpty()) {
+                        throw ReplyCode.PRECONDITION_FAILED.because("a queue behind '" + exchange
+                                + "' keeps too many bindings (expected: fewer bindings, or a smaller backlog)");
+                    }
+                });
     }
 
     /** As in RabbitMQ, it is no error if the binding or its exchanges do not exist. */

@@ -45,7 +45,8 @@ record QueueBindings(Queues queues, Exchanges exchanges) {
     private static List<Binding> with(Binding added, List<Binding> ways) {
         return added.condition() instanceof Binding.Topics && ways.stream().anyMatch(added::isSameAs)
                 ? ways
-                : Stream.concat(without(added, ways).stream(), Stream.of(added)).toList();
+                : Stream.concat(without(added, ways).stream(), Stream.of(added.widenedBy(ways)))
+                        .toList();
     }
 
     private static List<Binding> without(Binding removed, List<Binding> ways) {

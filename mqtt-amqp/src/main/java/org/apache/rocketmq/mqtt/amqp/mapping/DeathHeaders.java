@@ -22,9 +22,18 @@ public final class DeathHeaders {
 
     private DeathHeaders() {}
 
-    /** The message as it is published to the dead-letter exchange. It does not expire again by itself. */
+    /**
+     * The message as it is published to the dead-letter exchange. It does not expire again by itself.
+     *
+     * @param keys all routing keys of the message, also the hidden ones; may be empty if it has one
+     */
     public static AmqpMessage deadLetterOf(
-            AmqpMessage dead, String queue, String reason, QueuePolicy.Target target, long nowMillis) {
+            AmqpMessage dead,
+            List<String> keys,
+            String queue,
+            String reason,
+            QueuePolicy.Target target,
+            long nowMillis) {
         Map<String, Object> headers = new LinkedHashMap<>(Headers.of(dead.properties()));
         Map<String, Object> death = describe(dead, queue, reason, nowMillis);
         List<Object> earlier = headers.get(DEATHS) instanceof List<?> list ? new ArrayList<>(list) : new ArrayList<>();
@@ -35,6 +44,8 @@ public final class DeathHeaders {
         headers.put(DEATHS, history(death, earlier));
         if (target.routingKey() != null) {
             headers.remove(CC);
+        } else if (keys.size() > 1) {
+            headers.put(Headers.BCC, keys.subList(1, keys.size()));
         }
         return new AmqpMessage(
                 target.exchange(),

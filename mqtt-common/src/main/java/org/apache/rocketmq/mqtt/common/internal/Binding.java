@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +62,16 @@ public record Binding(
                 }
             }
             return false;
+        }
+
+        private Key or(Key other) {
+            return readable.isEmpty() || other.readable.isEmpty()
+                    ? new Key(pattern)
+                    : new Key(
+                            pattern,
+                            Stream.concat(other.readable.stream(), readable.stream())
+                                    .distinct()
+                                    .toList());
         }
 
         private boolean counts(TopicName topic) {
@@ -122,6 +133,16 @@ public record Binding(
 
     public Binding with(Condition other) {
         return new Binding(source, destination, other, label, isEnding);
+    }
+
+    /** Binding again takes no topics away from an equal binding: that needs the right to unbind. */
+    public Binding widenedBy(List<Binding> present) {
+        for (Binding each : present) {
+            if (isSameAs(each) && condition instanceof Key key && each.condition instanceof Key before) {
+                return with(key.or(before));
+            }
+        }
+        return this;
     }
 
     public Binding ending() {

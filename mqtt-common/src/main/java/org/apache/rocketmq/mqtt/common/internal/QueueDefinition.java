@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record QueueDefinition(
         QueueSettings settings, List<TopicFilter> filters, List<Gap> gaps, List<BindingPeriod> periods) {
+    /** The session is read and written as a whole. */
+    private static final int MAX_CHARACTERS = 1 << 20;
+
     private static final String MARK = "$queue-mark/";
     private static final String SETTINGS = MARK + "settings/";
     private static final String GAP = MARK + "gap/";
@@ -277,5 +280,13 @@ public record QueueDefinition(
                         .filter(gap -> !gone.contains(gap) && !ended.contains(gap.filter))
                         .toList(),
                 periods.stream().filter(each -> !gone.contains(each)).toList());
+    }
+
+    /** Whether its filters and marks take all the room that a queue has in the metadata. */
+    public boolean isFull() {
+        return Stream.concat(filters().stream(), marks().stream())
+                        .mapToInt(each -> each.value().length())
+                        .sum()
+                > MAX_CHARACTERS;
     }
 }

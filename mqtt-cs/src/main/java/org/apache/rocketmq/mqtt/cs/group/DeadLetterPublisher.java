@@ -21,6 +21,7 @@ import org.apache.rocketmq.mqtt.common.internal.QueuePolicy;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
@@ -189,6 +190,11 @@ final class DeadLetterPublisher {
     }
 
     private CompletionStage<List<Message>> route(Letter letter, Message message) {
+        Person author = Objects.requireNonNull(letter.target.author());
+        if (!loop.ofQueues().permissions().mayRead(author, message.topic(), Qos.AT_LEAST_ONCE)) {
+            throw new GatewayException(
+                    Category.REFUSED, "the user who declared the queue may not subscribe to " + message.topic());
+        }
         QueueName direct = loop.ports().queues().peerQueueOf(name.session());
         String queue = Objects.requireNonNull(QueueIds.nameOf(name.session()));
         return loop.ofQueues()
@@ -199,14 +205,7 @@ final class DeadLetterPublisher {
                         message,
                         letter.source,
                         letter.death,
-                        topic -> loop.ofQueues()
-                                        .permissions()
-                                        .publish(
-                                                Objects.requireNonNull(letter.target.author()),
-                                                topic,
-                                                message.qos(),
-                                                false)
-                                == null))
+                        topic -> loop.ofQueues().permissions().publish(author, topic, message.qos(), false) == null))
                 .thenApply(routed -> routed.stream()
                         .map(each -> DeadLetterTrail.extend(each, message, direct, letter.death))
                         .toList());

@@ -30,8 +30,6 @@ import org.apache.rocketmq.mqtt.cs.group.QueueAnswer.Result;
  * one request at a time. A failure ends the session, and the members ask the next one. Event loop only.
  */
 final class QueueRequests implements GroupRules {
-    /** The session is read and written as a whole. */
-    private static final int MAX_CHARACTERS = 1 << 20;
 
     /** Up to this backlog, each get counts the queue again. */
     private static final int SHORT_BACKLOG = 32;
@@ -214,10 +212,7 @@ final class QueueRequests implements GroupRules {
     }
 
     private boolean isFull(QueueDefinition queue, long bindings) {
-        int characters = Stream.concat(queue.filters().stream(), queue.marks().stream())
-                .mapToInt(each -> each.value().length())
-                .sum();
-        return bindings > session.loop.settings().maxSubscriptionsPerClient() || characters > MAX_CHARACTERS;
+        return bindings > session.loop.settings().maxSubscriptionsPerClient() || queue.isFull();
     }
 
     /** The exchanges limit the bindings between them, so only those of the queue itself can be too many. */
