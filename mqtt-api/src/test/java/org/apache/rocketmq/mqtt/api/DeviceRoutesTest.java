@@ -189,6 +189,7 @@ final class DeviceRoutesTest {
     void onlyAdminsTestAForward() throws Exception {
         assertThat(ctl("forwards", "save", "f", "http://127.0.0.1:1/", "a/+/#", "--mode", "structured"))
                 .isZero();
+        assertThat(printed()).doesNotContain("legacy");
         assertThat(status("operator", "POST", "/forwards/f/test", "")).isEqualTo(403);
         assertThat(status(TestGateway.ADMIN, "POST", "/forwards/f/test?topic=a/%23", ""))
                 .isEqualTo(400);
@@ -366,6 +367,7 @@ final class DeviceRoutesTest {
                         "--batchSize",
                         "9"))
                 .isZero();
+        assertThat(printed()).contains("expected: --mode binary");
         assertThat(gateway.devices.forwards.load().toCompletableFuture().join())
                 .singleElement()
                 .satisfies(saved -> {

@@ -43,6 +43,8 @@ record Command(
         ONLY_TEXT,
         /** The exit code tells the property {@code isAccepted}. */
         ACCEPTANCE,
+        /** A warning if the option {@code mode} is missing. */
+        MODE_WARNING,
         /** Before the question: a warning if no other gateway is ready. */
         OTHER_GATEWAYS
     }

@@ -163,12 +163,18 @@ public final class Ctl {
                 messages.println(NONE_FOUND);
             }
             switch (command.addition()) {
-                case NONE, OTHER_GATEWAYS, MARKS, ONE_PAGE, ONLY_TEXT, ACCEPTANCE -> {}
+                case NONE, OTHER_GATEWAYS, MARKS, ONE_PAGE, ONLY_TEXT, ACCEPTANCE, MODE_WARNING -> {}
                 case ATTENTION -> new Attention(api).print(printer);
                 case RECENT_EVENTS -> new RecentEvents(api).print(path, printer);
             }
         } else {
             out.println(answer.body());
+        }
+        if (command.addition() == Command.Addition.MODE_WARNING
+                && !arguments.options().containsKey("mode")
+                && shown.get("url").getAsString().startsWith("http")) {
+            messages.println(
+                    "mqttctl: the forward has the mode legacy, which many receivers cannot read (expected: --mode binary)");
         }
         if (command.addition() == Command.Addition.ACCEPTANCE) {
             return shown.get("isAccepted").getAsBoolean() ? 0 : FAILED;

@@ -81,7 +81,8 @@ final class DeviceCommands {
                             "/forwards/{name}",
                             List.of("mode", "batchSize", "maxRequests", "secretFile", "tokenFile", "reason"),
                             "adds or replaces a forward; --mode binary suits most receivers, and without a mode they get batches; secret and token stay unless the URL changes, and an empty file removes them")
-                    .with("PUT"),
+                    .with("PUT")
+                    .with(Command.Addition.MODE_WARNING),
             Command.show(
                             "forwards bridge",
                             List.of("NAME", "URL", Command.DIRECTED_FILTERS),

@@ -32,7 +32,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.apache.rocketmq.remoting.protocol.RemotingSerializable;
 
-/** An HTTP server on loopback that takes batches of CloudEvents. It has one thread, which ends with it. */
+/** An HTTP server on loopback that takes CloudEvents, in batches or in the binary mode. It has one thread, which ends with it. */
 final class EventReceiver implements AutoCloseable {
     /** As the time for a request: it is not answered. */
     static final int NEVER = -1;
@@ -97,6 +97,10 @@ final class EventReceiver implements AutoCloseable {
             requests.increment();
             if (requestMillis != NEVER) {
                 ctx.executor().schedule(() -> answer(ctx, HttpResponseStatus.OK), requestMillis, TimeUnit.MILLISECONDS);
+                if (request.headers().contains("ce-id")) {
+                    payloads.accept(request.content());
+                    return;
+                }
                 List<?> events =
                         RemotingSerializable.fromJson(request.content().toString(StandardCharsets.UTF_8), List.class);
                 events.forEach(event -> payloads.accept(Unpooled.wrappedBuffer(dataOf((Map<?, ?>) event))));

@@ -16,11 +16,16 @@ public final class ForwardTest implements Scenario {
     /** Exists in the gateway until it is closed. */
     private record Forward(AdminApi api, String name) implements AutoCloseable {
 
-        static Forward create(AdminApi api, String name, EventReceiver receiver, String filter, int batch) {
+        static Forward create(AdminApi api, String name, EventReceiver receiver, String filter, Options options) {
             Forward forward = new Forward(api, name);
-            forward.send(
-                    "PUT",
-                    Report.json(Report.map("url", receiver.url(), "filters", List.of(filter), "batchSize", batch)));
+            Map<String, Object> settings = Report.map("url", receiver.url(), "filters", List.of(filter));
+            if (!options.get("mode").equals("binary")) {
+                settings.put("batchSize", options.number("batch"));
+            }
+            if (!options.hasDefaultValue("mode")) { // earlier releases know no mode
+                settings.put("mode", options.get("mode"));
+            }
+            forward.send("PUT", Report.json(settings));
             return forward;
         }
 
@@ -47,8 +52,7 @@ public final class ForwardTest implements Scenario {
                 EventReceiver hanging = new EventReceiver(EventReceiver.NEVER, payload -> {})) {
             phase("warm-up", prefix + "/warm", options, servers, api, report);
             phase("alone", prefix + "/alone", options, servers, api, report);
-            try (Forward stuck =
-                    Forward.create(api, "bench-hanging", hanging, prefix + "/beside/#", options.number("batch"))) {
+            try (Forward stuck = Forward.create(api, "bench-hanging", hanging, prefix + "/beside/#", options)) {
                 phase("beside one that hangs", prefix + "/beside", options, servers, api, report);
                 if (!Pacer.await(options.number("drain"), () -> hanging.requests() > 0)) {
                     report.fault("the receiver that hangs got no request");
@@ -66,7 +70,7 @@ public final class ForwardTest implements Scenario {
             Batch.Reader reader = batch.addReader(1);
             try (EventReceiver receiver =
                             new EventReceiver(options.number("request-ms"), payload -> reader.arrived(payload, 1));
-                    Forward forward = Forward.create(api, "bench", receiver, prefix + "/#", options.number("batch"))) {
+                    Forward forward = Forward.create(api, "bench", receiver, prefix + "/#", options)) {
                 long start = System.nanoTime();
                 Map<String, Object> row = Report.map("phase", name, "published_per_second", batch.publish());
                 row.put("forwarded_per_second", batch.size() * 1e9 / (reader.awaitAll(report) - start));
