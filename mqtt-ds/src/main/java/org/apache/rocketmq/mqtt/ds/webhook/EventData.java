@@ -13,6 +13,7 @@ import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Locale;
 import java.util.regex.Pattern;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 record EventData(Payload payload, String type, Form form) {
     private static final String JSON = "application/json";
-    private static final String BYTES = "application/octet-stream";
+    static final String BYTES = "application/octet-stream";
 
     /** Deeper JSON would make many receivers refuse the whole request. */
     private static final int MAX_DEPTH = 50;
@@ -115,6 +116,10 @@ record EventData(Payload payload, String type, Form form) {
         } catch (IOException | JsonParseException e) { // not an error: the payload is other text
             return false;
         }
+    }
+
+    boolean isPlainText() {
+        return type.toLowerCase(Locale.ROOT).startsWith("text/plain");
     }
 
     /** Whether web frameworks may refuse it as a body: they parse only objects and arrays, and know few charsets. */

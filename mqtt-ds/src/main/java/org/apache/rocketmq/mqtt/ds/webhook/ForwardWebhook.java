@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.internal.Answer;
 import org.apache.rocketmq.mqtt.common.internal.Answer.Kind;
@@ -20,32 +20,23 @@ import org.apache.rocketmq.mqtt.ds.webhook.WebhookClient.Result;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The HTTP receiver of a forward. A message that it cannot read in the forward's mode is offered once more as a single
- * structured event, which all receivers of CloudEvents know. Any thread.
- */
+/** The HTTP receiver of a forward. A message that it cannot read is offered once more in a simpler request. Any thread. */
 public final class ForwardWebhook implements ForwardTarget {
     private static final Logger LOG = LoggerFactory.getLogger(ForwardWebhook.class);
 
     /** Shorter than the time for which callers of the API wait. */
     private static final Duration TEST_LIMIT = Duration.ofSeconds(10);
 
-    private static final Set<Integer> UNREAD_BATCH = Set.of(400, 413, 415, 422);
-    private static final int SERVER_ERROR = 500;
-    private static final int ERRORS_FOR_SINGLE = 4;
     private static final Set<Integer> UNREAD_BINARY = Set.of(400, 415, 431);
-    /** The end of an outage can look like a receiver that knows no batches, but only once. */
-    private static final int SINGLES_FOR_PROOF = 3;
 
     private final Forward forward;
     private final MessageEvents events;
     private final WebhookClient client;
     private final Host host;
-    /** Single events that were accepted in place of a batch. */
-    private final AtomicInteger singles = new AtomicInteger();
-
-    private final AtomicInteger errors = new AtomicInteger();
-    private volatile boolean hasAcceptedBatch;
+    /** Many receivers cannot read a batch, and the owner of a legacy forward has not asked for batches. */
+    private final Substitute singleEvents = new Substitute(Set.of(400, 413, 415, 422));
+    /** Google's Functions Framework 5 answers each body of the type text/plain with status 500. */
+    private final Substitute textAsBytes = new Substitute(Set.of());
 
     public ForwardWebhook(Forward forward, Meters meters, Host host) {
         this.forward = forward;
@@ -80,46 +71,54 @@ public final class ForwardWebhook implements ForwardTarget {
         return client.send(() -> events.structured(item), limit);
     }
 
-    private CompletionStage<Result> binary(Item item, Duration limit) {
-        return client.send(() -> events.binary(item), limit)
-                .thenCompose(result -> UNREAD_BINARY.contains(result.status()) && events.isHardInBinaryMode(item)
-                        ? afterPause(result).thenCompose(over -> structured(item, limit))
-                        : CompletableFuture.completedStage(result));
+    private CompletionStage<Result> asBytes(Item item, Duration limit) {
+        return client.send(() -> events.binaryAsBytes(item), limit);
     }
 
-    /** Many receivers cannot read a batch, and the owner of such a forward has not asked for batches. */
-    private CompletionStage<Result> legacyBatch(List<Item> items, Duration limit) {
-        if (singles.get() >= SINGLES_FOR_PROOF) {
-            return items.size() == 1
-                    ? structured(items.get(0), limit)
-                    : CompletableFuture.completedStage(new Result(Answer.refused("it reads no batches"), null));
+    private CompletionStage<Result> binary(Item item, Duration limit) {
+        if (textAsBytes.isNeeded() && EventData.of(item.message()).isPlainText()) {
+            return asBytes(item, limit);
         }
-        return client.send(() -> events.batch(items), limit).thenCompose(result -> {
-            if (isAccepted(result)) {
-                hasAcceptedBatch = true;
+        return client.send(() -> events.binary(item), limit).thenCompose(result -> {
+            EventData data = EventData.of(item.message());
+            if (data.isPlainText() && textAsBytes.isOfferedAfter(result.status())) {
+                return offer(textAsBytes, result, () -> asBytes(item, limit), "text/plain, and gets text as bytes");
             }
-            return items.size() == 1 && !hasAcceptedBatch && mayKnowNoBatches(result.status())
-                    ? afterPause(result)
-                            .thenCompose(over -> structured(items.get(0), limit))
-                            .thenApply(single -> insteadOfBatch(result, single))
+            if (UNREAD_BINARY.contains(result.status()) && events.hasLargeHeaders(item)) {
+                return afterPause(result).thenCompose(over -> structured(item, limit));
+            }
+            return UNREAD_BINARY.contains(result.status()) && data.isUnusualBody()
+                    ? afterPause(result).thenCompose(over -> asBytes(item, limit))
                     : CompletableFuture.completedStage(result);
         });
     }
 
-    /** Status 500 is more often an outage, during which the format should stay. */
-    private boolean mayKnowNoBatches(int status) {
-        return UNREAD_BATCH.contains(status)
-                || (status == SERVER_ERROR && (singles.get() > 0 || errors.incrementAndGet() % ERRORS_FOR_SINGLE == 0));
+    private CompletionStage<Result> legacyBatch(List<Item> items, Duration limit) {
+        if (singleEvents.isNeeded()) {
+            return items.size() == 1
+                    ? structured(items.get(0), limit)
+                    : CompletableFuture.completedStage(new Result(Answer.refused("it reads no batches"), null));
+        }
+        return client.send(() -> events.batch(items), limit)
+                .thenCompose(result ->
+                        (items.size() == 1 || isAccepted(result)) && singleEvents.isOfferedAfter(result.status())
+                                ? offer(
+                                        singleEvents,
+                                        result,
+                                        () -> structured(items.get(0), limit),
+                                        "batches, and gets single events")
+                                : CompletableFuture.completedStage(result));
     }
 
-    /** A receiver that reads only batches refuses the single event, which must not make a dead letter. */
-    private Result insteadOfBatch(Result batch, Result single) {
-        if (isAccepted(single) && singles.incrementAndGet() == SINGLES_FOR_PROOF) {
-            LOG.warn(
-                    "{} refuses batches, and gets one event in each request (expected: mode binary or structured)",
-                    forward);
-        }
-        return single.answer().kind() == Kind.REFUSED ? batch : single;
+    /** A receiver that reads only the usual request refuses the substitute, which must not make a dead letter. */
+    private CompletionStage<Result> offer(
+            Substitute substitute, Result usual, Supplier<CompletionStage<Result>> request, String lesson) {
+        return afterPause(usual).thenCompose(over -> request.get()).thenApply(result -> {
+            if (isAccepted(result) && substitute.wasAccepted()) {
+                LOG.warn("{} cannot read {} (expected: mode structured)", forward, lesson);
+            }
+            return result.answer().kind() == Kind.REFUSED ? usual : result;
+        });
     }
 
     /** Keeps to the rate that the receiver allows. */
@@ -134,6 +133,7 @@ public final class ForwardWebhook implements ForwardTarget {
 
     @Override
     public CompletionStage<Trial> test(Item message) {
+        textAsBytes.offerAfterNextError();
         return host.within(TEST_LIMIT.plusSeconds(1), post(List.of(message), TEST_LIMIT))
                 .handle((result, late) -> {
                     Reply reply = late == null ? result.reply() : null;

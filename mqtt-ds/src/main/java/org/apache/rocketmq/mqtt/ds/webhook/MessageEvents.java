@@ -49,16 +49,22 @@ record MessageEvents(String forward, boolean isLegacy) {
         String type = EventData.of(item.message()).type();
         // With such a type, receivers would take the attributes from the payload, which the device has written.
         boolean isEventType = type.regionMatches(true, 0, EVENT_TYPES, 0, EVENT_TYPES.length());
-        String sent = isEventType ? "application/octet-stream" : type;
+        return isEventType ? binaryAsBytes(item) : binary(item, type);
+    }
+
+    /** With a type that no receiver parses. */
+    CloudEvent binaryAsBytes(Item item) {
+        return binary(item, EventData.BYTES);
+    }
+
+    private CloudEvent binary(Item item, String sent) {
         Map<String, String> headers = new LinkedHashMap<>();
         attributes(item, sent).forEach((name, value) -> headers.put("ce-" + name, percentEncoded(value.toString())));
         return event(item, sent, headers, item.message().payload().bytes());
     }
 
-    /** Whether a receiver that refuses the message may only be unable to read the request. */
-    boolean isHardInBinaryMode(Item item) {
-        return EventData.of(item.message()).isUnusualBody()
-                || binary(item).headers().toString().length() > MANY_HEADER_BYTES;
+    boolean hasLargeHeaders(Item item) {
+        return binary(item).headers().toString().length() > MANY_HEADER_BYTES;
     }
 
     /** HTTP Protocol Binding for CloudEvents 1.0.2, section 3.1.3.2. */

@@ -215,14 +215,31 @@ final class ForwardWebhookTest {
     }
 
     @Test
-    void aBodyThatFrameworksCannotParseComesAgainAsAStructuredEvent() {
+    void aBodyThatFrameworksCannotParseComesAgainAsBytes() {
         ForwardWebhook forward = forward(Mode.BINARY);
         readsType = type -> !type.equals(JSON);
         statusIfUnread = 400;
 
         assertThat(send(forward, item(Sample.typed("21.5", JSON)))).isEqualTo(Answer.ACCEPTED);
         assertThat(lastData()).asString(UTF_8).isEqualTo("21.5");
+        assertThat(last().getExtension("mqttcontenttype")).isEqualTo(JSON);
         assertThat(send(forward, item(Sample.typed("{}", JSON))).kind()).isEqualTo(Answer.Kind.REFUSED);
+    }
+
+    @Test
+    void onlyAReceiverThatHasNeverReadPlainTextGetsItAsBytes() {
+        ForwardWebhook proven = forward(Mode.BINARY);
+        send(proven, item());
+        readsType = type -> !type.equals(TEXT);
+        IntStream.range(0, 10).forEach(attempt -> send(proven, item()));
+        assertThat(events).hasSize(1);
+
+        ForwardWebhook fresh = forward(Mode.BINARY);
+        IntStream.range(0, 10).forEach(attempt -> send(fresh, item()));
+
+        assertThat(events).hasSize(1 + 7);
+        assertThat(last().getDataContentType()).isEqualTo(BYTES);
+        assertThat(lastData()).asString(UTF_8).isEqualTo("on");
     }
 
     @ParameterizedTest
