@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.file.AtomicFile;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.Meters;
@@ -52,8 +53,8 @@ record DurableState(
                 metadata = Metadata.embedded(choice.own(), name, peerAddress, meters, scheduler, host);
             } else {
                 metadata = Metadata.remote(
-                        new RatisNetwork(choice.tls().orElse(null), scheduler, host),
-                        choice.members(),
+                        () -> new RatisNetwork(choice.tls().orElse(null), scheduler, host),
+                        choice.groups(),
                         name,
                         peerAddress,
                         choice.own().timing(),
@@ -93,7 +94,10 @@ record DurableState(
     private static String where(MetadataChoice choice) {
         return choice.isInside()
                 ? "metadata in " + choice.own().directory()
-                : "metadata group " + String.join(",", choice.members());
+                : "metadata group "
+                        + choice.groups().stream()
+                                .map(members -> String.join(",", members))
+                                .collect(Collectors.joining("; "));
     }
 
     /** The name from the last start, or a new unique name. */

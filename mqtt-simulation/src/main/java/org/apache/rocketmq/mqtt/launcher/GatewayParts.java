@@ -168,8 +168,8 @@ public final class GatewayParts {
             Settings.MetadataChoice choice, Peering peering, Scheduler scheduler, Surroundings around)
             throws InterruptedException {
         Metadata opened = own(Metadata.remote(
-                around.members,
-                choice.members(),
+                () -> around.members,
+                choice.groups(),
                 choice.nodeName(),
                 peering.bind(choice.nodeName()),
                 choice.own().timing(),

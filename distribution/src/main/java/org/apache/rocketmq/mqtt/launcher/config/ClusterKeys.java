@@ -5,6 +5,7 @@ import static org.apache.rocketmq.mqtt.launcher.config.ConfigFile.SERVICE;
 
 import java.time.Duration;
 import java.util.List;
+import org.apache.rocketmq.mqtt.meta.command.Homes;
 
 /** How several gateways work together. */
 final class ClusterKeys {
@@ -13,6 +14,10 @@ final class ClusterKeys {
     static final KeyGroup GATEWAYS = new KeyGroup(SERVICE, "Cluster of gateways");
     static final Key<List<String>> META_MEMBERS = GATEWAYS.key("metaAddr", "", Syntax.addressesOrNone())
             .describe("`selfAddress` of each metadata member; empty: a single gateway that stores its own metadata.");
+    static final Key<List<List<String>>> META_GROUPS = GATEWAYS.key(
+                    "metaGroups", "", Syntax.groupsOrNone(Homes.MOST_GROUPS - 1))
+            .describe(
+                    "Members of further metadata groups, which share the sessions and retained messages; groups can be appended, but never removed; see docs/metadata-groups.md.");
     static final Key<String> SECRET = GATEWAYS.secret("clusterSecret", Syntax.longTextOrNone(16))
             .describe("Secret that all gateways of the cluster share; needed if `metaAddr` is set.");
     static final Key<String> NODE_NAME = GATEWAYS.key("nodeName", "", Syntax.nodeName())

@@ -133,7 +133,20 @@ public record Settings(
             Duration patience,
             String nodeName,
             Path nodeDirectory,
-            String compatibleWith) {
+            String compatibleWith,
+            List<List<String>> furtherGroups) {
+
+        /** With one group. */
+        public MetadataChoice(
+                List<String> members,
+                MetaSettings own,
+                Optional<TlsFiles> tls,
+                Duration patience,
+                String nodeName,
+                Path nodeDirectory,
+                String compatibleWith) {
+            this(members, own, tls, patience, nodeName, nodeDirectory, compatibleWith, List.of());
+        }
 
         /** @param holdsFeatures whether only formats of release d44a9946 are used */
         public MetadataChoice(
@@ -158,6 +171,11 @@ public record Settings(
             this(members, own, tls, patience, nodeName, nodeDirectory, false);
         }
 
+        /** The members of the root, and then of each further group. */
+        public List<List<String>> groups() {
+            return Stream.concat(Stream.of(members), furtherGroups.stream()).toList();
+        }
+
         /** Whether only formats of an earlier release are used. */
         public boolean holdsFeatures() {
             return !compatibleWith.equals("none");
@@ -174,6 +192,7 @@ public record Settings(
         checkWatermarks(checked);
         Optional<InetAddress> unused = checked.address(ListenerKeys.BIND_ADDRESS);
         checkGroup(checked);
+        checkFurtherGroups(checked);
         checkQueueChoice(checked);
         ClusterAccess.Tls brokerTls = ClusterTls.ofBrokers(checked);
         AdminSettings admin = AdminSettings.of(checked, AdminKeys.ADDRESS, AdminKeys.PORT);
@@ -265,6 +284,20 @@ public record Settings(
         }
     }
 
+    private static void checkFurtherGroups(Validation checked) {
+        if (checked.get(ClusterKeys.META_GROUPS).isEmpty()) {
+            return;
+        }
+        if (checked.get(ClusterKeys.META_MEMBERS).isEmpty()) {
+            checked.missing(
+                    ClusterKeys.META_MEMBERS, "the members, because of " + checked.setting(ClusterKeys.META_GROUPS));
+        }
+        String release = checked.get(ClusterKeys.COMPATIBLE_WITH);
+        if (!release.equals("none")) {
+            checked.fault(ClusterKeys.COMPATIBLE_WITH, release, "none, because of metaGroups");
+        }
+    }
+
     private static MetadataChoice metadata(Validation checked, Optional<TlsFiles> tls) {
         return new MetadataChoice(
                 checked.get(ClusterKeys.META_MEMBERS),
@@ -274,7 +307,8 @@ public record Settings(
                 checked.get(ClusterKeys.META_TIMEOUT),
                 checked.get(ClusterKeys.NODE_NAME),
                 checked.resolve(checked.get(ClusterKeys.NODE_DIRECTORY)),
-                checked.get(ClusterKeys.COMPATIBLE_WITH));
+                checked.get(ClusterKeys.COMPATIBLE_WITH),
+                checked.get(ClusterKeys.META_GROUPS));
     }
 
     private static EventPublisher.Settings events(Validation checked) {

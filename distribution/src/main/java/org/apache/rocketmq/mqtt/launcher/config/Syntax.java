@@ -222,6 +222,18 @@ record Syntax<T>(String expectation, Function<String, Optional<T>> parser) {
                                 && list.stream().distinct().count() == list.size()));
     }
 
+    static Syntax<List<List<String>>> groupsOrNone(int most) {
+        return new Syntax<>(
+                "at most " + most
+                        + " groups separated by ;, each with host:port of its members separated by , and each once; or empty",
+                text -> Optional.of(split(text, ";").stream()
+                                .map(group -> split(group, ","))
+                                .toList())
+                        .filter(groups -> groups.size() <= most
+                                && groups.stream().noneMatch(List::isEmpty)
+                                && addressesOrNone().parse(text).isPresent()));
+    }
+
     static Syntax<String> nodeName() {
         return texts("letters, digits, . _ or -, at most 100; or empty", NODE_NAME.asMatchPredicate());
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -128,6 +129,39 @@ final class SettingsTest {
                 .singleElement()
                 .asString()
                 .contains("metaAddr: not set (expected: the members, because of MQTT_SELF_ADDRESS)");
+    }
+
+    @Test
+    void furtherGroupsFollowTheRootAndNeedTheNewestFormats() {
+        Map<String, String> keys = new HashMap<>(Map.of(
+                "MQTT_META_ADDR",
+                "a:1",
+                "MQTT_META_GROUPS",
+                "b:1, c:1; d:1",
+                "MQTT_CLUSTER_SECRET",
+                SECRET,
+                "MQTT_PEER_ADDRESS",
+                "d"));
+        assertThat(load(keys).metadata().groups())
+                .containsExactly(List.of("a:1"), List.of("b:1", "c:1"), List.of("d:1"));
+
+        keys.put("MQTT_COMPATIBLE_WITH", "9dc8cae3");
+        assertThat(TestSettings.faults(() -> load(keys)))
+                .singleElement()
+                .asString()
+                .contains("none, because of metaGroups");
+        keys.remove("MQTT_COMPATIBLE_WITH");
+        for (String wrong : List.of("b:1;;c:1", "b:1;b:1", "b")) {
+            keys.put("MQTT_META_GROUPS", wrong);
+            assertThat(TestSettings.faults(() -> load(keys)))
+                    .singleElement()
+                    .asString()
+                    .contains("MQTT_META_GROUPS");
+        }
+        assertThat(TestSettings.faults(() -> load(Map.of("MQTT_META_GROUPS", "b:1"))))
+                .singleElement()
+                .asString()
+                .contains("metaAddr: not set");
     }
 
     @Test

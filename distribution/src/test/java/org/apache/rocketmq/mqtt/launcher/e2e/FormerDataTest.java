@@ -12,6 +12,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.rocketmq.mqtt.common.file.FormerFolder;
@@ -45,28 +46,49 @@ final class FormerDataTest {
     @ParameterizedTest
     @ValueSource(strings = {"d44a9946", "9dc8cae3"})
     void opensAllDataOfALaterRelease(String release, @TempDir Path home) throws Exception {
-        open("/former/data-of-" + release + ".zip", home, gateway -> {
-            resumesSessionsOfMqtt5();
-            deliversTheBacklogOfAGroup();
-            acceptsAScramUser();
-            appliesBansAndTokens(gateway, home);
-        });
+        open("/former/data-of-" + release + ".zip", home, gateway -> hasDataOfLaterReleases(gateway, home));
+    }
+
+    @Test
+    void opensAllDataOf9dc8cae3AfterItsMoveToFurtherGroupsAndTheirRestore(@TempDir Path home) throws Exception {
+        FormerFolder.unpack("/former/data-of-9dc8cae3.zip", home);
+        try (DividedMetadata groups = new DividedMetadata(home, 2)) {
+            groups.divide(Files.readString(home.resolve("data/node/name")).strip());
+            groups.backUpAndRestore();
+            open(home, groups.keys(), gateway -> hasDataOfLaterReleases(gateway, home));
+        }
+    }
+
+    private void hasDataOfLaterReleases(Gateway gateway, Path home) throws Exception {
+        resumesSessionsOfMqtt5();
+        deliversTheBacklogOfAGroup();
+        acceptsAScramUser();
+        appliesBansAndTokens(gateway, home);
     }
 
     private interface Checks {
         void run(Gateway gateway) throws Exception;
     }
 
-    /** Checks what the data of all builds has, and then the rest. */
     private void open(String resource, Path home, Checks rest) throws Exception {
         FormerFolder.unpack(resource, home);
+        open(home, Map.of(), rest);
+    }
+
+    /** Checks what the data of all builds has, and then the rest. */
+    private void open(Path home, Map<String, String> keys, Checks rest) throws Exception {
         try (EmbeddedProcess rocketMq = new EmbeddedProcess(home.resolve("rocketmq")).withRocksDb()) {
             rocketMq.start();
-            Map<String, String> environment = Map.of(
-                    "MQTT_NAMESRV_ADDR", rocketMq.namesrvAddr(),
-                    "MQTT_BIND_ADDRESS", "127.0.0.1",
-                    "MQTT_MQTT_PORT", "0",
-                    "MQTT_EXPORTER_PORT", "0");
+            Map<String, String> environment = new HashMap<>(keys);
+            environment.putAll(Map.of(
+                    "MQTT_NAMESRV_ADDR",
+                    rocketMq.namesrvAddr(),
+                    "MQTT_BIND_ADDRESS",
+                    "127.0.0.1",
+                    "MQTT_MQTT_PORT",
+                    "0",
+                    "MQTT_EXPORTER_PORT",
+                    "0"));
             try (Gateway gateway = Gateway.start(Settings.load(home.resolve("conf"), home, environment))) {
                 port = gateway.mqttAddress().getPort();
                 willIsPublished();

@@ -11,6 +11,7 @@ import org.apache.rocketmq.mqtt.common.internal.FencedWills;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.internal.OwnedSessions;
 import org.apache.rocketmq.mqtt.common.internal.PackedWrites;
+import org.apache.rocketmq.mqtt.common.internal.SessionRoutes;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -22,6 +23,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.Will;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
+import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
@@ -81,7 +83,7 @@ final class MetadataDevice {
 
     /** The connection breaks, and its will is published. */
     CompletionStage<?> end() {
-        filters.forEach(gateway.routes()::remove);
+        filters.forEach(routes()::remove);
         return gateway.sessions()
                 .end(held(), lastChanges())
                 .thenCompose(due -> gateway.wills().published(due.orElseThrow()));
@@ -91,9 +93,10 @@ final class MetadataDevice {
     CompletionStage<?> takeOver(Metadata next) {
         Metadata former = gateway;
         Claim fenced = held();
+        RouteTable formerRoutes = routes();
         gateway = next;
         return claim().thenCompose(claimed -> {
-            filters.forEach(former.routes()::remove);
+            filters.forEach(formerRoutes::remove);
             filters.retainAll(List.of(commands));
             DueWill will = Objects.requireNonNull(claimed.overtaken());
             CompletionStage<?> resumed = ((FencedWills) next.wills())
@@ -142,9 +145,7 @@ final class MetadataDevice {
     }
 
     private CompletionStage<?> grant(TopicFilter filter) {
-        return gateway.routes()
-                .add(filter)
-                .thenCompose(added -> gateway.retained().find(filter, null, PAGE_BYTES));
+        return routes().add(filter).thenCompose(added -> gateway.retained().find(filter, null, PAGE_BYTES));
     }
 
     private CompletionStage<?> write(SessionChange... changes) {
@@ -173,6 +174,10 @@ final class MetadataDevice {
     /** Any large number that grows. */
     private static long logPosition() {
         return System.currentTimeMillis();
+    }
+
+    private RouteTable routes() {
+        return SessionRoutes.of(gateway.routes(), held());
     }
 
     private Claim held() {

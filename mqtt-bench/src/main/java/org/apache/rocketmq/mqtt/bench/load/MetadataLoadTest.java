@@ -4,7 +4,9 @@ package org.apache.rocketmq.mqtt.bench.load;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -15,11 +17,12 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.bench.load.Options.UsageException;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.meta.MetaSettings.Timing;
 import org.apache.rocketmq.mqtt.meta.client.Metadata;
-import org.jspecify.annotations.Nullable;
+import org.apache.rocketmq.mqtt.meta.client.RatisNetwork;
 
 /** Loads running metadata members through the clients that gateways use, without gateways and RocketMQ. */
 public final class MetadataLoadTest implements Scenario {
@@ -52,6 +55,9 @@ public final class MetadataLoadTest implements Scenario {
         if (options.number("n") < 2L * options.number("connected")) {
             throw new UsageException("--n: " + options.get("n") + " (expected: at least twice --connected)");
         }
+        if (!options.list("pid").stream().allMatch(pid -> pid.matches("[0-9]{1,10}"))) {
+            throw new UsageException("--pid: " + options.get("pid") + " (expected: numbers, with commas)");
+        }
         boolean areConnected = false;
         for (String step : options.list("steps")) {
             List<String> possible = areConnected ? OF_CONNECTED : List.of("create", "connect");
@@ -69,7 +75,7 @@ public final class MetadataLoadTest implements Scenario {
         private final List<Metadata> gateways = new ArrayList<>();
         private final MetadataDevice[] connected;
         private final List<Integer> order;
-        private @Nullable MemberTimes member;
+        private final List<MemberTimes> leaders = new ArrayList<>();
         private long taken;
 
         Load(Options options) {
@@ -81,40 +87,55 @@ public final class MetadataLoadTest implements Scenario {
         }
 
         void join(ThreadScheduler scheduler) throws IOException, InterruptedException {
+            Host host = Host.system();
+            List<List<String>> groups = Arrays.stream(options.get("members").split(";", -1))
+                    .map(members -> List.of(members.split(",", -1)))
+                    .toList();
             for (int i = 0; i < options.number("gateways"); i++) {
-                Metadata gateway =
-                        Metadata.remote(options.list("members"), null, "bench-" + i, "", TIMING, meters, scheduler);
+                Metadata gateway = Metadata.remote(
+                        () -> new RatisNetwork(null, scheduler, host),
+                        groups,
+                        "bench-" + i,
+                        "",
+                        TIMING,
+                        meters,
+                        scheduler,
+                        host);
                 gateways.add(gateway);
                 gateway.start(PATIENCE);
                 gateway.duties().ready(); // summaries of routes wait for a ready gateway
             }
-            member = options.number("pid") == 0 ? null : MemberTimes.of(options.number("pid"));
+            for (String pid : options.list("pid")) {
+                if (!pid.equals("0")) {
+                    leaders.add(MemberTimes.of(Long.parseLong(pid)));
+                }
+            }
         }
 
         void measure(String step, Report report) throws IOException, InterruptedException {
             int count = step.equals("create") ? order.size() : connected.length;
-            long[] before = counts();
+            Map<String, Long> before = counts();
             long begin = System.nanoTime();
             perform(count, index -> start(step, index));
             long nanos = System.nanoTime() - begin;
-            long[] after = counts();
+
             Map<String, Object> row = Report.map("step", step, "per_second", Math.round(count * 1e9 / nanos));
-            List<String> names = List.of("member_us", "applying_us", "commands", "queries", "entries");
-            for (int i = member == null ? 2 : 0; i < names.size(); i++) {
-                row.put(names.get(i), (after[i] - before[i]) / (double) count);
-            }
+            counts().forEach((name, after) -> row.put(name, (after - before.getOrDefault(name, 0L)) / (double) count));
             report.row("steps", row);
             System.err.println(row);
         }
 
-        private long[] counts() throws IOException {
-            return new long[] {
-                member == null ? 0 : member.allNanos() / 1_000,
-                member == null ? 0 : member.applyingNanos() / 1_000,
-                sum("mqtt_meta_commands"),
-                sum("mqtt_meta_queries"),
-                meters.count("mqtt_meta_entries")
-            };
+        private Map<String, Long> counts() throws IOException {
+            Map<String, Long> counts = new LinkedHashMap<>();
+            for (int i = 0; i < leaders.size(); i++) {
+                String group = i == 0 ? "" : "_" + i;
+                counts.put("member_us" + group, leaders.get(i).allNanos() / 1_000);
+                counts.put("applying_us" + group, leaders.get(i).applyingNanos() / 1_000);
+            }
+            counts.put("commands", sum("mqtt_meta_commands"));
+            counts.put("queries", sum("mqtt_meta_queries"));
+            counts.put("entries", meters.count("mqtt_meta_entries"));
+            return counts;
         }
 
         private long sum(String counter) {

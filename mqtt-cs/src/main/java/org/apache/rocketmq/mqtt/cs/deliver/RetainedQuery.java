@@ -144,9 +144,14 @@ final class RetainedQuery {
         } else {
             first.release();
         }
-        if (revision > 0 && (!keep || first.next() != null)) {
+        if (revision > 0 && (!keep || first.next() != null || hasLaterMessages(first))) {
             deduplicator = subscription.deduplicate();
         }
+    }
+
+    /** A page that is joined from several reads can have messages that come live too. */
+    private static boolean hasLaterMessages(RetainedPage page) {
+        return page.messages().stream().anyMatch(message -> message.head().revision() > page.revision());
     }
 
     /** The first page could not be read before the SUBACK. */

@@ -12,12 +12,14 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.rocketmq.mqtt.common.internal.BanRules;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.SessionRoutes;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Credentials;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
+import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.cs.ChannelOwner;
@@ -60,6 +62,7 @@ public final class Arrival extends ChannelInboundHandlerAdapter {
 
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
 
+    private RouteTable routes;
     private @Nullable SessionOwnership ownership;
     private SessionOwnership.@Nullable Owned unparked;
     private boolean isDone;
@@ -68,6 +71,7 @@ public final class Arrival extends ChannelInboundHandlerAdapter {
     public Arrival(EventLoopServices loop, Channel channel, PacketDecoder decoder, FrontConnection.Handover handover) {
         this.loop = loop;
         this.node = loop.node();
+        this.routes = node.ports().routes();
         this.channel = channel;
         this.decoder = decoder;
         this.handover = handover;
@@ -98,10 +102,11 @@ public final class Arrival extends ChannelInboundHandlerAdapter {
             decline(client, "the metadata is not available");
             return;
         }
+        routes = SessionRoutes.of(routes, ticket.claim());
         for (TopicFilter filter : ticket.routes()) {
             PortCall.call(
                     owner,
-                    () -> node.ports().routes().add(filter),
+                    () -> routes.add(filter),
                     added -> routeAdded(filter, ticket),
                     fault -> decline(client, GatewayException.plainText(fault)));
         }
@@ -110,7 +115,7 @@ public final class Arrival extends ChannelInboundHandlerAdapter {
 
     private void routeAdded(TopicFilter filter, Ticket ticket) {
         if (isDone || !routed.add(filter)) {
-            node.ports().routes().remove(filter);
+            routes.remove(filter);
         } else {
             acceptIfComplete(ticket);
         }
@@ -225,7 +230,7 @@ public final class Arrival extends ChannelInboundHandlerAdapter {
     private void finish() {
         isDone = true;
         PortCall.execute(loop.executor(), () -> finished.complete(null)); // behind the packets that have waited
-        routed.forEach(node.ports().routes()::remove);
+        routed.forEach(routes::remove);
         routed.clear();
         if (ownership != null) {
             ownership.cancel();

@@ -103,8 +103,14 @@ final class Session {
                 ? loop.commits().open(owned.claimed().claim(), ownership.owner(), owned.unwritten(), this::writeRefused)
                 : SessionWriter.NONE;
         this.delivery = deliveries.apply(writer);
-        SubscriptionContext context =
-                new SubscriptionContext(connection, ownership.owner(), loop, delivery, writer, events);
+        SubscriptionContext context = new SubscriptionContext(
+                connection,
+                ownership.owner(),
+                loop,
+                delivery,
+                writer,
+                events,
+                ownership.slot().claim());
         this.subscriptions = new Subscriptions(context);
         SubscribeSteps steps = new SubscribeSteps(context, subscriptions);
         this.resumption = new SubscriptionResume(steps);

@@ -87,9 +87,9 @@ record SubscribeSteps(SubscriptionContext context, Subscriptions subscriptions) 
         resumed.step = NO_ROUTE;
         context.connection()
                 .call(
-                        () -> context.routes()
+                        () -> context.ownRoutes()
                                 .add(resumed.filter)
-                                .thenRun(() -> context.routes().remove(resumed.filter)),
+                                .thenRun(() -> context.ownRoutes().remove(resumed.filter)),
                         added -> subscriptions.decideAll(resumed, SUCCESS),
                         fault -> failed(resumed, fault, () -> grantWithRoute(resumed)));
     }
@@ -229,7 +229,7 @@ record SubscribeSteps(SubscriptionContext context, Subscriptions subscriptions) 
         subscription.step = NO_ROUTE;
         context.connection()
                 .call(
-                        () -> context.routes().add(subscription.filter),
+                        () -> context.ownRoutes().add(subscription.filter),
                         added -> {
                             if (subscriptions.routeAdded(subscription)) {
                                 awaitStartPoint(subscription, asked == null ? askStartPoint(subscription) : asked);
@@ -351,7 +351,7 @@ record SubscribeSteps(SubscriptionContext context, Subscriptions subscriptions) 
             subscription.step = NO_ROUTE;
             context.connection()
                     .call(
-                            () -> context.routes().add(subscription.filter),
+                            () -> context.ownRoutes().add(subscription.filter),
                             added -> {
                                 subscriptions.routeAdded(subscription);
                                 finish(subscription);

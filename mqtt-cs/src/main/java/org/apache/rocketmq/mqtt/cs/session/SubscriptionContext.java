@@ -2,8 +2,10 @@
 package org.apache.rocketmq.mqtt.cs.session;
 
 import org.apache.rocketmq.mqtt.common.internal.Quotas;
+import org.apache.rocketmq.mqtt.common.internal.SessionRoutes;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.cs.SessionOwner;
 import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
@@ -15,7 +17,8 @@ record SubscriptionContext(
         EventLoopServices loop,
         SessionDelivery delivery,
         SessionWriter writer,
-        SessionEvents events) {
+        SessionEvents events,
+        Claim claim) {
 
     LightQueues queues() {
         return loop.node().ports().queues();
@@ -23,6 +26,11 @@ record SubscriptionContext(
 
     RouteTable routes() {
         return loop.node().ports().routes();
+    }
+
+    /** Where the session adds and removes its routes. */
+    RouteTable ownRoutes() {
+        return SessionRoutes.of(routes(), claim);
     }
 
     SubscribeChecks checks() {

@@ -149,7 +149,7 @@ final class SubscriptionResume {
         if (!subscription.ended && !subscription.routed) {
             context.connection()
                     .call(
-                            () -> context.routes().add(subscription.filter),
+                            () -> context.ownRoutes().add(subscription.filter),
                             added -> subscriptions.routeAdded(subscription),
                             fault -> {
                                 context.meters()

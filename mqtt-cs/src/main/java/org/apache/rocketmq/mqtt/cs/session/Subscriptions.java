@@ -344,7 +344,7 @@ final class Subscriptions {
     void removeRoute(SubscriptionState subscription) {
         if (subscription.routed) {
             subscription.routed = false;
-            context.routes().remove(subscription.filter);
+            context.ownRoutes().remove(subscription.filter);
         }
     }
 }

@@ -23,7 +23,8 @@ import org.apache.rocketmq.mqtt.meta.command.Result;
 final class ClaimSender {
     private static final Backoff PAUSES = new Backoff(500, 500);
 
-    private final MetaOperations meta;
+    private final Groups groups;
+    private final SessionMover mover;
     private final String node;
     private final Scheduler scheduler;
     private final AtomicLong attempts = new AtomicLong();
@@ -31,8 +32,9 @@ final class ClaimSender {
     /** The last waiting claim of each client. Later ones follow it, so that the newest connection wins. */
     private final Map<ClientId, CompletableFuture<Void>> waiting = new ConcurrentHashMap<>();
 
-    ClaimSender(MetaOperations meta, String node, Scheduler scheduler) {
-        this.meta = meta;
+    ClaimSender(Groups groups, SessionMover mover, String node, Scheduler scheduler) {
+        this.groups = groups;
+        this.mover = mover;
         this.node = node;
         this.scheduler = scheduler;
     }
@@ -42,14 +44,18 @@ final class ClaimSender {
         if (waiting.containsKey(command.client())) {
             return afterMove(command, isWanted);
         }
-        return meta.send(command)
+        return mover.claim(command.client(), command, isWanted)
                 .thenCompose(outcome -> outcome.result() instanceof Result.Moving
                         ? afterMove(command, isWanted)
                         : CompletableFuture.completedStage(outcome));
     }
 
+    CompletionStage<Outcome> claimForOperator(Command.ClaimSession command) {
+        return mover.claim(command.client(), new Command.ClaimForOperator(command), () -> true);
+    }
+
     private CompletionStage<Outcome> afterMove(Command.ClaimSession command, BooleanSupplier isWanted) {
-        MoveWait wait = new MoveWait(scheduler, meta.host());
+        MoveWait wait = new MoveWait(scheduler, groups.root().meta().host());
         CompletableFuture<Void> done = new CompletableFuture<>();
         CompletionStage<?> before = waiting.put(command.client(), done);
         CompletionStage<?> start = before == null ? wait.pause() : before;
@@ -64,7 +70,7 @@ final class ClaimSender {
             return CompletableFuture.failedStage(
                     new GatewayException(Category.RETRY, command.client() + " has given up its claim"));
         }
-        return meta.send(wait.isOver() ? new Command.OvertakeSession(command) : command)
+        return mover.claim(command.client(), wait.isOver() ? new Command.OvertakeSession(command) : command, isWanted)
                 .thenCompose(outcome -> outcome.result() instanceof Result.Moving
                         ? wait.pause().thenCompose(over -> repeat(command, wait, isWanted))
                         : CompletableFuture.completedStage(outcome));
@@ -73,13 +79,14 @@ final class ClaimSender {
     /** Completes when all nodes know the client's new route. */
     CompletionStage<Claimed> unpark(Claim parked, Payload seal) {
         long attempt = attempts.incrementAndGet();
+        MetaOperations meta = groups.of(parked).meta();
         CompletionStage<Outcome> done = meta.done(
                         new Command.UnparkSession(node, parked, seal, attempt), Category.RETRY)
                 .thenCompose(this::withParts);
         return meta.knownToAll(done)
                 .whenComplete((known, fault) -> {
                     if (fault != null) {
-                        abandon(new Command.AbandonUnpark(node, parked.client(), attempt));
+                        abandon(meta, new Command.AbandonUnpark(node, parked.client(), attempt));
                     }
                 })
                 .thenCombine(done, (known, outcome) -> {
@@ -93,14 +100,14 @@ final class ClaimSender {
     /** Turns {@link Result.ClaimedInParts} into {@link Result.Claimed}. */
     CompletionStage<Outcome> withParts(Outcome outcome) {
         return outcome.result() instanceof Result.ClaimedInParts large
-                ? new PartReader(meta)
+                ? new PartReader(groups)
                         .complete(large)
                         .thenApply(claimed -> new Outcome(new Result.Claimed(claimed), outcome.revision()))
                 : CompletableFuture.completedStage(outcome);
     }
 
     /** Otherwise a claim without a connection could keep its will for as long as this node lives. */
-    private void abandon(Command.AbandonUnpark command) {
+    private void abandon(MetaOperations meta, Command.AbandonUnpark command) {
         CompletionStage<Outcome> unused =
                 new Retry(PAUSES, scheduler::after, () -> !meta.isClosed()).run(failures -> meta.send(command));
     }

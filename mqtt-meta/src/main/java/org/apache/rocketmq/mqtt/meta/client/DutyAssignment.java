@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.client;
 
-import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.port.Nodes.Node;
+import org.apache.rocketmq.mqtt.meta.command.Homes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,19 +19,8 @@ final class DutyAssignment {
     static @Nullable String of(String duty, List<Node> living) {
         return living.stream()
                 .map(Node::name)
-                .max(Comparator.comparingLong((String node) -> hash(duty + '\0' + node))
+                .max(Comparator.comparingLong((String node) -> Homes.hash(duty + '\0' + node))
                         .thenComparing(Comparator.naturalOrder()))
                 .orElse(null);
-    }
-
-    /** A 64-bit FNV-1a hash, mixed like the end of MurmurHash3. Must never change, because all nodes must agree. */
-    static long hash(String text) {
-        long hash = 0xcbf29ce484222325L;
-        for (byte value : text.getBytes(StandardCharsets.UTF_8)) {
-            hash = (hash ^ (value & 0xFF)) * 0x100000001b3L;
-        }
-        hash = (hash ^ (hash >>> 33)) * 0xff51afd7ed558ccdL;
-        hash = (hash ^ (hash >>> 33)) * 0xc4ceb9fe1a85ec53L;
-        return hash ^ (hash >>> 33);
     }
 }

@@ -390,6 +390,7 @@ final class MetaClient implements AutoCloseable {
                 Command.SaveOfDuty.class,
                 Command.SaveBookmarksIf.class,
                 Command.WriteAccess.class,
+                Command.Divide.class,
                 Command.AddRoutes.class);
 
         /**

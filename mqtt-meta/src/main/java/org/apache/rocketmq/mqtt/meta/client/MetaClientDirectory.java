@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.client;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -9,6 +10,7 @@ import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
+import org.apache.rocketmq.mqtt.meta.command.Homes;
 import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.jspecify.annotations.Nullable;
@@ -18,12 +20,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param longestMillis how long the metadata keeps sessions at most
  */
-record MetaClientDirectory(MetaOperations meta, long longestMillis, Scheduler scheduler) implements ClientDirectory {
+record MetaClientDirectory(Groups groups, long longestMillis, Scheduler scheduler) implements ClientDirectory {
 
     @Override
     public CompletionStage<Optional<Found>> find(ClientId client) {
-        return afterMove(client, new MoveWait(scheduler, meta.host()), false)
-                .thenCompose(found -> new PartReader(meta)
+        return afterMove(client, new MoveWait(scheduler, groups.root().meta().host()), false)
+                .thenCompose(found -> new PartReader(groups)
                         .complete(found.state(), found.parts())
                         .thenApply(state ->
                                 Optional.ofNullable(found.client()).map(entry -> new Found(entryOf(entry), state))));
@@ -31,22 +33,23 @@ record MetaClientDirectory(MetaOperations meta, long longestMillis, Scheduler sc
 
     @Override
     public CompletionStage<Page> list(Selection selection, @Nullable String after, int most) {
-        return meta.ask(new Query.ListClients(
-                        selection.prefix(),
-                        after,
-                        most,
-                        selection.state() != State.AWAY,
-                        selection.state() != State.CONNECTED,
-                        selection.node()))
-                .thenApply(Answer.ClientPage.class::cast)
+        Query query = new Query.ListClients(
+                selection.prefix(),
+                after,
+                most,
+                selection.state() != State.AWAY,
+                selection.state() != State.CONNECTED,
+                selection.node());
+        return (Homes.isOfRoot(selection.prefix()) ? new Groups(List.of(groups.root())) : groups)
+                .inEach(group -> group.meta().ask(query).thenApply(Answer.ClientPage.class::cast))
+                .thenApply(pages -> Answer.ClientPage.merge(pages, most))
                 .thenApply(page ->
                         new Page(page.clients().stream().map(this::entryOf).toList(), page.next()));
     }
 
     /** Waits a moment for a parked client, because the caller will turn to its gateway. */
     private CompletionStage<Answer.FoundClient> afterMove(ClientId client, MoveWait wait, boolean wasParked) {
-        return meta.ask(new Query.FindClient(client, true)).thenCompose(answer -> {
-            Answer.FoundClient found = (Answer.FoundClient) answer;
+        return search(client, Homes.upTo(client, groups.size())).thenCompose(found -> {
             if (found.client() != null && found.client().isParked() && !wait.isOver()) {
                 return wait.pause().thenCompose(over -> afterMove(client, wait, true));
             }
@@ -54,6 +57,17 @@ record MetaClientDirectory(MetaOperations meta, long longestMillis, Scheduler sc
                     ? wait.pause(Result.Moving.ARRIVAL_MILLIS).thenApply(over -> found)
                     : CompletableFuture.completedStage(found);
         });
+    }
+
+    /** Asks in the order in which a session moves, so it cannot miss one. */
+    private CompletionStage<Answer.FoundClient> search(ClientId client, List<Integer> homes) {
+        return groups.get(homes.get(0))
+                .meta()
+                .ask(new Query.FindClient(client, true))
+                .thenApply(Answer.FoundClient.class::cast)
+                .thenCompose(found -> found.client() == null && homes.size() > 1
+                        ? search(client, homes.subList(1, homes.size()))
+                        : CompletableFuture.completedStage(found));
     }
 
     private Entry entryOf(Answer.Client client) {

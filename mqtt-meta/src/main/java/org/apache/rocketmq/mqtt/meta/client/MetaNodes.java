@@ -9,6 +9,7 @@ import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.meta.command.ClusterState;
+import org.apache.rocketmq.mqtt.meta.command.Homes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,6 +46,11 @@ final class MetaNodes implements Nodes, LeaseRenewals {
     @Override
     public boolean allSupport(Feature feature) {
         return clusterState.features().contains(feature.name());
+    }
+
+    /** The number of groups of the metadata that all live nodes have joined. */
+    int commonGroups() {
+        return Homes.groupsIn(clusterState.features());
     }
 
     boolean isAnyReady() {

@@ -84,13 +84,14 @@ final class MetaOperations {
 
     /** Completes when this node's replica contains all routes that exist now. */
     CompletionStage<Void> knownUpToNow(String node) {
-        return askAboutRun(node, RouteCopy.NO_RUN).thenCompose(delta -> routePoller.reached(delta.latest()));
+        return askAboutRun(node, RouteCopy.NO_RUN, Query.RouteChanges.NO_CLUSTER_STATE)
+                .thenCompose(delta -> routePoller.reached(delta.latest()));
     }
 
     /** The smallest answer that tells the latest revision of the routes, and whether a run has its lease. */
-    CompletionStage<Answer.RouteDelta> askAboutRun(String node, long run) {
+    CompletionStage<Answer.RouteDelta> askAboutRun(String node, long run, long clusterStateSince) {
         return ask(new Query.RouteChanges(
-                        node, run, routePoller.revision(), 1, null, Query.RouteChanges.NO_CLUSTER_STATE))
+                        node, run, routePoller.revision(), 1, null, clusterStateSince, clusterStateSince < 0))
                 .thenApply(Answer.RouteDelta.class::cast);
     }
 

@@ -9,6 +9,8 @@ import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Query;
@@ -21,14 +23,24 @@ record MetaRetainedStore(MetaOperations meta, Nodes nodes, NodeLease lease, Reta
 
     @Override
     public CompletionStage<Long> put(Message message, Origin origin) {
+        return send(message, origin).thenApply(MetaRetainedStore::revisionOf);
+    }
+
+    CompletionStage<Result> send(Message message, Origin origin) {
         // While features are held, members of an earlier release may apply the entry. They give such a message no
         // revision.
-        if (origin instanceof Origin.Backend backend && (backend.isStored() || !lease.offers(Feature.SENT_AHEAD))) {
-            return meta.done(new Command.Retain(nodes.self(), message, backend.storedAtMillis(), origin, false))
-                    .thenApply(outcome -> 0L);
+        Command retain =
+                origin instanceof Origin.Backend backend && (backend.isStored() || !lease.offers(Feature.SENT_AHEAD))
+                        ? new Command.Retain(nodes.self(), message, backend.storedAtMillis(), origin, false)
+                        : new Command.Retain(nodes.self(), message, meta.host().millis(), origin, true);
+        return meta.done(retain).thenApply(Outcome::result);
+    }
+
+    static long revisionOf(Result result) {
+        if (result instanceof Result.Elsewhere) {
+            throw new GatewayException(Category.RETRY, "the topic belongs to a further group of the metadata");
         }
-        return meta.done(new Command.Retain(nodes.self(), message, meta.host().millis(), origin, true))
-                .thenApply(outcome -> ((Result.Retained) outcome.result()).revision());
+        return result instanceof Result.Retained retained ? retained.revision() : 0;
     }
 
     @Override

@@ -19,7 +19,13 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Nodes.Node;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.meta.command.Answer.RouteDelta;
+import org.apache.rocketmq.mqtt.meta.command.ClusterState;
+import org.apache.rocketmq.mqtt.meta.command.Homes;
+import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.command.RouteRow.Kind;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -81,12 +87,33 @@ final class MetaRouteTable implements RouteTable, RouteCopy {
         this.lease = lease;
         this.nodes = nodes;
         RouteQuestions questions = new RouteQuestions(meta, replica, nodes, this::ownFilters);
-        this.catchUp = new RouteCatchUp(questions::askAll, meta::isClosed, scheduler);
+        this.catchUp = new RouteCatchUp(
+                () -> lease.isSure() ? questions.askAll() : questions.askAll().thenCompose(done -> requireAllGroups()),
+                meta::isClosed,
+                scheduler);
         this.sender = new RouteSender(meta, nodes.self());
         this.graceMillis = graceMillis;
         this.grace = new GraceTimer(graceMillis, scheduler, meta.host()::nanos);
         this.scheduler = scheduler;
         replica.onChanges(questions::summarizeIfCrowded, catchUp::request);
+    }
+
+    /** The cluster can begin to use further groups while this node has no lease. It lacks their routes until its restart. */
+    private CompletionStage<Void> requireAllGroups() {
+        return askAboutRun(nodes.self(), NO_RUN).thenAccept(delta -> {
+            if (groupsIn(delta) > lease.groups()) {
+                throw new GatewayException(Category.RETRY, "the cluster uses more metaGroups than this gateway");
+            }
+        });
+    }
+
+    /** With the cluster state. */
+    CompletionStage<RouteDelta> askAboutRun(String node, long run) {
+        return meta.askAboutRun(node, run, ClusterState.UNKNOWN.revision());
+    }
+
+    static int groupsIn(RouteDelta delta) {
+        return Homes.groupsIn(Objects.requireNonNull(delta.clusterState()).features());
     }
 
     private int ownFilters() {
@@ -347,7 +374,7 @@ final class MetaRouteTable implements RouteTable, RouteCopy {
 
     @Override
     public CompletionStage<Boolean> hasEnded(String node, long run) {
-        return meta.askAboutRun(node, run).thenApply(delta -> !delta.isJoined());
+        return meta.askAboutRun(node, run, Query.RouteChanges.NO_CLUSTER_STATE).thenApply(delta -> !delta.isJoined());
     }
 
     @Override

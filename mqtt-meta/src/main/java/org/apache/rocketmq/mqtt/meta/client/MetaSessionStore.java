@@ -13,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.internal.Answer;
 import org.apache.rocketmq.mqtt.common.internal.ClaimBarrier;
@@ -25,6 +24,7 @@ import org.apache.rocketmq.mqtt.common.internal.OwnedSessions;
 import org.apache.rocketmq.mqtt.common.internal.PackedWrites;
 import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
 import org.apache.rocketmq.mqtt.common.internal.SessionParking;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -66,30 +66,25 @@ final class MetaSessionStore
 
     private static final Logger LOG = LoggerFactory.getLogger(MetaSessionStore.class);
 
-    private final MetaOperations meta;
+    private final Groups groups;
     private final ClaimSender claims;
     private final Nodes nodes;
     private final String node;
     private final NodeLease lease;
-    private final MetaRouteTable routes;
-    private final Consumer<DueWill> orphans;
+    private final TakenMessages taken;
     private final List<Runnable> losses = new CopyOnWriteArrayList<>();
 
-    /** @param orphans receives wills that are due to this node after a claim that failed for its caller */
-    MetaSessionStore(
-            MetaOperations meta,
-            Nodes nodes,
-            NodeLease lease,
-            MetaRouteTable routes,
-            Consumer<DueWill> orphans,
-            Scheduler scheduler) {
+    MetaSessionStore(Groups groups, SessionMover mover, Nodes nodes, NodeLease lease, Scheduler scheduler) {
         this.lease = lease;
-        this.meta = meta;
+        this.groups = groups;
         this.nodes = nodes;
         this.node = nodes.self();
-        this.routes = routes;
-        this.orphans = orphans;
-        this.claims = new ClaimSender(meta, node, scheduler);
+        this.claims = new ClaimSender(groups, mover, node, scheduler);
+        this.taken = new TakenMessages(groups.root().meta(), this::writeTaken, scheduler);
+    }
+
+    private MetaOperations metaOf(Claim claim) {
+        return groups.of(claim).meta();
     }
 
     @Override
@@ -115,7 +110,7 @@ final class MetaSessionStore
         CompletionStage<Outcome> sent =
                 claims.claim(nodes.allSupport(Feature.FLEETS) ? plain.by(holder, approvedEpoch) : plain, isWanted);
         return sent.thenCompose(outcome -> outcome.result() instanceof Result.Occupied other
-                ? new PartReader(meta)
+                ? new PartReader(groups)
                         .complete(other.session().state(), other.parts())
                         .<Answer>thenApply(other.session()::with)
                 : claimed(request.client(), sent).<Answer>thenApply(Granted::new));
@@ -123,9 +118,7 @@ final class MetaSessionStore
 
     @Override
     public CompletionStage<Claimed> claimForOperator(ClaimRequest request) {
-        return canPark()
-                ? claimed(request.client(), meta.send(new Command.ClaimForOperator(commandOf(request))))
-                : claim(request);
+        return canPark() ? claimed(request.client(), claims.claimForOperator(commandOf(request))) : claim(request);
     }
 
     private Command.ClaimSession commandOf(ClaimRequest request) {
@@ -141,23 +134,18 @@ final class MetaSessionStore
     private CompletionStage<Claimed> claimed(ClientId client, CompletionStage<Outcome> sent) {
         return sent.thenCompose(outcome -> {
             if (outcome.result() instanceof Result.ClaimedInParts large) {
-                return claimed(client, claims.withParts(outcome).whenComplete((whole, fault) -> {
-                    if (fault != null) {
-                        giveUp(large.outcome());
-                    }
-                }));
+                return claimed(
+                        client,
+                        claims.withParts(outcome).exceptionallyCompose(fault -> giveUp(large.outcome(), fault)));
             }
             if (outcome.result() instanceof Result.Claimed claimed) {
-                return meta.known(outcome)
-                        .whenComplete((here, fault) -> {
-                            if (fault != null) {
-                                giveUp(claimed.outcome());
-                            }
-                        })
-                        .thenApply(here -> claimed.outcome());
+                return metaOf(claimed.outcome().claim())
+                        .known(outcome)
+                        .exceptionallyCompose(fault -> giveUp(claimed.outcome(), fault))
+                        .thenCompose(here -> withTaken(claimed.outcome()));
             }
             if (outcome.result() instanceof Result.OverQuota over) {
-                return meta.refused(over);
+                return groups.root().meta().refused(over);
             }
             if (outcome.result() instanceof Result.Moving) {
                 return CompletableFuture.failedStage(
@@ -169,12 +157,23 @@ final class MetaSessionStore
         });
     }
 
-    /** Releases a claim that exists, but that the caller does not get. */
-    private void giveUp(Claimed claimed) {
+    private CompletionStage<Claimed> withTaken(Claimed claimed) {
+        return taken.complete(claimed)
+                .exceptionallyCompose(fault -> giveUp(
+                        claimed,
+                        new GatewayException(
+                                Category.RETRY,
+                                "messages of shared groups: " + GatewayException.plainText(fault),
+                                fault)));
+    }
+
+    /** Releases a claim that exists, but that the caller does not get. This node publishes the will that came with it. */
+    private <T> CompletionStage<T> giveUp(Claimed claimed, Throwable fault) {
         CompletionStage<Void> unused = release(claimed.claim(), List.of());
         if (claimed.overtaken() != null) {
-            orphans.accept(claimed.overtaken());
+            groups.of(claimed.claim()).wills().report(claimed.overtaken());
         }
+        return CompletableFuture.failedStage(fault);
     }
 
     @Override
@@ -184,6 +183,9 @@ final class MetaSessionStore
 
     @Override
     public CompletionStage<Set<Integer>> writeTaken(Claim claim, List<SessionChange> changes) {
+        if (TakenMessages.areIn(claim, changes)) {
+            return taken.write(claim, changes);
+        }
         Set<Integer> notTaken = new HashSet<>(0);
         return ChangeSteps.send(
                 changes,
@@ -195,20 +197,45 @@ final class MetaSessionStore
 
     @Override
     public Pack newPack() {
-        return nodes.allSupport(Feature.FLEETS) ? new ProgressPack(meta, this) : this::writeTaken;
+        if (!nodes.allSupport(Feature.FLEETS)) {
+            return this::writeTaken;
+        }
+        ProgressPack[] packs = new ProgressPack[groups.size()];
+        return new Pack() {
+            @Override
+            public CompletionStage<Set<Integer>> write(Claim claim, List<SessionChange> changes) {
+                GroupClient group = groups.of(claim);
+                if (packs[group.number()] == null) {
+                    packs[group.number()] = new ProgressPack(group.meta(), MetaSessionStore.this);
+                }
+                return packs[group.number()].write(claim, changes);
+            }
+
+            @Override
+            public void send() {
+                for (ProgressPack pack : packs) {
+                    if (pack != null) {
+                        pack.send();
+                    }
+                }
+            }
+        };
     }
 
     private CompletionStage<Set<Integer>> writeStep(Claim claim, List<SessionChange> all) {
+        MetaOperations meta = metaOf(claim);
         if (all.stream().noneMatch(SessionChange.Subscribed.class::isInstance)) {
             return meta.done(new Command.WriteSession(claim, all)).thenApply(MetaSessionStore::notTaken);
         }
-        return routes.addWith(
-                routesOf(all),
-                filters -> meta.done(
-                                filters.isEmpty()
-                                        ? new Command.WriteSession(claim, all)
-                                        : new Command.Subscribe(claim, all, filters))
-                        .thenCompose(outcome -> meta.known(outcome).thenApply(here -> notTaken(outcome))));
+        return groups.of(claim)
+                .routes()
+                .addWith(
+                        routesOf(all),
+                        filters -> meta.done(
+                                        filters.isEmpty()
+                                                ? new Command.WriteSession(claim, all)
+                                                : new Command.Subscribe(claim, all, filters))
+                                .thenCompose(outcome -> meta.known(outcome).thenApply(here -> notTaken(outcome))));
     }
 
     /**
@@ -252,14 +279,18 @@ final class MetaSessionStore
 
     private CompletionStage<Outcome> endWith(
             Claim claim, List<SessionChange> last, Function<List<SessionChange>, Command> end) {
-        return ChangeSteps.send(
-                last,
-                (step, isFirst, isLast) -> isLast ? meta.done(end.apply(step)) : writeBeforeEnd(claim, step, end));
+        return taken.afterWrite(
+                claim,
+                () -> ChangeSteps.send(
+                        last,
+                        (step, isFirst, isLast) ->
+                                isLast ? metaOf(claim).done(end.apply(step)) : writeBeforeEnd(claim, step, end)));
     }
 
     /** A claim that has ended with the lease of its node refuses a write, but its release may still store changes. */
     private CompletionStage<Outcome> writeBeforeEnd(
             Claim claim, List<SessionChange> step, Function<List<SessionChange>, Command> end) {
+        MetaOperations meta = metaOf(claim);
         return meta.send(new Command.WriteSession(claim, step))
                 .thenCompose(outcome -> outcome.result() instanceof Result.Refused
                         ? meta.done(end.apply(step))
@@ -273,7 +304,8 @@ final class MetaSessionStore
 
     @Override
     public CompletionStage<Optional<List<SessionChange>>> findLateEnd(Claim fenced) {
-        return meta.ask(new Query.FindLateEnd(fenced.epoch()))
+        return metaOf(fenced)
+                .ask(new Query.FindLateEnd(fenced.epoch()))
                 .thenApply(answer -> Optional.ofNullable(((LateEnd) answer).last()));
     }
 
@@ -299,9 +331,13 @@ final class MetaSessionStore
         }
         ChangeSteps.Sender<Outcome> sender = (step, isFirst, isLast) -> {
             Command.ParkSession park = new Command.ParkSession(claim, step, seal, patience.toMillis());
-            return meta.done(isFirst && isLast ? park : new Command.ParkStep(park, isFirst, isLast));
+            return metaOf(claim).done(isFirst && isLast ? park : new Command.ParkStep(park, isFirst, isLast));
         };
-        return (storesParts() ? ChangeSteps.send(last, sender) : sender.send(List.copyOf(last), true, true))
+        return taken.afterWrite(
+                        claim,
+                        () -> storesParts()
+                                ? ChangeSteps.send(last, sender)
+                                : sender.send(List.copyOf(last), true, true))
                 .thenApply(outcome -> null);
     }
 
@@ -316,7 +352,9 @@ final class MetaSessionStore
     @Override
     public CompletionStage<Void> delayWill(Claim claim, Duration delay) {
         return canPark()
-                ? meta.done(new Command.DelayWill(claim, delay.toMillis())).thenApply(outcome -> null)
+                ? metaOf(claim)
+                        .done(new Command.DelayWill(claim, delay.toMillis()))
+                        .thenApply(outcome -> null)
                 : CompletableFuture.completedStage(null);
     }
 
@@ -338,6 +376,7 @@ final class MetaSessionStore
 
     @Override
     public CompletionStage<Void> claimsKnownToAll() {
-        return meta.knownToAll();
+        return Stages.all(
+                groups.all().stream().map(group -> group.meta().knownToAll()).toList());
     }
 }

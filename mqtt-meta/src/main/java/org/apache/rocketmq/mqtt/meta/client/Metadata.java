@@ -6,6 +6,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.FilterLimits;
 import org.apache.rocketmq.mqtt.common.internal.Host;
@@ -27,7 +31,9 @@ import org.apache.rocketmq.mqtt.meta.MetaSettings;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Answer.ClusterView;
 import org.apache.rocketmq.mqtt.meta.command.Answer.StatusCounts;
+import org.apache.rocketmq.mqtt.meta.command.ClusterState;
 import org.apache.rocketmq.mqtt.meta.command.Command;
+import org.apache.rocketmq.mqtt.meta.command.Homes;
 import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.apache.rocketmq.mqtt.meta.member.MetaMember;
@@ -45,29 +51,45 @@ public final class Metadata implements AutoCloseable {
     private static final long RETRY_MILLIS = 1_000;
 
     private final @Nullable MetaMember member;
-    private final Transport transport;
-    private final MetaClient client;
+    private final Groups groups;
     private final NodeLease lease;
     private final NodeNameClaim nodeName;
-    private final RouteReplica replica;
-    private final RoutePoller routePoller;
+
+    /** Of the root. */
     private final MetaOperations meta;
+
+    private final @Nullable GroupSweep sweep;
     private final MetaSessionStore sessions;
-    private final MetaWillStore wills;
+    private final WillStore wills;
     private final RetainedStore retained;
     private final ClientDirectory clients;
     private final Bookmarks bookmarks;
     private final AccessStore access;
-    private final MetaRouteTable routes;
+    private final RouteTable routes;
     private final MetaDuties duties;
     private final MetaNodes nodes;
     private final Scheduler scheduler;
     private volatile Consumer<Throwable> failure = fault -> {};
 
-    /** @param member member that this object starts and closes; null if there is none */
     Metadata(
             @Nullable MetaMember member,
             Transport transport,
+            String node,
+            String peerAddress,
+            MetaSettings.Timing timing,
+            Meters meters,
+            Scheduler scheduler,
+            Host host) {
+        this(member, List.of(transport), node, peerAddress, timing, meters, scheduler, host);
+    }
+
+    /**
+     * @param member member that this object starts and closes; null if there is none
+     * @param transports by the number of their group
+     */
+    Metadata(
+            @Nullable MetaMember member,
+            List<Transport> transports,
             String node,
             String peerAddress,
             MetaSettings.Timing timing,
@@ -79,28 +101,70 @@ public final class Metadata implements AutoCloseable {
             throw new IllegalArgumentException("node: \"" + node + "\" (expected: a name)");
         }
         this.member = member;
-        this.transport = transport;
+
         this.scheduler = scheduler;
         Consumer<Throwable> report = fault -> failure.accept(fault);
         String sender = node + "-" + host.newUuid();
-        this.client = new MetaClient(transport, sender, MetaClient.PATIENCE, report, meters, scheduler, host);
+        List<MetaClient> senders = transports.stream()
+                .map(transport ->
+                        new MetaClient(transport, sender, MetaClient.PATIENCE, report, meters, scheduler, host))
+                .toList();
         long leaseMillis = timing.nodeLease().toMillis();
         this.lease = new NodeLease(
-                client, node, peerAddress, leaseMillis, scheduler, this::leaseLost, this::joinedAgain, host);
+                senders, node, peerAddress, leaseMillis, scheduler, this::leaseLost, this::joinedAgain, host);
         this.nodeName = new NodeNameClaim(lease, node, peerAddress, leaseMillis, host);
-        this.duties = new MetaDuties(client, lease, node, scheduler);
+        this.duties = new MetaDuties(senders.get(Homes.ROOT), lease, node, scheduler);
         this.nodes = new MetaNodes(node, lease, duties);
-        this.replica = new RouteReplica(node, meters, host);
-        this.routePoller = new RoutePoller(transport, replica, lease, nodes, this::hasWills, report, scheduler, host);
-        this.meta = new MetaOperations(
-                client, routePoller, new RouteBarrier(transport, leaseMillis, meters, scheduler), meters, host);
-        this.wills = new MetaWillStore(meta, nodes, lease::incarnation, scheduler);
-        this.routes = new MetaRouteTable(
-                meta, replica, lease, nodes, timing.routeGrace().toMillis(), scheduler);
-        this.sessions = new MetaSessionStore(meta, nodes, lease, routes, wills::report, scheduler);
-        this.retained = new SharedRetainedReads(
-                new MetaRetainedStore(meta, nodes, lease, new RetainedLookups(meta::ask)), scheduler::after);
-        this.clients = new MetaClientDirectory(meta, timing.sessionExpiry().toMillis(), scheduler);
+        RunEnds runEnds = new RunEnds(senders, node, scheduler, this::isOpen);
+        IntFunction<GroupClient> connect = number -> {
+            Transport transport = transports.get(number);
+            RouteReplica replica = new RouteReplica(node, meters, host);
+            Consumer<ClusterState> ends = state -> runEnds.changed(number, state);
+            RoutePoller poller = new RoutePoller(
+                    transport,
+                    replica,
+                    lease.inGroup(number),
+                    number == Homes.ROOT ? ends.andThen(nodes::changed) : ends,
+                    () -> hasWills(number),
+                    report,
+                    scheduler,
+                    host);
+            MetaOperations operations = new MetaOperations(
+                    senders.get(number),
+                    poller,
+                    new RouteBarrier(transport, leaseMillis, meters, scheduler),
+                    meters,
+                    host);
+            return new GroupClient(
+                    number,
+                    transport,
+                    replica,
+                    poller,
+                    operations,
+                    new MetaRouteTable(
+                            operations,
+                            replica,
+                            lease,
+                            nodes,
+                            timing.routeGrace().toMillis(),
+                            scheduler),
+                    new MetaWillStore(operations, nodes, lease::incarnation, scheduler),
+                    new MetaRetainedStore(operations, nodes, lease, new RetainedLookups(operations::ask)));
+        };
+        this.groups = new Groups(
+                IntStream.range(0, transports.size()).mapToObj(connect).toList());
+        this.meta = groups.root().meta();
+        boolean isDivided = groups.size() > 1;
+        GroupsInUse inUse = new GroupsInUse(groups);
+        SessionMover mover = new SessionMover(groups, inUse, lease, meters);
+        RetainedOfGroups divided = new RetainedOfGroups(groups, inUse, meters);
+        this.sweep = isDivided ? new GroupSweep(groups, inUse, mover, divided, nodes, scheduler) : null;
+        this.wills = isDivided ? new WillsOfGroups(groups) : groups.root().wills();
+        this.routes = isDivided ? new RoutesOfGroups(groups) : groups.root().routes();
+        this.sessions = new MetaSessionStore(groups, mover, nodes, lease, scheduler);
+        this.retained =
+                new SharedRetainedReads(isDivided ? divided : groups.root().retained(), scheduler::after);
+        this.clients = new MetaClientDirectory(groups, timing.sessionExpiry().toMillis(), scheduler);
         this.bookmarks = new MetaBookmarks(meta, node, lease::incarnation);
         this.access = new MetaAccessStore(meta, nodes);
     }
@@ -155,28 +219,57 @@ public final class Metadata implements AutoCloseable {
             Meters meters,
             Scheduler scheduler,
             Host host) {
-        MetaSettings.checkMembers(members);
-        if (members.isEmpty()) {
-            throw new IllegalArgumentException("members: [] (expected: at least one address)");
+        return remote(() -> network, List.of(members), node, peerAddress, timing, meters, scheduler, host);
+    }
+
+    /**
+     * The same with several Raft groups.
+     *
+     * @param networks gives a new one for each group
+     * @param groups the members of the root, and then of each further group
+     */
+    public static Metadata remote(
+            Supplier<MemberNetwork> networks,
+            List<List<String>> groups,
+            String node,
+            String peerAddress,
+            MetaSettings.Timing timing,
+            Meters meters,
+            Scheduler scheduler,
+            Host host) {
+        if (groups.isEmpty()
+                || groups.size() > Homes.MOST_GROUPS
+                || groups.stream().anyMatch(List::isEmpty)) {
+            throw new IllegalArgumentException("members: " + groups + " (expected: at least one address for each of 1.."
+                    + Homes.MOST_GROUPS + " groups)");
         }
-        Transport transport = new RemoteTransport(network, members, scheduler, host);
-        return new Metadata(null, transport, node, peerAddress, timing, meters, scheduler, host);
+        groups.forEach(MetaSettings::checkMembers);
+        List<Transport> transports = groups.stream()
+                .<Transport>map(members -> new RemoteTransport(networks.get(), members, scheduler, host))
+                .toList();
+        return new Metadata(null, transports, node, peerAddress, timing, meters, scheduler, host);
     }
 
     private void leaseLost() {
-        routes.lost();
+        groups.all().forEach(group -> group.routes().lost());
         duties.lost();
         sessions.lost(); // at once, because another process may already have the node name and the clients
     }
 
     private void joinedAgain() {
         sessions.lost();
-        routes.addAllAgain();
-        wills.reportAllAgain();
+        for (GroupClient group : groups.all()) {
+            group.routes().addAllAgain();
+            group.wills().reportAllAgain();
+        }
     }
 
-    private void hasWills() {
-        wills.onDue();
+    private void hasWills(int group) {
+        groups.get(group).wills().onDue();
+    }
+
+    private boolean isOpen() {
+        return !meta.isClosed();
     }
 
     /**
@@ -189,7 +282,7 @@ public final class Metadata implements AutoCloseable {
 
     /** For tests: how many routes of a group this node holds before it asks for a summary. Call this before the start. */
     public void limitRoutes(int most) {
-        replica.limit(most);
+        groups.all().forEach(group -> group.replica().limit(most));
     }
 
     /** {@linkplain #stayCompatibleWith Stays compatible with} release d44a9946. */
@@ -217,20 +310,33 @@ public final class Metadata implements AutoCloseable {
         if (member != null) {
             member.start(patience);
         }
-        transport.check();
-        routePoller.load(patience);
-        routePoller.start(nodeName.join(patience).revision(), patience);
+        groups.all().forEach(group -> group.transport().check());
+        new GroupCheck(groups, patience, meta.host()).run();
+        for (GroupClient group : groups.all()) {
+            group.poller().load(patience);
+        }
+        nodeName.join(patience);
+        for (GroupClient group : groups.all()) {
+            group.poller().start(lease.inGroup(group.number()).joinedAt(), patience);
+        }
     }
 
     /** Whether the metadata answered in the last few seconds, and this node has a valid lease. */
     public boolean isReady() {
-        return (member == null || member.isReady()) && routePoller.isFresh() && lease.isRenewed();
+        return (member == null || member.isReady())
+                && groups.all().stream().allMatch(group -> group.poller().isFresh())
+                && lease.isRenewed();
     }
 
     /** A status line for operators. */
     public String status() {
         return "metadata " + (isReady() ? "ready " : "not ready ")
-                + (member == null ? transport.status() : "embedded " + member.status());
+                + (member == null
+                        ? groups.all().stream()
+                                .map(group ->
+                                        prefixOf(group) + group.transport().status())
+                                .collect(Collectors.joining("; "))
+                        : "embedded " + member.status());
     }
 
     /** What is wrong with the members, for operators. Each text has the cause and the remedy. */
@@ -238,16 +344,27 @@ public final class Metadata implements AutoCloseable {
         if (member != null) {
             return member.problems();
         }
-        List<Answer.Member> members = transport.members();
+        return groups.all().stream()
+                .flatMap(group -> problemsOf(group).stream().map(text -> prefixOf(group) + text))
+                .toList();
+    }
+
+    private List<String> problemsOf(GroupClient group) {
+        List<Answer.Member> members = group.transport().members();
         return members.isEmpty() && !isReady() ? List.of(MemberProblems.NO_LEADER) : MemberProblems.of(members);
+    }
+
+    private static String prefixOf(GroupClient group) {
+        return group.number() == Homes.ROOT ? "" : "group " + group.number() + ": ";
     }
 
     /** Counts the sessions, messages, routes and nodes of the cluster. */
     public CompletionStage<StatusCounts> counts() {
-        return meta.ask(new Query.Status()).thenApply(StatusCounts.class::cast);
+        return groups.inEach(group -> group.meta().ask(new Query.Status()).thenApply(StatusCounts.class::cast))
+                .thenApply(all -> all.stream().reduce(StatusCounts::plus).orElseThrow());
     }
 
-    /** The members, live nodes and duty holders of the cluster. */
+    /** The members of the root, and the live nodes and duty holders of the cluster. */
     public CompletionStage<ClusterView> cluster() {
         return meta.ask(new Query.Cluster()).thenApply(ClusterView.class::cast);
     }
@@ -278,16 +395,17 @@ public final class Metadata implements AutoCloseable {
             scheduler.after(RETRY_MILLIS, () -> limitRetained(maxAge));
             return;
         }
-        CompletionStage<?> unused = meta.done(new Command.LimitRetained(maxAge)).whenComplete((outcome, fault) -> {
-            if (fault != null) {
-                LOG.debug("retainedMaxAge is not stored yet: {}", fault.toString());
-                scheduler.after(RETRY_MILLIS, () -> limitRetained(maxAge));
-            } else if (outcome.result().equals(new Result.Compared(false))) {
-                LOG.info(
-                        "rules={} retainedMaxAge of this gateway now applies to the cluster",
-                        maxAge.rules().size());
-            }
-        });
+        CompletionStage<?> unused = groups.inEach(group -> group.meta().done(new Command.LimitRetained(maxAge)))
+                .whenComplete((outcomes, fault) -> {
+                    if (fault != null) {
+                        LOG.debug("retainedMaxAge is not stored yet: {}", fault.toString());
+                        scheduler.after(RETRY_MILLIS, () -> limitRetained(maxAge));
+                    } else if (outcomes.get(Homes.ROOT).result().equals(new Result.Compared(false))) {
+                        LOG.info(
+                                "rules={} retainedMaxAge of this gateway now applies to the cluster",
+                                maxAge.rules().size());
+                    }
+                });
     }
 
     public ClientDirectory clients() {
@@ -319,8 +437,13 @@ public final class Metadata implements AutoCloseable {
     public void close() throws IOException {
         duties.close();
         lease.close();
-        meta.close();
-        transport.close();
+        if (sweep != null) {
+            sweep.close();
+        }
+        for (GroupClient group : groups.all()) {
+            group.meta().close();
+            group.transport().close();
+        }
         if (member != null) {
             member.close();
         }

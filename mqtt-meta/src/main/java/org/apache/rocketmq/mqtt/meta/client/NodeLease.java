@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.client;
 
+import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -12,9 +14,11 @@ import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.LeaseRenewals;
 import org.apache.rocketmq.mqtt.common.internal.RouteCopy;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.meta.command.Command;
+import org.apache.rocketmq.mqtt.meta.command.Homes;
 import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.apache.rocketmq.mqtt.meta.member.MetaMember;
 import org.jspecify.annotations.Nullable;
@@ -22,9 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Renews the lease of this node. If it cannot renew in time, the metadata considers the node dead: its claims and
- * duties end, and it joins again as a new run. Safe for any thread. Sends one command at a time. Ends when the node
- * leaves.
+ * Renews the lease of this node in each group of the metadata. If it cannot renew one in time, the node counts as dead: its
+ * claims and duties end, and it joins all groups again as a new run. Safe for any thread. Sends one command at a time to
+ * each group. Ends when the node leaves.
  */
 final class NodeLease implements AutoCloseable {
 
@@ -38,7 +42,7 @@ final class NodeLease implements AutoCloseable {
     private static final long JOIN_PAUSE_MILLIS = 200;
 
     private final Host host;
-    private final MetaClient client;
+    private final InGroup[] groups;
     private final Scheduler scheduler;
     private final String node;
     private final String peerAddress;
@@ -51,23 +55,11 @@ final class NodeLease implements AutoCloseable {
     /** Identifies the current run. Differs from earlier runs unless the system clock was set back. */
     private volatile long incarnation;
 
-    /** When the last successful renewal was sent. Only valid while {@link #isHeld}. */
-    private volatile long renewedAt;
-
     /** What this node tells the others that it supports. */
     private volatile Set<String> features = FEATURES;
 
-    /** The last run that the metadata has confirmed. */
-    private volatile Run run = new Run(RouteCopy.NO_RUN, Long.MAX_VALUE);
-
-    /** Up to which revision this node has the routes; -1 while it loads a snapshot. */
-    private volatile long routeRevision = -1;
-
     /** When {@link #renew} last ran. A long time since then shows that the process was suspended. */
     private volatile long ranAt;
-
-    /** The end of the last suspension, until a later request has ended; otherwise null. */
-    private volatile @Nullable Long resumedAt;
 
     private volatile boolean isKept;
     private volatile boolean isHeld;
@@ -75,14 +67,85 @@ final class NodeLease implements AutoCloseable {
     private volatile boolean hasLeft;
     private volatile boolean closed;
 
-    private boolean isSending; // guarded by this
+    private boolean isJoining; // guarded by this
 
     /** @param revision later routes are granted only when this run has them, or has ended */
     private record Run(long incarnation, long revision) {}
 
-    /** Any thread calls {@code lost} when the run has ended, and {@code joinedAgain} when a new one has begun. */
+    /** The lease in one group. */
+    final class InGroup {
+        private final MetaClient client;
+
+        /** When the last successful renewal was sent. Only valid while {@link #isHeld}. */
+        private volatile long renewedAt;
+
+        /** The last run that the group has confirmed. */
+        private volatile Run run = new Run(RouteCopy.NO_RUN, Long.MAX_VALUE);
+
+        /** Up to which revision this node has the routes; -1 while it loads a snapshot. */
+        private volatile long routeRevision = -1;
+
+        /** The end of the last suspension, until a later request has ended; otherwise null. */
+        private volatile @Nullable Long resumedAt;
+
+        private boolean isSending; // guarded by the NodeLease
+
+        private InGroup(MetaClient client) {
+            this.client = client;
+        }
+
+        String node() {
+            return node;
+        }
+
+        long incarnation() {
+            return incarnation;
+        }
+
+        /** The revision of the routes at which this run has joined. */
+        long joinedAt() {
+            return run.revision();
+        }
+
+        void setRouteRevision(long revision) {
+            routeRevision = revision;
+        }
+
+        /**
+         * A renewal was answered, or a poll of the {@link RoutePoller} has failed: a renewal waits for as long as the
+         * metadata is away.
+         *
+         * @return false if the request is from before a suspension, and so tells nothing
+         */
+        boolean requestEnded(long sentAt) {
+            synchronized (NodeLease.this) {
+                Long resumed = resumedAt;
+                if (resumed != null && sentAt - resumed < 0) {
+                    return false;
+                }
+                resumedAt = null;
+            }
+            if (!isSure()) {
+                tellListeners();
+            }
+            return true;
+        }
+
+        /** The {@link RoutePoller} has learned that the given run has no lease. */
+        void notJoined(long polled) {
+            if (polled == incarnation) {
+                renew(this);
+            }
+        }
+    }
+
+    /**
+     * Any thread calls {@code lost} when the run has ended, and {@code joinedAgain} when a new one has begun.
+     *
+     * @param clients by the number of their group
+     */
     NodeLease(
-            MetaClient client,
+            List<MetaClient> clients,
             String node,
             String peerAddress,
             long leaseMillis,
@@ -92,7 +155,7 @@ final class NodeLease implements AutoCloseable {
             Host host) {
         this.host = host;
         this.incarnation = host.millis();
-        this.client = client;
+        this.groups = clients.stream().map(InGroup::new).toArray(InGroup[]::new);
         this.scheduler = scheduler;
         this.node = node;
         this.peerAddress = peerAddress;
@@ -100,7 +163,16 @@ final class NodeLease implements AutoCloseable {
         this.joinedAgain = joinedAgain;
         this.leaseNanos = TimeUnit.MILLISECONDS.toNanos(leaseMillis);
         this.ranAt = host.nanos();
-        this.renewal = scheduler.every(Math.max(20, leaseMillis / 3), this::renew);
+        this.renewal = scheduler.every(
+                Math.max(20, leaseMillis / 3), () -> Arrays.stream(groups).forEach(this::renew));
+    }
+
+    int groups() {
+        return groups.length;
+    }
+
+    InGroup inGroup(int number) {
+        return groups[number];
     }
 
     /** Joins like a node of an earlier release, unless the cluster already uses other features. */
@@ -136,21 +208,31 @@ final class NodeLease implements AutoCloseable {
 
     /** See {@link LeaseRenewals#isLeaseUnchecked}. */
     boolean isUnchecked() {
-        return !isSure() && (wasSuspended() || resumedAt != null) && joined && !hasLeft;
+        return !isSure()
+                && (wasSuspended() || Arrays.stream(groups).anyMatch(group -> group.resumedAt != null))
+                && joined
+                && !hasLeft;
     }
 
     private boolean wasSuspended() {
         return host.nanos() - ranAt > leaseNanos / 2;
     }
 
-    void setRouteRevision(long revision) {
-        routeRevision = revision;
-    }
-
     /** See {@link RouteCopy#run}. */
     long runWithRoutes() {
-        Run last = run;
-        return routeRevision >= last.revision() ? last.incarnation() : RouteCopy.NO_RUN;
+        long ofRoot = groups[Homes.ROOT].run.incarnation();
+        for (InGroup group : groups) {
+            Run last = group.run;
+            if (last.incarnation() != ofRoot || group.routeRevision < last.revision()) {
+                return RouteCopy.NO_RUN;
+            }
+        }
+        return ofRoot;
+    }
+
+    /** Whether all groups have confirmed the present run, and none is known to have ended it. */
+    boolean isHeld() {
+        return isHeld;
     }
 
     /** Whether the lease is sure, and this node has the routes that were granted while it had none. */
@@ -165,7 +247,12 @@ final class NodeLease implements AutoCloseable {
 
     /** Whether a recent renewal has succeeded, which also shows that the metadata stores changes. */
     boolean isRenewed() {
-        return isHeld && host.nanos() - renewedAt < leaseNanos / 4 * 3;
+        boolean isRenewed = isHeld;
+        long now = host.nanos();
+        for (InGroup group : groups) {
+            isRenewed &= now - group.renewedAt < leaseNanos / 4 * 3;
+        }
+        return isRenewed;
     }
 
     /** Starts a run. A process with the same node name at the address {@code gone} has stopped. */
@@ -180,23 +267,68 @@ final class NodeLease implements AutoCloseable {
         });
     }
 
+    /** The root comes last, so a node that it lists has joined all its groups. */
     private CompletionStage<Outcome> sendJoin(String gone) {
-        long sentAt = host.nanos();
-        return client.send(new Command.JoinNode(node, incarnation, peerAddress, gone, features))
-                .whenComplete((outcome, fault) -> {
-                    if (outcome != null && outcome.result() instanceof Result.Done) {
-                        renewed(sentAt, outcome);
-                    }
-                });
+        long run = incarnation;
+        Set<String> ofRoot = new HashSet<>(features);
+        CompletionStage<Outcome> others = CompletableFuture.completedStage(new Outcome(Result.DONE, 0));
+        for (int number = 1; number < groups.length; number++) {
+            InGroup group = groups[number];
+            ofRoot.add(Homes.feature(number));
+            others = others.thenCombine(
+                    group.run.incarnation() == run
+                            ? keepWhileJoining(group, run)
+                            : send(group, run, new Command.JoinNode(node, run, peerAddress, gone, features)),
+                    (before, outcome) -> isDone(before) ? outcome : before);
+        }
+        return others.thenCompose(outcome -> isDone(outcome)
+                ? send(groups[Homes.ROOT], run, new Command.JoinNode(node, run, peerAddress, gone, ofRoot))
+                : CompletableFuture.completedStage(outcome));
     }
 
-    private void renewed(long sentAt, Outcome outcome) {
-        if (run.incarnation() != incarnation) {
-            run = new Run(incarnation, outcome.revision());
+    /** A run that has ended never joins again, because other nodes pass its end on. */
+    private CompletionStage<Outcome> keepWhileJoining(InGroup group, long run) {
+        return send(group, run, new Command.RenewNode(node, run)).thenApply(outcome -> {
+            if (isDone(outcome)) {
+                return outcome;
+            }
+            nextRun();
+            return new Outcome(new Result.StillEnding(), outcome.revision());
+        });
+    }
+
+    private synchronized void nextRun() {
+        isHeld = false;
+        incarnation = Math.max(incarnation + 1, host.millis());
+    }
+
+    private static boolean isDone(@Nullable Outcome outcome) {
+        return outcome != null && outcome.result() instanceof Result.Done;
+    }
+
+    private CompletionStage<Outcome> send(InGroup group, long run, Command command) {
+        long sentAt = host.nanos();
+        return group.client.send(command).whenComplete((outcome, fault) -> {
+            if (isDone(outcome)) {
+                renewed(group, new Run(run, outcome.revision()), sentAt);
+            }
+        });
+    }
+
+    private void renewed(InGroup group, Run run, long sentAt) {
+        synchronized (this) {
+            if (run.incarnation() != incarnation) {
+                return;
+            }
+            if (group.run.incarnation() != incarnation) {
+                group.run = run;
+            }
+            group.renewedAt = sentAt;
+            if (Arrays.stream(groups).allMatch(each -> each.run.incarnation() == incarnation)) {
+                isHeld = !hasLeft;
+                joined = true;
+            }
         }
-        renewedAt = sentAt;
-        isHeld = !hasLeft;
-        joined = true;
         tellListeners();
     }
 
@@ -208,48 +340,67 @@ final class NodeLease implements AutoCloseable {
         renewalListeners.add(listener);
     }
 
-    private void renew() {
+    private void renew(InGroup group) {
+        long run;
         synchronized (this) {
             if (wasSuspended()) {
-                resumedAt = host.nanos();
+                Arrays.stream(groups).forEach(each -> each.resumedAt = host.nanos());
             }
             ranAt = host.nanos();
-            if (!joined || isSending || hasLeft) {
+            if (!joined || isJoining || group.isSending || hasLeft) {
                 return;
             }
-            isSending = true;
+            group.isSending = true;
+            run = incarnation;
         }
         long sentAt = host.nanos();
-        CompletionStage<Outcome> unused = client.send(new Command.RenewNode(node, incarnation))
-                .whenComplete((outcome, fault) -> answered(sentAt, outcome, fault));
+        boolean wasHeld = isHeld;
+        CompletionStage<Outcome> unused = send(group, run, new Command.RenewNode(node, run))
+                .whenComplete((outcome, fault) -> {
+                    if (outcome != null && outcome.result() instanceof Result.Refused refused && ends(group, run)) {
+                        LOG.error(
+                                "this node has lost its lease, its sessions have ended node={} why={}",
+                                node,
+                                refused.why());
+                        // Before the sessions close, so that their wills are due in all groups.
+                        Arrays.stream(groups)
+                                .filter(other -> !other.equals(group))
+                                .forEach(other -> leave(other, run));
+                        lost.run();
+                        joinAgain();
+                        return;
+                    }
+                    if (isDone(outcome)
+                            && !wasHeld
+                            && isHeld
+                            && run == incarnation) { // the answer to its join was lost
+                        joinedAgain.run();
+                    } else if (fault != null && !closed) {
+                        LOG.warn("lease not renewed node={}", node, fault);
+                    }
+                    synchronized (this) {
+                        group.isSending = false;
+                    }
+                    if (!group.requestEnded(sentAt)
+                            || (isHeld && fault == null && host.nanos() - sentAt > leaseNanos / 3)) {
+                        renew(group); // the next renewal was due meanwhile, and this one may be too old
+                    }
+                });
     }
 
-    private void answered(long sentAt, @Nullable Outcome outcome, @Nullable Throwable fault) {
-        if (outcome != null && outcome.result() instanceof Result.Refused refused && !hasLeft) {
-            LOG.error("this node has lost its lease, its sessions have ended node={} why={}", node, refused.why());
-            isHeld = false;
-            lost.run();
-            joinAgain();
-            return;
+    /** False if another group has reported the end of the run before. */
+    private synchronized boolean ends(InGroup group, long run) {
+        if (hasLeft || run != incarnation) {
+            return false;
         }
-        if (outcome != null && outcome.result() instanceof Result.Done) {
-            boolean isNewRun = run.incarnation() != incarnation; // the answer to its join was lost
-            renewed(sentAt, outcome);
-            if (isNewRun) {
-                joinedAgain.run();
-            }
-        } else if (fault != null && !closed) {
-            LOG.warn("lease not renewed node={}", node, fault);
-        }
-        done(sentAt);
-        if (isHeld && fault == null && host.nanos() - sentAt > leaseNanos / 3) {
-            renew(); // the next renewal was due meanwhile, and this one may be too old
-        }
+        group.isSending = false;
+        isJoining = true;
+        nextRun();
+        return true;
     }
 
     /** Joins again after the lease was lost. Another process that has the name by now is newer, so it keeps it. */
     private void joinAgain() {
-        incarnation = Math.max(incarnation + 1, host.millis());
         CompletionStage<Outcome> unused = join(NONE).whenComplete((outcome, fault) -> {
             if (outcome != null && outcome.result() instanceof Result.StillEnding) {
                 scheduler.after(JOIN_PAUSE_MILLIS, () -> {
@@ -259,7 +410,7 @@ final class NodeLease implements AutoCloseable {
                 });
                 return;
             }
-            if (outcome != null && outcome.result() instanceof Result.Done) {
+            if (isDone(outcome)) {
                 joinedAgain.run();
             } else if (outcome != null && outcome.result() instanceof Result.NameTaken taken) {
                 LOG.error(
@@ -269,52 +420,27 @@ final class NodeLease implements AutoCloseable {
             } else {
                 LOG.warn("cannot join, will be retried node={} outcome={}", node, outcome, fault);
             }
-            done(host.nanos());
-        });
-    }
-
-    private void done(long sentAt) {
-        synchronized (this) {
-            isSending = false;
-        }
-        if (!requestEnded(sentAt)) {
-            renew();
-        }
-    }
-
-    /**
-     * A renewal was answered, or a poll of the {@link RoutePoller} has failed: a renewal waits for as long as the metadata
-     * is away.
-     *
-     * @return false if the request is from before a suspension, and so tells nothing
-     */
-    boolean requestEnded(long sentAt) {
-        synchronized (this) {
-            Long resumed = resumedAt;
-            if (resumed != null && sentAt - resumed < 0) {
-                return false;
+            synchronized (this) {
+                isJoining = false;
             }
-            resumedAt = null;
-        }
-        if (!isSure()) {
-            tellListeners();
-        }
-        return true;
-    }
-
-    /** The {@link RoutePoller} has learned that the given run has no lease. */
-    void notJoined(long polled) {
-        if (polled == incarnation) {
-            renew();
-        }
+            Arrays.stream(groups).forEach(group -> group.requestEnded(host.nanos()));
+        });
     }
 
     /** Ends the lease, after all commands that were sent before. */
     CompletionStage<Void> leave() {
-        hasLeft = true;
-        isHeld = false;
+        synchronized (this) {
+            hasLeft = true;
+            isHeld = false;
+        }
         tellListeners();
-        return client.send(new Command.LeaveNode(node, incarnation)).thenApply(outcome -> null);
+        return Stages.all(Arrays.stream(groups)
+                .map(group -> group.client.send(new Command.LeaveNode(node, incarnation)))
+                .toList());
+    }
+
+    private void leave(InGroup group, long run) {
+        CompletionStage<Outcome> unused = group.client.send(new Command.LeaveNode(node, run));
     }
 
     @Override

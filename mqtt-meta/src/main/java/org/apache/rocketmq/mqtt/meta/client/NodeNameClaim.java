@@ -36,7 +36,7 @@ record NodeNameClaim(NodeLease lease, String node, String peerAddress, long leas
     private static final long MARGIN_MILLIS = 2_000;
 
     /** Fails with category RETRY if an answer takes longer than {@code patience}, FATAL if the name is not free. */
-    Outcome join(Duration patience) throws InterruptedException {
+    void join(Duration patience) throws InterruptedException {
         long deadline = 0; // set after the first answer, because leases do not end while the metadata is unavailable
         String gone = peerAddress;
         String waitedFor = null;
@@ -50,7 +50,7 @@ record NodeNameClaim(NodeLease lease, String node, String peerAddress, long leas
                 continue;
             }
             if (!(outcome.result() instanceof Result.NameTaken taken)) {
-                return outcome;
+                return;
             }
             String other = taken.peerAddress();
             if (!other.equals(gone) && isUnused(other)) {

@@ -17,7 +17,7 @@ import org.apache.rocketmq.mqtt.meta.command.SessionParts;
  * Reads the parts of a large session, page by page. Only the latest claim changes them, so its holder gets a consistent
  * state. Safe for any thread.
  */
-record PartReader(MetaOperations meta) {
+record PartReader(Groups groups) {
 
     /** @param parts 0 if the state is complete */
     CompletionStage<SessionState> complete(SessionState state, long parts) {
@@ -39,14 +39,19 @@ record PartReader(MetaOperations meta) {
     }
 
     private CompletionStage<List<SessionState>> read(long parts, String from, List<SessionState> pages) {
-        return meta.ask(new Query.ReadParts(parts, from)).thenCompose(answer -> {
-            Answer.PartPage page = (Answer.PartPage) answer;
-            pages.add(SessionParts.join(
-                    SessionState.EMPTY,
-                    page.parts().stream()
-                            .map(part -> MetaCodec.STATE.decode(part.bytes()))
-                            .toList()));
-            return page.next() == null ? CompletableFuture.completedStage(pages) : read(parts, page.next(), pages);
-        });
+        return groups.ofEpoch(parts)
+                .meta()
+                .ask(new Query.ReadParts(parts, from))
+                .thenCompose(answer -> {
+                    Answer.PartPage page = (Answer.PartPage) answer;
+                    pages.add(SessionParts.join(
+                            SessionState.EMPTY,
+                            page.parts().stream()
+                                    .map(part -> MetaCodec.STATE.decode(part.bytes()))
+                                    .toList()));
+                    return page.next() == null
+                            ? CompletableFuture.completedStage(pages)
+                            : read(parts, page.next(), pages);
+                });
     }
 }

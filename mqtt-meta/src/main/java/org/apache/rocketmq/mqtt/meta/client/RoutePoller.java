@@ -43,8 +43,8 @@ final class RoutePoller implements AutoCloseable {
     private final Host host;
     private final Transport transport;
     private final RouteReplica replica;
-    private final NodeLease lease;
-    private final MetaNodes nodes;
+    private final NodeLease.InGroup lease;
+    private final Consumer<ClusterState> nodes;
     private final Runnable hasWills;
     private final Consumer<Throwable> failure;
     private final Scheduler scheduler;
@@ -80,8 +80,8 @@ final class RoutePoller implements AutoCloseable {
     RoutePoller(
             Transport transport,
             RouteReplica replica,
-            NodeLease lease,
-            MetaNodes nodes,
+            NodeLease.InGroup lease,
+            Consumer<ClusterState> nodes,
             Runnable hasWills,
             Consumer<Throwable> failure,
             Scheduler scheduler,
@@ -170,7 +170,7 @@ final class RoutePoller implements AutoCloseable {
 
     private void ask(int waitMillis) {
         Query.RouteChanges query = new Query.RouteChanges(
-                nodes.self(), lease.incarnation(), since, ROWS, isBehind ? null : cursor, clusterStateSince, true);
+                lease.node(), lease.incarnation(), since, ROWS, isBehind ? null : cursor, clusterStateSince, true);
         askedAt = host.nanos();
         CompletionStage<RouteDelta> answer;
         try {
@@ -242,7 +242,7 @@ final class RoutePoller implements AutoCloseable {
     private void follow(Query.RouteChanges query, RouteDelta delta) {
         ClusterState clusterState = delta.clusterState();
         if (clusterState != null) { // before the routes, which contain the names of nodes
-            nodes.changed(clusterState);
+            nodes.accept(clusterState);
             clusterStateSince = clusterState.revision();
         }
         applyRoutes(query, delta);

@@ -1,8 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.command;
 
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.Timetable;
@@ -70,7 +77,20 @@ public sealed interface Answer {
      */
     record StatusCounts(
             long sessions, long claims, long retained, long routes, long nodes, long dueWills, long appliedIndex)
-            implements Answer {}
+            implements Answer {
+
+        /** Adds those of a further group, which has the same nodes. */
+        public StatusCounts plus(StatusCounts other) {
+            return new StatusCounts(
+                    sessions + other.sessions,
+                    claims + other.claims,
+                    retained + other.retained,
+                    routes + other.routes,
+                    nodes,
+                    dueWills + other.dueWills,
+                    appliedIndex);
+        }
+    }
 
     /** @param last null if the end is not known */
     record LateEnd(@Nullable List<SessionChange> last) implements Answer {}
@@ -112,7 +132,29 @@ public sealed interface Answer {
     record PartPage(List<Payload> parts, @Nullable String next) implements Answer {}
 
     /** @param next id to continue after; null on the last page. There can be more pages after an empty one */
-    record ClientPage(List<Client> clients, @Nullable String next) implements Answer {}
+    record ClientPage(List<Client> clients, @Nullable String next) implements Answer {
+
+        /** Joins pages that begin at the same id, as far as all are complete. */
+        public static ClientPage merge(List<ClientPage> pages, int most) {
+            Comparator<String> order =
+                    Comparator.comparing(id -> id.getBytes(StandardCharsets.UTF_8), Arrays::compareUnsigned);
+            NavigableMap<String, Client> found = new TreeMap<>(order);
+            pages.forEach(
+                    page -> page.clients.forEach(client -> found.put(client.id().value(), client)));
+            String completeTo = pages.stream()
+                    .map(ClientPage::next)
+                    .filter(Objects::nonNull)
+                    .min(order)
+                    .orElse(null);
+            Collection<Client> complete = (completeTo == null ? found : found.headMap(completeTo, true)).values();
+            List<Client> clients = complete.stream().limit(most).toList();
+            return new ClientPage(
+                    clients,
+                    clients.size() < complete.size()
+                            ? clients.get(most - 1).id().value()
+                            : completeTo);
+        }
+    }
 
     /**
      * A member of the group, and the time since the leader last heard from it.
@@ -134,4 +176,7 @@ public sealed interface Answer {
     record QuotaPage(Quotas.Page page) implements Answer {}
 
     record QuotaRefusals(List<Quotas.Refused> refusals) implements Answer {}
+
+    /** @param next topic to continue after; null on the last page */
+    record LeavingPage(List<LeavingRetained> rows, @Nullable String next) implements Answer {}
 }

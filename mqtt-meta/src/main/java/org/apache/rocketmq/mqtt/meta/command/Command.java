@@ -17,6 +17,7 @@ import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.Will;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
@@ -162,6 +163,14 @@ public sealed interface Command {
             // an encoded command contains the time of a backend message once
             origin = origin instanceof Origin.Backend ? new Origin.Backend(atMillis, !numbered) : origin;
         }
+
+        /** Null for a message of a backend service. */
+        public @Nullable Claim claim() {
+            if (origin instanceof Origin.Published published) {
+                return published.claim();
+            }
+            return origin instanceof Origin.OfWill will ? will.claim() : null;
+        }
     }
 
     /** Sets or (with a negative value) removes bookmarks without a check. Not sent any more. */
@@ -267,4 +276,49 @@ public sealed interface Command {
 
     /** Deletes some retained messages that are older than their maximum age. Returns {@link Result.Expired} with their number. */
     record ExpireRetained() implements Command {}
+
+    /**
+     * Tells a group its number, and how many groups there are at least. From then on it begins no session and retains no
+     * message whose {@linkplain Homes home} is another group. Returns {@link Result.Divided}.
+     *
+     * @param isSettled whether the group has all its retained messages, and has or awaits each of its sessions
+     * @param epoch the later epochs of the group are higher
+     */
+    record Divide(int number, int groups, boolean isSettled, long epoch) implements Command {}
+
+    /**
+     * Begins to move a session without a claim. Its home returns {@link Result.Awaited}. Another group returns
+     * {@link Result.Elsewhere}, unless it must keep the session.
+     */
+    record LocateSession(ClientId client) implements Command {}
+
+    /** Copies a session to its home. Returns {@link Result.Compared}: whether the home awaits it with this token. */
+    record CopySession(ClientId client, long token, AbsentSession session) implements Command {}
+
+    /** Deletes a session of which its home has a copy. */
+    record DropSession(ClientId client, long epoch) implements Command {}
+
+    /**
+     * Tells the home of a client that no earlier group has its session any longer.
+     *
+     * @param epoch the highest of these groups
+     */
+    record SettleSession(ClientId client, long token, long epoch) implements Command {}
+
+    /**
+     * Moves messages out of shared groups for a claim of another Raft group, and keeps them until {@link ForgetTaken}.
+     * Returns {@link Result.Held}. Refused after a later claim of the client has sent a command.
+     *
+     * @param taken of the type {@link SessionChange.Taken}; none only fences earlier claims
+     */
+    record HoldTaken(Claim claim, List<SessionChange> taken) implements Command {}
+
+    /** The session has the messages of {@link HoldTaken}. Refused like that. */
+    record ForgetTaken(Claim claim) implements Command {}
+
+    /** Has no effect if the home knows the topic already. Another group returns {@link Result.Elsewhere}. */
+    record CopyRetained(LeavingRetained retained) implements Command {}
+
+    /** Deletes a retained message or removal of which its home has a copy. */
+    record DropRetained(TopicName topic) implements Command {}
 }

@@ -148,6 +148,12 @@ public final class MetaCodec {
     public static final Codec<FilterLimits> FILTER_LIMITS = record(
             FilterLimits.class, record(FilterLimits.Rule.class, FILTER, NUMBER).list());
 
+    private static final Codec<LeavingRetained> LEAVING_RETAINED =
+            record(LeavingRetained.class, message(NUMBER, PROPERTIES), I64, NUMBER, NUMBER);
+
+    private static final Codec<AbsentSession> ABSENT_SESSION =
+            record(AbsentSession.class, NUMBER, NUMBER, NUMBER, NUMBER, PERSON, STATE);
+
     public static final Codec<Command> COMMAND = new Union<Command>("command")
             .add(1, Command.ClaimSession.class, claimSession(WILL, absent(Map.of()), absent(null)))
             .add(1, Command.ClaimSession.class, claimSession(WILL, POSITIONS, absent(null)))
@@ -219,6 +225,15 @@ public final class MetaCodec {
             .add(41, Command.LimitRetained.class, FILTER_LIMITS)
             .add(42, Command.ExpireRetained.class)
             .add(43, Command.SummarizeRoutes.class, TEXT)
+            .add(44, Command.Divide.class, SMALL, SMALL, FLAG, NUMBER)
+            .add(45, Command.LocateSession.class, CLIENT)
+            .add(46, Command.CopySession.class, CLIENT, NUMBER, ABSENT_SESSION)
+            .add(47, Command.DropSession.class, CLIENT, NUMBER)
+            .add(48, Command.SettleSession.class, CLIENT, NUMBER, NUMBER)
+            .add(49, Command.HoldTaken.class, CLAIM, CHANGES_AHEAD)
+            .add(50, Command.ForgetTaken.class, CLAIM)
+            .add(51, Command.CopyRetained.class, LEAVING_RETAINED)
+            .add(52, Command.DropRetained.class, TOPIC)
             .versionedCodec();
 
     private static final Codec<Result> RESULT = result(DUE_WILL, absent(Claimed.UNKNOWN));
@@ -274,6 +289,9 @@ public final class MetaCodec {
             .add(18, Query.FindDueWill.class, TEXT, I64, NUMBER)
             .add(19, Query.FindLateEnd.class, NUMBER)
             .add(20, Query.FindRoutes.class, TEXT.list(), TEXT.list())
+            .add(21, Query.ListLeaving.class, TEXT.optional())
+            .add(22, Query.ListLeavingRetained.class, FLAG, TEXT.optional())
+            .add(23, Query.FindLeavingRetained.class, TOPIC)
             .versionedCodec();
 
     private static final Codec<Node> NODE = record(Node.class, TEXT, TEXT, I64);
@@ -323,6 +341,7 @@ public final class MetaCodec {
                     page(message(NUMBER, PROPERTIES), NUMBER).list())
             .add(16, Answer.LateEnd.class, CHANGES_AHEAD.optional())
             .add(17, Answer.FoundRoutes.class, ROUTE.list(), NUMBER)
+            .add(18, Answer.LeavingPage.class, LEAVING_RETAINED.list(), TEXT.optional())
             .versionedCodec();
 
     public static final Codec<Entry> ENTRY =
@@ -423,6 +442,10 @@ public final class MetaCodec {
                         NUMBER)
                 .add(14, Result.OverQuota.class, QUOTA_REFUSAL)
                 .add(15, Result.NotWritten.class, SMALL.list())
+                .add(16, Result.Divided.class, SMALL, FLAG, NUMBER)
+                .add(17, Result.Elsewhere.class, SMALL, NUMBER, ABSENT_SESSION.optional())
+                .add(18, Result.Awaited.class, NUMBER)
+                .add(19, Result.Held.class, CHANGES_AHEAD)
                 .codec();
     }
 

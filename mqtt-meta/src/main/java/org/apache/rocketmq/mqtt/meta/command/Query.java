@@ -140,4 +140,17 @@ public sealed interface Query {
 
     /** Returns {@link Answer.QuotaRefusals}. */
     record QuotaRefusals() implements Query {}
+
+    /**
+     * Lists the clients whose home is another group. Returns {@link Answer.ClientPage}.
+     *
+     * @param after null for the first page
+     */
+    record ListLeaving(@Nullable String after) implements Query {}
+
+    /** Lists the retained messages, or the recent removals, whose home is another group. Returns {@link Answer.LeavingPage}. */
+    record ListLeavingRetained(boolean ofRemovals, @Nullable String after) implements Query {}
+
+    /** Returns an {@link Answer.LeavingPage} with the retained message or removal of a topic, if there is one. */
+    record FindLeavingRetained(TopicName topic) implements Query {}
 }

@@ -63,4 +63,21 @@ public sealed interface Result {
 
     /** Nothing changed but the record of refusals. Each command that creates something for a user may return this. */
     record OverQuota(Quotas.Refused refused) implements Result {}
+
+    /** What a group knows after {@link Command.Divide}, and its latest epoch. */
+    record Divided(int groups, boolean isSettled, long epoch) implements Result {}
+
+    /**
+     * Nothing changed, because another group is the home of the client or topic.
+     *
+     * @param epoch the latest of this group
+     * @param session null if this group has none
+     */
+    record Elsewhere(int groups, long epoch, @Nullable AbsentSession session) implements Result {}
+
+    /** The home of a client makes no claim until {@link Command.SettleSession}: an earlier group may have the session. */
+    record Awaited(long token) implements Result {}
+
+    /** The messages that have left their shared groups, and may not be in the client's session yet. */
+    record Held(List<SessionChange> taken) implements Result {}
 }

@@ -3,10 +3,7 @@ package org.apache.rocketmq.mqtt.meta.state;
 
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -55,22 +52,7 @@ record ClientQueries(TableStore store) {
                 .keySet()) {
             pages.add(range(query, Table.ROUTES, Keys.clientsOf(Keys.text(node))));
         }
-        NavigableMap<byte[], Answer.Client> found = new TreeMap<>(Arrays::compareUnsigned);
-        byte[] completeTo = null;
-        for (Answer.ClientPage page : pages) {
-            page.clients().forEach(client -> found.put(Keys.of(client.id().value()), client));
-            byte[] next = page.next() == null ? null : Keys.of(page.next());
-            if (next != null && (completeTo == null || Arrays.compareUnsigned(next, completeTo) < 0)) {
-                completeTo = next;
-            }
-        }
-        Collection<Answer.Client> complete = (completeTo == null ? found : found.headMap(completeTo, true)).values();
-        List<Answer.Client> clients = complete.stream().limit(query.most()).toList();
-        if (clients.size() < complete.size()) {
-            return new Answer.ClientPage(
-                    clients, clients.get(clients.size() - 1).id().value());
-        }
-        return new Answer.ClientPage(clients, completeTo == null ? null : Keys.text(completeTo));
+        return Answer.ClientPage.merge(pages, query.most());
     }
 
     /** The clients of one node are in its routes, all others in the claims. Both have the order of the ids. */
@@ -117,7 +99,7 @@ record ClientQueries(TableStore store) {
         return id != null && (id.startsWith(TopicFilter.SHARED) || id.startsWith(TopicFilter.SHARED_IN_ORDER));
     }
 
-    private static Answer.Client client(String id, ClaimRow row) {
+    static Answer.Client client(String id, ClaimRow row) {
         String node = row.transit() instanceof Transit.Parked parked ? parked.lastNode() : row.node();
         return new Answer.Client(
                 new ClientId(id), row.epochOfConnect(), !row.clean(), row.endedAt(), node, row.expirySeconds());

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
  */
 final class EarliestTimes {
 
-    private final AtomicLongArray byKind = new AtomicLongArray(Keys.BY_MAX_AGE[0] + 1); // 0: not known yet
+    private final AtomicLongArray byKind = new AtomicLongArray(Keys.BY_FOREIGN_CLAIM[0] + 1); // 0: not known yet
 
     long of(byte[] kind) {
         return byKind.get(slot(kind));
@@ -27,8 +27,7 @@ final class EarliestTimes {
 
     private static boolean hasTime(byte kind) {
         return (kind >= Keys.BY_TIME[0] && kind <= Keys.BY_FORGETTING[0])
-                || kind == Keys.BY_RESERVATION[0]
-                || kind == Keys.BY_MAX_AGE[0];
+                || (kind >= Keys.BY_RESERVATION[0] && kind <= Keys.BY_FOREIGN_CLAIM[0]);
     }
 
     private void lower(int slot, long time) {

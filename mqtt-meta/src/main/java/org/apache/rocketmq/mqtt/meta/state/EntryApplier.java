@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Entry;
@@ -13,6 +15,7 @@ import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.apache.rocketmq.mqtt.meta.command.RouteRow;
 import org.apache.rocketmq.mqtt.meta.command.RouteRow.Kind;
 import org.apache.rocketmq.mqtt.meta.state.SessionRows.Claimer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the commands of one log entry to a transaction. The result must be the same on all members, so it must not
@@ -33,6 +36,8 @@ final class EntryApplier {
     private final NodeRows nodes;
     private final RetainedRows retained;
     private final CountedThings counted;
+    private final HomeRows homes;
+    private final ForeignClaims foreign;
 
     EntryApplier(StateTransaction transaction, RecentChanges changes, ProgressLog progress, RecentLateEnds lateEnds) {
         this.transaction = transaction;
@@ -44,6 +49,8 @@ final class EntryApplier {
         sessions = new SessionRows(transaction, routes, wills, claims, states, counted, lateEnds);
         transits = new TransitRows(transaction, routes, claims, states, sessions);
         senders = new SenderRows(transaction);
+        homes = new HomeRows(transaction, claims, sessions);
+        foreign = new ForeignClaims(transaction, sessions);
         nodes = new NodeRows(transaction, sessions, new NodeRemains(transaction, sessions, wills), senders);
         retained = new RetainedRows(transaction, sessions, wills, new RetainedIndex(transaction));
     }
@@ -89,7 +96,8 @@ final class EntryApplier {
         } else if (command instanceof Command.PutRetained put) {
             return retained.put(put.message());
         } else if (command instanceof Command.Retain retain) {
-            return retained.put(retain);
+            Result refusal = refusalOfForeign(retain, sender);
+            return refusal == null ? retained.put(retain) : refusal;
         } else if (command instanceof Command.SaveBookmarks save) {
             return save(save.bookmarks());
         } else if (command instanceof Command.SaveOfDuty save) {
@@ -120,6 +128,7 @@ final class EntryApplier {
             retained.deleteExpired(REMOVALS);
             retained.index().build();
             TimetableRows.forgetOld(transaction, REMOVALS);
+            foreign.forgetOld(REMOVALS);
             counted.endReservations();
             counted.countOlderClaims();
             return nodes.expire(expire.deadlineMillis());
@@ -131,9 +140,20 @@ final class EntryApplier {
 
     private Result claim(Command.ClaimSession claim, Claimer claimer, String sender) {
         Result refusal = nodes.refusal(claim.node(), sender);
-        return refusal == null
+        Result instead = refusal == null ? homes.beforeClaim(claim.client()) : refusal;
+        return instead == null
                 ? sessions.claim(claim, claimer, nodes.supports(claim.node(), Feature.SENT_AHEAD))
-                : refusal;
+                : instead;
+    }
+
+    /** Only the group of a claim knows whether it is live. Here the lease of its node and later claims count. */
+    private @Nullable Result refusalOfForeign(Command.Retain retain, String sender) {
+        Claim claim = retain.claim();
+        if (claim == null || !transaction.head.division.isForeign(claim)) {
+            return null;
+        }
+        Result refusal = nodes.refusal(retain.node(), sender);
+        return refusal == null && retain.origin() instanceof Origin.Published ? foreign.admit(claim) : refusal;
     }
 
     private Result applyToTransit(Command command, String sender) {
@@ -187,11 +207,36 @@ final class EntryApplier {
         } else if (command instanceof Command.EndReplay end) {
             return counted.endReplay(end);
         } else if (command instanceof Command.SetQuota set) {
-            return counted.set(set);
+            return set.limit() != null && nodes.hasFurtherGroups()
+                    ? new Result.Refused(NodeRows.QUOTAS_OR_GROUPS)
+                    : counted.set(set);
         } else if (command instanceof Command.LimitRetained limit) {
             return retained.limit(limit.maxAge());
         } else if (command instanceof Command.ExpireRetained) {
             return new Result.Expired(retained.deleteTooOld(REMOVALS));
+        }
+        return applyToGroups(command);
+    }
+
+    private Result applyToGroups(Command command) {
+        if (command instanceof Command.Divide divide) {
+            return homes.divide(divide);
+        } else if (command instanceof Command.LocateSession locate) {
+            return homes.locate(locate.client());
+        } else if (command instanceof Command.CopySession copy) {
+            return homes.copy(copy);
+        } else if (command instanceof Command.DropSession drop) {
+            return homes.drop(drop);
+        } else if (command instanceof Command.SettleSession settle) {
+            return homes.settle(settle);
+        } else if (command instanceof Command.CopyRetained copy) {
+            return retained.copy(copy.retained());
+        } else if (command instanceof Command.DropRetained drop) {
+            return retained.drop(drop.topic());
+        } else if (command instanceof Command.HoldTaken hold) {
+            return foreign.hold(hold);
+        } else if (command instanceof Command.ForgetTaken forget) {
+            return foreign.forget(forget.claim());
         }
         throw new IllegalArgumentException("command without a meaning: " + command);
     }

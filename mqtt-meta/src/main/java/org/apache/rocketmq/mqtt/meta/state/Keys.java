@@ -27,6 +27,9 @@ final class Keys {
     /** The {@link RetainedAges}, by the system clock. */
     static final byte[] BY_MAX_AGE = {8};
 
+    /** When the rows {@link #OF_FOREIGN_CLAIM} are deleted. */
+    static final byte[] BY_FOREIGN_CLAIM = {9};
+
     /** The lists of the {@link RetainedIndex} in {@link Table#REMOVED}, and the single key of its progress. */
     static final byte[] BY_LEVEL = {16};
 
@@ -37,6 +40,11 @@ final class Keys {
 
     /** In {@link Table#REMOVED}: for each group, the key of {@link Table#ROUTES} at which its summary continues. */
     static final byte[] SUMMARY_PROGRESS = {24};
+
+    /** In {@link Table#REMOVED}, by client: the tokens of {@link HomeRows}, and the {@link ForeignClaims}. */
+    static final byte[] OF_AWAITED = {25};
+
+    static final byte[] OF_FOREIGN_CLAIM = {26};
 
     /** The {@link AccessRows} in {@link Table#REMOVED}, their log, and the single key of their revision. */
     static final byte[] OF_ACCESS = {32};

@@ -60,6 +60,12 @@ record QueryHandler(
             return SessionPartRows.page(store, read);
         } else if (query instanceof Query.ListClients list) {
             return new ClientQueries(store).list(list);
+        } else if (query instanceof Query.ListLeaving list) {
+            return new LeavingQueries(store, head).list(list);
+        } else if (query instanceof Query.ListLeavingRetained list) {
+            return new LeavingQueries(store, head).list(list);
+        } else if (query instanceof Query.FindLeavingRetained find) {
+            return new LeavingQueries(store, head).find(find.topic());
         } else if (query instanceof Query.ListTimed list) {
             return new TimetableQueries(store, new TimetableKeys(list.timetable())).list(list);
         } else if (query instanceof Query.FindTimed find) {

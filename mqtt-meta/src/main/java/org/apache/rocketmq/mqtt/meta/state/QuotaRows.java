@@ -47,6 +47,10 @@ record QuotaRows(StateTransaction transaction) {
         return summary().limits().containsKey(kind);
     }
 
+    boolean hasLimits() {
+        return !summary().limits().isEmpty();
+    }
+
     boolean hasCharges(QuotaKind kind) {
         return summary().charges().containsKey(kind);
     }
@@ -166,7 +170,7 @@ record QuotaRows(StateTransaction transaction) {
 
     /** Remembers the user of a will or a delayed message until it is {@link #published}. */
     void publishing(@Nullable ClientId client, String message, @Nullable String user) {
-        if (client != null && user != null && !summary().limits().isEmpty()) {
+        if (client != null && user != null && hasLimits()) {
             transaction.put(Table.REMOVED, QuotaKeys.author(client, message), Keys.of(user));
         }
     }

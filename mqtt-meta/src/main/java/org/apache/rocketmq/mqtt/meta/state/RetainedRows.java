@@ -6,9 +6,11 @@ import java.util.Objects;
 import org.apache.rocketmq.mqtt.common.internal.FilterLimits;
 import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.meta.command.Command;
+import org.apache.rocketmq.mqtt.meta.command.LeavingRetained;
 import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +39,9 @@ record RetainedRows(StateTransaction transaction, SessionRows sessions, DueWillR
 
     Result put(Command.Retain command) {
         Message message = command.message();
+        if (!transaction.head.division.isHomeOf(message.topic())) {
+            return transaction.head.elsewhere(null);
+        }
         long last = last(message);
         if (command.origin() instanceof Origin.Backend backend) {
             if (!backend.isStored()) {
@@ -48,10 +53,10 @@ record RetainedRows(StateTransaction transaction, SessionRows sessions, DueWillR
             return Result.DONE;
         }
         boolean isWill = command.origin() instanceof Origin.OfWill;
-        Claim claim = command.origin() instanceof Origin.OfWill will
-                ? will.claim()
-                : ((Origin.Published) command.origin()).claim();
-        if (!sessions.isLive(claim) && !(isWill && wills.isDue(claim.epoch(), command.node()))) {
+        Claim claim = Objects.requireNonNull(command.claim());
+        if (!transaction.head.division.isForeign(claim)
+                && !sessions.isLive(claim)
+                && !(isWill && wills.isDue(claim.epoch(), command.node()))) {
             return new Result.Refused(command.origin()
                     + " is fenced (expected: a claim that is live, or its will due to " + command.node() + ")");
         }
@@ -59,6 +64,42 @@ record RetainedRows(StateTransaction transaction, SessionRows sessions, DueWillR
             return new Result.Retained(0);
         }
         return replaceLast(command, last, claim.epoch());
+    }
+
+    /** A message or removal that is here is the same or newer, because the former home takes no further ones. */
+    Result copy(LeavingRetained copy) {
+        Message message = copy.message();
+        Division division = transaction.head.division;
+        if (!division.isHomeOf(message.topic())) {
+            return transaction.head.elsewhere(null);
+        }
+        byte[] topic = Keys.of(message.topic().value());
+        if (!division.takesCopies()
+                || transaction.has(Table.RETAINED, topic)
+                || transaction.has(Table.REMOVED, Keys.join(Keys.BY_TOPIC, topic))) {
+            return Result.DONE;
+        }
+        if (message.payload().isEmpty()) {
+            remember(topic, copy.atMillis());
+        } else {
+            long deletedAt = copy.leftMillis() == 0 ? 0 : transaction.nowMillis + copy.leftMillis();
+            set(topic, RetainedRow.of(message, copy.atMillis(), message.revision(), copy.epoch(), deletedAt));
+        }
+        return Result.DONE;
+    }
+
+    Result drop(TopicName name) {
+        if (transaction.head.division.isHomeOf(name)) {
+            return new Result.Refused(name + " is at home (expected: a topic of another group)");
+        }
+        byte[] topic = Keys.of(name.value());
+        RetainedRow row = transaction.get(Table.RETAINED, topic);
+        if (row != null) {
+            delete(topic, row);
+            index.remove(topic);
+        }
+        deleteRemoval(topic);
+        return Result.DONE;
     }
 
     /** Counts a message in place of the present one of its topic, or returns the refusal. */
@@ -92,7 +133,7 @@ record RetainedRows(StateTransaction transaction, SessionRows sessions, DueWillR
         // could replace it
         long atMillis = Math.max(Math.min(command.atMillis(), transaction.systemMillis()), last + 1);
         // epochs and revisions share one sequence, which is stored as long as there are claims
-        long revision = command.numbered() ? ++transaction.head.epoch : 0;
+        long revision = command.numbered() ? transaction.head.nextEpoch() : 0;
         replace(command, atMillis, revision, command.numbered() ? epoch : 0);
         return command.numbered() ? new Result.Retained(revision) : Result.DONE;
     }
@@ -256,6 +297,9 @@ record RetainedRows(StateTransaction transaction, SessionRows sessions, DueWillR
 
     /** @param most maximum number of removals to check */
     void deleteOldRemovals(int most) {
+        if (transaction.head.division.takesCopies()) {
+            return; // a delayed copy would bring the message back
+        }
         for (byte[] key : transaction.takeTimed(Keys.BY_TIME, transaction.nowMillis - MEMORY_MILLIS - 1, most)) {
             deleteRemoval(Arrays.copyOfRange(key, Keys.BY_TIME.length + Long.BYTES, key.length));
         }

@@ -69,7 +69,7 @@ record SessionRows(
         if (overQuota != null) {
             return overQuota;
         }
-        Claim claim = new Claim(client, ++transaction.head.epoch);
+        Claim claim = new Claim(client, transaction.head.nextEpoch());
         routes.setClient(client, node, true);
         DueWill overtaken =
                 before == null ? null : overtake(client, before, node, isResumed, claimer != Claimer.OPERATOR);
@@ -111,7 +111,7 @@ record SessionRows(
     }
 
     /** A key that was reserved in a backup may have been used since. A new message would count as a repeat of that one. */
-    private SessionState withoutOutdatedReservations(ClientId client, ClaimRow before, SessionState state) {
+    SessionState withoutOutdatedReservations(ClientId client, ClaimRow before, SessionState state) {
         if (state.received().isEmpty() || !transaction.isFromBackup(before.epoch())) {
             return state;
         }
@@ -248,7 +248,7 @@ record SessionRows(
         return possible;
     }
 
-    private boolean takeFromGroup(SessionChange.Taken taken) {
+    boolean takeFromGroup(SessionChange.Taken taken) {
         ClientId group = taken.group();
         boolean isThere = claims.live(new Claim(group, taken.epoch())) != null
                 && states.get(group).state().inflight().stream()
@@ -465,7 +465,7 @@ record SessionRows(
         }
     }
 
-    private void deleteSession(ClientId client, ClaimRow row) {
+    void deleteSession(ClientId client, ClaimRow row) {
         states.deleteIfPresent(client);
         counted.sessionDeleted(client);
         if (!row.clean()) {

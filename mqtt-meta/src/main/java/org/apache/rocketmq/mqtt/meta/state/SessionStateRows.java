@@ -22,8 +22,9 @@ import org.apache.rocketmq.mqtt.meta.command.SessionParts;
  */
 record SessionStateRows(StateTransaction transaction, RouteRows routes, ProgressLog progress) {
 
-    void create(ClientId client, SessionState withoutSubscriptions) {
-        put(client, new SessionRow(withoutSubscriptions, 0));
+    void create(ClientId client, SessionState state) {
+        put(client, new SessionRow(state, 0));
+        filtersOnlyIn(state, SessionState.EMPTY).forEach(routes::addStored);
         routes.setClient(client, RouteRow.STORED, true);
     }
 
@@ -95,7 +96,7 @@ record SessionStateRows(StateTransaction transaction, RouteRows routes, Progress
         if (row.hasParts()) {
             changed = putParts(row.parts(), names, after);
         } else if (needsParts(client, after)) {
-            changed = putParts(++transaction.head.epoch, SessionParts.namesIn(after), after);
+            changed = putParts(transaction.head.nextEpoch(), SessionParts.namesIn(after), after);
         } else {
             changed = new SessionRow(after, 0);
         }

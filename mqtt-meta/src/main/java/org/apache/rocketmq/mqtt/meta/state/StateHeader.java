@@ -9,7 +9,11 @@ import java.util.stream.LongStream;
 import org.apache.rocketmq.mqtt.common.internal.ByteReader;
 import org.apache.rocketmq.mqtt.common.internal.ByteWriter;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+import org.apache.rocketmq.mqtt.meta.command.AbsentSession;
+import org.apache.rocketmq.mqtt.meta.command.Homes;
 import org.apache.rocketmq.mqtt.meta.command.MetaCodec;
+import org.apache.rocketmq.mqtt.meta.command.Result;
+import org.jspecify.annotations.Nullable;
 
 /** The applied index, clock and counters of the state, in a single row. Not changed after the commit. */
 final class StateHeader {
@@ -31,6 +35,7 @@ final class StateHeader {
     long backupTerm;
     long backupEpoch;
     RetainedAges retainedAges = RetainedAges.NONE;
+    Division division = Division.NONE;
 
     long term;
     long index = -1;
@@ -44,6 +49,16 @@ final class StateHeader {
     long dueWills;
     long clusterState;
     long clock;
+
+    /** Claims, revisions of retained messages and the parts of sessions share these numbers. */
+    long nextEpoch() {
+        epoch = Homes.nextEpoch(epoch, division.number());
+        return epoch;
+    }
+
+    Result elsewhere(@Nullable AbsentSession session) {
+        return new Result.Elsewhere(division.groups(), epoch, session);
+    }
 
     boolean uses(Feature feature) {
         return featuresInUse.contains(feature.name());
@@ -105,6 +120,7 @@ final class StateHeader {
         copy.backupTerm = backupTerm;
         copy.backupEpoch = backupEpoch;
         copy.retainedAges = retainedAges;
+        copy.division = division;
         copy.term = term;
         copy.index = index;
         copy.epoch = epoch;

@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
 import org.apache.rocketmq.mqtt.common.internal.Codec;
+import org.apache.rocketmq.mqtt.meta.command.Homes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,7 @@ final class StateTransaction implements AutoCloseable {
     private static final byte[] BACKUP_TERM_KEY = {2};
     private static final byte[] BACKUP_EPOCH_KEY = {3};
     private static final byte[] RETAINED_AGES_KEY = {4};
+    private static final byte[] DIVISION_KEY = {5};
 
     /** Far more than a cluster uses. Epochs from the clock still fit into a number of JSON. */
     private static final long EPOCHS_PER_MILLISECOND = 1_000;
@@ -58,6 +60,8 @@ final class StateTransaction implements AutoCloseable {
         head.backupEpoch = number(store, BACKUP_EPOCH_KEY);
         byte[] ages = store.get(Table.HEAD, RETAINED_AGES_KEY);
         head.retainedAges = ages == null ? RetainedAges.NONE : RetainedAges.CODEC.decode(ages);
+        byte[] division = store.get(Table.HEAD, DIVISION_KEY);
+        head.division = division == null ? Division.NONE : Division.CODEC.decode(division);
         try (RangeScan scan = store.scan(Table.DUE_OF, null)) {
             for (scan.seek(Table.NONE); scan.isValid(); scan.next()) {
                 String node = Keys.nodeToTell(scan.key());
@@ -102,7 +106,24 @@ final class StateTransaction implements AutoCloseable {
             head.backupEpoch = head.epoch;
             put(Table.HEAD, BACKUP_TERM_KEY, Codec.I64.encode(backupTerm));
             put(Table.HEAD, BACKUP_EPOCH_KEY, Codec.I64.encode(head.epoch));
-            head.epoch = Math.max(head.epoch, systemMillis() * EPOCHS_PER_MILLISECOND);
+            skipEpochsToNow();
+        }
+    }
+
+    private void skipEpochsToNow() {
+        skipEpochsTo(Homes.firstEpoch(head.division.number()) + systemMillis() * EPOCHS_PER_MILLISECOND);
+    }
+
+    void skipEpochsTo(long epoch) {
+        head.epoch = Math.max(head.epoch, epoch);
+    }
+
+    void setDivision(Division division) {
+        boolean isNewGroup = division.number() != head.division.number();
+        head.division = division;
+        put(Table.HEAD, DIVISION_KEY, Division.CODEC.encode(division));
+        if (isNewGroup) {
+            skipEpochsToNow();
         }
     }
 

@@ -58,7 +58,7 @@ record TransitRows(
         if (row.clean() && !stored.hasParts()) {
             states.delete(client);
         }
-        long epoch = ++transaction.head.epoch;
+        long epoch = transaction.head.nextEpoch();
         Transit arrived = new Transit.Arrived(transaction.nowMillis, command.attempt());
         claims.deleteKeys(client, row);
         claims.put(

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.port.Nodes.Node;
+import org.apache.rocketmq.mqtt.meta.command.Homes;
 import org.junit.jupiter.api.Test;
 
 final class DutyAssignmentTest {
@@ -17,9 +18,9 @@ final class DutyAssignmentTest {
 
     @Test
     void hashNeverChanges() {
-        assertThat(DutyAssignment.hash("")).isEqualTo(0xefd01f60ba992926L);
-        assertThat(DutyAssignment.hash("a")).isEqualTo(0x82a2a958a9bece5bL);
-        assertThat(DutyAssignment.hash("é")).isEqualTo(0x9d55ccb9ba86763bL);
+        assertThat(Homes.hash("")).isEqualTo(0xefd01f60ba992926L);
+        assertThat(Homes.hash("a")).isEqualTo(0x82a2a958a9bece5bL);
+        assertThat(Homes.hash("é")).isEqualTo(0x9d55ccb9ba86763bL);
     }
 
     @Test

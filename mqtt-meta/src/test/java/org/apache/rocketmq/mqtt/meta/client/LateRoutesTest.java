@@ -150,7 +150,7 @@ final class LateRoutesTest {
         try (MetaClient client = new MetaClient(
                         new Link(), "new", PATIENCE, fault -> {}, new CountingMeters(), scheduler, Host.system());
                 NodeLease lease = new NodeLease(
-                        client,
+                        List.of(client),
                         "new",
                         "new:1",
                         TIMING.nodeLease().toMillis(),
@@ -160,12 +160,12 @@ final class LateRoutesTest {
                         Host.system())) {
             long revision = done(lease.join("")).revision();
 
-            lease.setRouteRevision(revision - 1);
+            lease.inGroup(0).setRouteRevision(revision - 1);
             assertThat(lease.isSure()).isTrue();
             assertThat(lease.isSureWithRoutes()).isFalse();
             assertThat(lease.runWithRoutes()).isEqualTo(RouteCopy.NO_RUN);
 
-            lease.setRouteRevision(revision);
+            lease.inGroup(0).setRouteRevision(revision);
             assertThat(lease.isSureWithRoutes()).isTrue();
         }
     }

@@ -36,7 +36,7 @@ final class MetaDutiesTest {
     private final MetaClient client = new MetaClient(
             log, "sender", MetaClient.PATIENCE, fault -> {}, new CountingMeters(), scheduler, Host.system());
     private final NodeLease lease =
-            new NodeLease(client, "n", "n:1", LEASE_MILLIS, scheduler, () -> {}, () -> {}, Host.system());
+            new NodeLease(List.of(client), "n", "n:1", LEASE_MILLIS, scheduler, () -> {}, () -> {}, Host.system());
     private final MetaDuties duties = new MetaDuties(client, lease, "n", scheduler);
 
     @AfterEach

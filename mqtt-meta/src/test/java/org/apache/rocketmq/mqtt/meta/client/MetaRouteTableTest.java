@@ -43,7 +43,7 @@ final class MetaRouteTableTest {
             new MetaClient(log, "sender", MetaClient.PATIENCE, fault -> {}, meters, scheduler, Host.system());
     private final RouteReplica replica = new RouteReplica("n", meters, Host.system());
     private final NodeLease lease =
-            new NodeLease(client, "n", "n:1", 60_000, scheduler, () -> {}, () -> {}, Host.system());
+            new NodeLease(List.of(client), "n", "n:1", 60_000, scheduler, () -> {}, () -> {}, Host.system());
     private final MetaNodes nodes = new MetaNodes("n", lease, new MetaDuties(client, lease, "n", scheduler));
     private final MetaOperations meta = operations();
     private final MetaRouteTable routes = new MetaRouteTable(meta, replica, lease, nodes, 0, scheduler);
@@ -51,8 +51,8 @@ final class MetaRouteTableTest {
 
     private MetaOperations operations() {
 
-        RoutePoller poller =
-                new RoutePoller(log, replica, lease, nodes, () -> {}, fault -> {}, scheduler, Host.system());
+        RoutePoller poller = new RoutePoller(
+                log, replica, lease.inGroup(0), nodes::changed, () -> {}, fault -> {}, scheduler, Host.system());
         return new MetaOperations(
                 client, poller, new RouteBarrier(log, 60_000, meters, scheduler), meters, Host.system());
     }

@@ -52,14 +52,14 @@ final class RoutePollerTest {
         try (ThreadScheduler scheduler = new ThreadScheduler("test-scheduler");
                 MetaClient client = new MetaClient(
                         transport, "n", patience, fault -> {}, new CountingMeters(), scheduler, Host.system());
-                NodeLease lease =
-                        new NodeLease(client, "n", "n:1", 60_000, scheduler, () -> {}, () -> {}, Host.system());
+                NodeLease lease = new NodeLease(
+                        List.of(client), "n", "n:1", 60_000, scheduler, () -> {}, () -> {}, Host.system());
                 MetaDuties duties = new MetaDuties(client, lease, "n", scheduler);
                 RoutePoller poller = new RoutePoller(
                         transport,
                         replica,
-                        lease,
-                        new MetaNodes("n", lease, duties),
+                        lease.inGroup(0),
+                        new MetaNodes("n", lease, duties)::changed,
                         () -> {},
                         fault -> {},
                         scheduler,

@@ -94,6 +94,10 @@ final class MetaCodecTest {
                 new Result.NameTaken("host:7001"),
                 new Result.NotTaken(List.of(1, 65_535)),
                 new Result.NotWritten(List.of(0, 300)),
+                new Result.Divided(3, true, 9),
+                new Result.Elsewhere(3, 9, new AbsentSession(5, 3, 1_000, 60, null, SessionState.EMPTY)),
+                new Result.Awaited(7),
+                new Result.Held(List.of()),
                 new Result.Ended(null),
                 new Result.Retained(0),
                 new Result.Retained(1L << 40),
@@ -140,6 +144,9 @@ final class MetaCodecTest {
                 new Query.FindDueWill("n", 1, 7),
                 new Query.FindLateEnd(7),
                 new Query.FindRoutes(List.of("a/1"), List.of("c")),
+                new Query.ListLeaving("c"),
+                new Query.ListLeavingRetained(true, "t"),
+                new Query.FindLeavingRetained(new TopicName("t")),
                 new Query.FindClient(new ClientId("é"), false),
                 new Query.FindClient(new ClientId("é"), true),
                 new Query.RouteChanges("n", -5, -1, 1, null, -1, true),
@@ -192,6 +199,7 @@ final class MetaCodecTest {
                         new Answer.Client(new ClientId("c"), 7, true, 0, "n", ClaimRequest.LONGEST),
                         SessionState.EMPTY,
                         12),
+                new Answer.LeavingPage(List.of(), "t"),
                 new Answer.ClientPage(List.of(new Answer.Client(new ClientId("c"), 7, true, 99, null, 60)), "c"));
         assertThat(answers).extracting(Object::getClass).contains(Answer.class.getPermittedSubclasses());
 
@@ -297,7 +305,7 @@ final class MetaCodecTest {
 
         assertThatThrownBy(() -> MetaCodec.ENTRY.decode(changed(entry, tagAt, 99)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("command tag: 99 (expected: 1..43)");
+                .hasMessage("command tag: 99 (expected: 1..52)");
         assertThatThrownBy(() -> MetaCodec.ENTRY.decode(changed(entry, tagAt + 1, 2)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("command 11 version: 2 (expected: 1..1)");
@@ -305,11 +313,11 @@ final class MetaCodecTest {
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("entry version: 7 (expected: 1..1)");
         assertThatThrownBy(() -> MetaCodec.QUERY.decode(new byte[] {77, 1}))
-                .hasMessage("query tag: 77 (expected: 1..20)");
+                .hasMessage("query tag: 77 (expected: 1..23)");
         assertThatThrownBy(() -> MetaCodec.ANSWER.decode(new byte[] {0, 1}))
-                .hasMessage("answer tag: 0 (expected: 1..17)");
+                .hasMessage("answer tag: 0 (expected: 1..18)");
         assertThatThrownBy(() -> MetaCodec.REPLY.decode(new byte[] {1, 0, 1, 99}))
-                .hasMessage("result tag: 99 (expected: 1..15)");
+                .hasMessage("result tag: 99 (expected: 1..19)");
     }
 
     @Test

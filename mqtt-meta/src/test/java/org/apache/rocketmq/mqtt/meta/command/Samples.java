@@ -21,6 +21,7 @@ import org.apache.rocketmq.mqtt.common.model.PublishProperties.UserProperty;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
+import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -112,6 +113,21 @@ public final class Samples {
                 new Command.SetQuota("é", QuotaKind.GROUPS, Quotas.UNLIMITED),
                 new Command.Reserve(QuotaKind.GROUPS, "$share/g/t", new ClientId("c"), true),
                 new Command.SummarizeRoutes("dev"),
+                new Command.Divide(2, 5, true, 77),
+                new Command.CopyRetained(new LeavingRetained(
+                        new Message(new TopicName("t"), Payload.ofUtf8("x"), Qos.AT_LEAST_ONCE, true, null)
+                                .withRevision(9),
+                        5,
+                        3,
+                        1)),
+                new Command.DropRetained(new TopicName("t")),
+                new Command.LocateSession(new ClientId("c")),
+                new Command.CopySession(
+                        new ClientId("c"), 7, new AbsentSession(5, 3, 1_000, -1, null, SessionState.EMPTY)),
+                new Command.DropSession(new ClientId("c"), 5),
+                new Command.SettleSession(new ClientId("c"), 7, 9),
+                new Command.HoldTaken(new Claim(new ClientId("c"), 9), List.of()),
+                new Command.ForgetTaken(new Claim(new ClientId("c"), 9)),
                 new Command.DiscardWill(new Claim(new ClientId("c"), 7)),
                 new Command.SetClockLag(-5),
                 new Command.Restored(7),

@@ -4,10 +4,13 @@ package org.apache.rocketmq.mqtt.simulation.cluster;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore;
@@ -52,6 +55,10 @@ public final class Cluster {
     private final List<Machine> members;
     private final RocketMq rocketMq;
     private final MetaGroup metadata;
+    private final List<MetaGroup> groups = new ArrayList<>();
+    private final List<Consumer<MetaGroup>> groupListeners = new ArrayList<>();
+    private final Map<Machine, Integer> groupsOfProcess = new HashMap<>();
+    private ClusterKeys keys;
     private final List<Service<GatewayParts>> gateways = new ArrayList<>();
     private final List<Settings> settings = new ArrayList<>();
     private final Service<Front> front;
@@ -67,7 +74,7 @@ public final class Cluster {
         this.world = world;
         mostRoutes = variant.mostRoutes();
         this.variant = variant;
-        ClusterKeys keys = new ClusterKeys(variant);
+        keys = new ClusterKeys(variant);
         network = new SimNetwork(world);
         clients = world.newMachine("clients", "10.0.0.1");
         nameServer = world.newMachine("name-server", "10.0.0.2");
@@ -81,10 +88,12 @@ public final class Cluster {
         rocketMq.createTopic("b", TOPIC_QUEUES);
         members = machines("member", 2, MEMBERS);
         metadata = new MetaGroup(world, network, members, keys.ofMembers());
+        groups.add(metadata);
+        addGroups(variant.furtherGroups());
         List<Machine> machines = machines("gateway", 1, gatewayCount);
         for (Machine machine : machines) {
             int index = settings.size();
-            settings.add(keys.ofGateway(machine, rocketMq.address(), metadata.addresses()));
+            settings.add(keys.ofGateway(machine, rocketMq.address(), groups));
             gateways.add(new Service<>(
                     world, machine, process -> startGateway(process, settings.get(index)), GatewayParts::close));
         }
@@ -109,11 +118,40 @@ public final class Cluster {
 
     /** Each gateway has the other value of {@code brokerBy} from its next start on. */
     public void switchBrokerBy() {
-        ClusterKeys keys = new ClusterKeys(
-                variant.with("brokerBy", variant.brokerBy().equals("device") ? "firstLevel" : "device"));
-        for (int i = 0; i < gateways.size(); i++) {
-            settings.set(i, keys.ofGateway(gateways.get(i).machine(), rocketMq.address(), metadata.addresses()));
+        keys = new ClusterKeys(variant.with("brokerBy", variant.brokerBy().equals("device") ? "firstLevel" : "device"));
+        writeSettings();
+    }
+
+    /** Starts further groups of the metadata, which each gateway has from its next start on. */
+    public void addGroups(int count) {
+        for (int i = 0; i < count; i++) {
+            MetaGroup group = new MetaGroup(world, network, members, keys.ofMembers(), groups.size());
+            groups.add(group);
+            groupListeners.forEach(listener -> listener.accept(group));
         }
+        writeSettings();
+    }
+
+    private void writeSettings() {
+        for (int i = 0; i < gateways.size(); i++) {
+            settings.set(i, keys.ofGateway(gateways.get(i).machine(), rocketMq.address(), groups));
+        }
+    }
+
+    /** Whether the latest process of a gateway has started with all groups. */
+    public boolean hasAllGroups(int gateway) {
+        return groupsOfProcess.getOrDefault(gateways.get(gateway).machine(), 0) == groups.size();
+    }
+
+    /** The root first. */
+    public List<MetaGroup> groups() {
+        return List.copyOf(groups);
+    }
+
+    /** Also reports the groups that are added later. */
+    public void forEachGroup(Consumer<MetaGroup> listener) {
+        groups.forEach(listener);
+        groupListeners.add(listener);
     }
 
     /** Whether a further read-only broker is a planned change that keeps the order, and leaves a writable one. */
@@ -130,6 +168,8 @@ public final class Cluster {
 
     private GatewayParts startGateway(SimProcess process, Settings own) throws InterruptedException {
         Sockets sockets = network.of(process);
+        List<MetaGroup> joined = groups().subList(0, own.metadata().groups().size());
+        groupsOfProcess.put(process.machine(), joined.size());
         GatewayParts gateway = new GatewayParts(
                 own,
                 new GatewayParts.Surroundings(
@@ -143,7 +183,7 @@ public final class Cluster {
                         (url, bridge, listener) ->
                                 Objects.requireNonNull(remote).apply(process).connect(url, bridge, listener),
                         mostRoutes));
-        metadata.watch(process, gateway.metadata());
+        joined.forEach(group -> group.watch(process, gateway.metadata()));
         return gateway;
     }
 

@@ -12,6 +12,7 @@ import org.apache.rocketmq.mqtt.launcher.config.FrontProcessSettings;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
 import org.apache.rocketmq.mqtt.simulation.kernel.Machine;
+import org.apache.rocketmq.mqtt.simulation.meta.MetaGroup;
 
 /** Configures the processes of a cluster through the launcher's own reader, so that all other keys have their defaults. */
 final class ClusterKeys {
@@ -38,16 +39,20 @@ final class ClusterKeys {
         set(shared, "pendingMemoryBytes", 2 * MEMORY_BYTES);
         set(shared, "maxUnansweredBytesOfNode", MEMORY_BYTES);
         variant.keys().forEach((key, value) -> {
-            if (!key.equals(Variant.MOST_ROUTES)) {
+            if (!key.equals(Variant.MOST_ROUTES) && !key.equals(Variant.FURTHER_GROUPS)) {
                 set(shared, key, value);
             }
         });
     }
 
-    Settings ofGateway(Machine machine, String nameServer, List<String> members) {
+    Settings ofGateway(Machine machine, String nameServer, List<MetaGroup> groups) {
         Map<String, String> own = new TreeMap<>(shared);
         set(own, "NAMESRV_ADDR", nameServer);
-        set(own, "metaAddr", String.join(",", members));
+        List<String> members = groups.stream()
+                .map(group -> String.join(",", group.addresses()))
+                .toList();
+        set(own, "metaAddr", members.get(0));
+        set(own, "metaGroups", String.join(";", members.subList(1, members.size())));
         set(own, "clusterSecret", SECRET);
         set(own, "nodeName", machine.name());
         set(own, "peerAddress", machine.ip().getHostAddress());

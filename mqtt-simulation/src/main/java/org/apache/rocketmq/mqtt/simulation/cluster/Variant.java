@@ -25,6 +25,9 @@ public record Variant(List<BrokerSetup> brokers, SortedMap<String, String> keys)
     /** Not a key of the product: a limit of routes that makes the few clients a large fleet. */
     public static final String MOST_ROUTES = "mostRoutes";
 
+    /** Not a key of the product: the number of further groups of the metadata at the start. */
+    public static final String FURTHER_GROUPS = "furtherGroups";
+
     private static final BrokerSetup PLAIN_BROKER = BrokerSetup.plain(Flavour.V5);
 
     public static Variant plain() {
@@ -68,6 +71,10 @@ public record Variant(List<BrokerSetup> brokers, SortedMap<String, String> keys)
         return most == null ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(most));
     }
 
+    public int furtherGroups() {
+        return Integer.parseInt(keys.getOrDefault(FURTHER_GROUPS, "0"));
+    }
+
     public Duration lease() {
         return Duration.ofMillis(Long.parseLong(keys.getOrDefault("nodeLeaseMs", "10000")));
     }
@@ -76,7 +83,7 @@ public record Variant(List<BrokerSetup> brokers, SortedMap<String, String> keys)
         return keys.getOrDefault("brokerBy", "firstLevel");
     }
 
-    Variant with(String key, String value) {
+    public Variant with(String key, String value) {
         SortedMap<String, String> changed = new TreeMap<>(keys);
         changed.put(key, value);
         return new Variant(brokers, changed);

@@ -9,7 +9,14 @@ import org.apache.rocketmq.mqtt.simulation.kernel.Step;
 
 /** A step that disturbs the cluster, and heals by itself. Faults may overlap. */
 public sealed interface Fault extends Step
-        permits ClockFault, LayoutChange, MemberFault, NameServerFault, NetworkFault, ServerFault, StorageFault {
+        permits AddGroups,
+                ClockFault,
+                LayoutChange,
+                MemberFault,
+                NameServerFault,
+                NetworkFault,
+                ServerFault,
+                StorageFault {
     Duration lasts();
 
     /** The index of the gateway that it hits, or {@link Disturbance#ANY}. */

@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.OptionalInt;
 import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.simulation.checks.Disturbance;
 import org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind;
@@ -18,7 +17,7 @@ public final class FaultLog {
     private static final Duration CHECK = Duration.ofMillis(50);
 
     private final World world;
-    private final MetaGroup metadata;
+    private final Cluster cluster;
     private final List<Disturbance> all = new ArrayList<>();
     private final List<Integer> open = new ArrayList<>();
     private final long[] memberFailsUntil = new long[Cluster.MEMBERS];
@@ -26,7 +25,7 @@ public final class FaultLog {
 
     public FaultLog(Cluster cluster) {
         world = cluster.world();
-        metadata = cluster.metadata();
+        this.cluster = cluster;
         watchMetadata();
     }
 
@@ -91,9 +90,9 @@ public final class FaultLog {
     }
 
     private boolean hasMetadata() {
-        OptionalInt leader = metadata.leader();
-        return leader.isPresent()
-                && memberFailsUntil[leader.getAsInt()] <= world.nanos()
+        return cluster.groups().stream()
+                        .map(MetaGroup::leader)
+                        .allMatch(leader -> leader.isPresent() && memberFailsUntil[leader.getAsInt()] <= world.nanos())
                 && failingMembers() <= Cluster.MEMBERS / 2;
     }
 

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.simulation.faults;
 
 import java.time.Duration;
+import java.util.List;
 import org.apache.rocketmq.mqtt.simulation.cluster.Cluster;
 import org.apache.rocketmq.mqtt.simulation.kernel.Machine;
 import org.apache.rocketmq.mqtt.simulation.meta.MetaGroup;
@@ -24,24 +25,29 @@ public record MemberFault(Duration at, Target members, How how, Duration lasts) 
 
     @Override
     public void inject(Cluster cluster, FaultLog log) {
-        MetaGroup group = cluster.metadata();
+        List<MetaGroup> all = cluster.groups();
+        int chosen = (int) (at.toMillis() % (all.size() + 1));
+        // A fault of processes hits one group, or all on the machine.
+        List<MetaGroup> groups = chosen == all.size() ? all : List.of(all.get(chosen));
         for (Machine machine : members.machines(cluster)) {
             int member = cluster.members().indexOf(machine);
             switch (how) {
                 case CRASH -> {
-                    group.crash(member);
-                    cluster.world().after(lasts, () -> group.restart(member));
+                    groups.forEach(group -> group.crash(member));
+                    cluster.world().after(lasts, () -> groups.forEach(group -> group.restart(member)));
                 }
-                case PAUSE -> group.process(member).pause(lasts);
+                case PAUSE -> groups.forEach(group -> group.process(member).pause(lasts));
                 case ISOLATE -> cluster.network().isolate(machine, lasts);
                 case SPLIT ->
                     cluster.members().stream()
                             .filter(other -> !other.equals(machine))
                             .forEach(other -> cluster.network().partition(machine, other, lasts));
                 case SLOW_DISK -> {
-                    group.delayDisk(member, lasts.dividedBy(4));
+                    groups.forEach(group -> group.delayDisk(member, lasts.dividedBy(4)));
                     cluster.world()
-                            .after(lasts.minus(lasts.dividedBy(4)), () -> group.delayDisk(member, Duration.ZERO));
+                            .after(
+                                    lasts.minus(lasts.dividedBy(4)),
+                                    () -> groups.forEach(group -> group.delayDisk(member, Duration.ZERO)));
                 }
             }
             log.addMember(member, lasts);

@@ -44,9 +44,9 @@ final class MetaChecks {
     private MetaState committed = MetaState.open(new MemoryStorage());
     private ClusterState cluster = ClusterState.UNKNOWN;
 
-    MetaChecks(World world) {
+    MetaChecks(World world, int group) {
         this.world = world;
-        this.owners = new Owners(world::fail);
+        this.owners = new Owners(group, world::fail);
     }
 
     void watch(SimProcess process, Metadata metadata) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.meta;
 
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +17,7 @@ import org.apache.rocketmq.mqtt.meta.client.Metadata;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Entry;
+import org.apache.rocketmq.mqtt.meta.command.Homes;
 import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.command.Reply;
 import org.apache.rocketmq.mqtt.simulation.history.LeaseEnd;
@@ -27,6 +29,7 @@ import org.apache.rocketmq.mqtt.simulation.net.SimNetwork;
 /** Owns the members of the metadata and their disks. A violated invariant is a failure of the world. */
 public final class MetaGroup {
 
+    private final int number;
     private final SimNetwork network;
     private final List<Machine> machines;
     private final MetaSettings.Timing timing;
@@ -48,10 +51,16 @@ public final class MetaGroup {
 
     /** Starts a member on each of at least two machines. */
     public MetaGroup(World world, SimNetwork network, List<Machine> machines, MetaSettings.Timing timing) {
+        this(world, network, machines, timing, Homes.ROOT);
+    }
+
+    /** Further groups run on the same machines, in processes of their own. */
+    public MetaGroup(World world, SimNetwork network, List<Machine> machines, MetaSettings.Timing timing, int number) {
+        this.number = number;
         this.network = network;
         this.machines = List.copyOf(machines);
         this.timing = timing;
-        this.checks = new MetaChecks(world);
+        this.checks = new MetaChecks(world, number);
         for (int member = 0; member < machines.size(); member++) {
             members.add(start(member, new RaftDisk()));
         }
@@ -59,22 +68,27 @@ public final class MetaGroup {
 
     private SimMember start(int member, RaftDisk disk) {
         Machine machine = machines.get(member);
-        return new SimMember(member, network.of(machine.newProcess(machine.name())), disk, new Wires(), timing, checks);
+        String name = number == Homes.ROOT ? machine.name() : machine.name() + "-group-" + number;
+        SimMember started =
+                new SimMember(member, network.of(machine.newProcess(name)), disk, new Wires(), timing, checks);
+        started.listen(SimMember.PORT + number);
+        return started;
     }
 
     public List<String> addresses() {
         return machines.stream()
-                .map(machine -> machine.ip().getHostAddress() + ":" + SimMember.PORT)
+                .map(machine -> machine.ip().getHostAddress() + ":" + (SimMember.PORT + number))
                 .toList();
     }
 
+    /** Reaches the members of all groups. */
     public MemberNetwork networkOf(SimProcess gateway) {
         return new MemberNetwork() {
             @Override
             public MemberLink connect(String address) {
                 return new SimLink(
                         network.of(gateway),
-                        machines.get(addresses().indexOf(address)).address(SimMember.PORT));
+                        new InetSocketAddress(MetaSettings.host(address), MetaSettings.port(address)));
             }
 
             @Override

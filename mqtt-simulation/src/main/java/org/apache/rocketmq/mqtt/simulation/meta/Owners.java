@@ -11,6 +11,7 @@ import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.meta.command.ClusterState;
 import org.apache.rocketmq.mqtt.meta.command.Command;
+import org.apache.rocketmq.mqtt.meta.command.Homes;
 import org.apache.rocketmq.mqtt.meta.command.Result;
 
 /** Derives the owner of each session, group and duty from the committed commands, and finds writes of others. */
@@ -18,6 +19,7 @@ final class Owners {
 
     private record Run(String node, long incarnation) {}
 
+    private final int group;
     private final BiConsumer<String, String> failures;
     private final Map<ClientId, Claim> claims = new HashMap<>();
     private final Map<String, Run> duties = new HashMap<>();
@@ -25,7 +27,8 @@ final class Owners {
     private long epoch;
 
     /** @param failures receives the kind and the text of each violation */
-    Owners(BiConsumer<String, String> failures) {
+    Owners(int group, BiConsumer<String, String> failures) {
+        this.group = group;
         this.failures = failures;
     }
 
@@ -69,7 +72,9 @@ final class Owners {
         } else if (command instanceof Command.ParkSession park) {
             return isLatest(park.claim());
         } else if (command instanceof Command.Retain retain && retain.origin() instanceof Origin.Published published) {
-            return isLatest(published.claim());
+            return result instanceof Result.Elsewhere
+                    || Homes.ofEpoch(published.claim().epoch()) != group
+                    || isLatest(published.claim());
         } else if (command instanceof Command.ReleaseSession release) {
             claims.remove(release.claim().client(), release.claim());
         } else if (command instanceof Command.EndSession end) {

@@ -31,6 +31,7 @@ final class SimMember implements Replica.Owner, RaftServer.StateMachine {
     final SimProcess process;
     final RaftServer raft;
 
+    private final Sockets sockets;
     private final MetaState state;
     private final Replica replica;
     private final MetaChecks checks;
@@ -43,6 +44,7 @@ final class SimMember implements Replica.Owner, RaftServer.StateMachine {
             MetaSettings.Timing timing,
             MetaChecks checks) {
         this.process = sockets.process();
+        this.sockets = sockets;
         this.checks = checks;
         this.state = MetaState.open(disk.tables);
         Host host = process.host();
@@ -51,8 +53,11 @@ final class SimMember implements Replica.Owner, RaftServer.StateMachine {
         this.raft = new RaftServer(self, disk, (int) state.appliedIndex(), host, peers, this);
         state.onRouteChange(replica::routesChanged);
         new LeaderExpiry(replica, this::write, timing, scheduler, host).start();
+    }
+
+    void listen(int port) {
         Future<?> unused = sockets.listen(
-                PORT,
+                port,
                 channel -> Frames.read(channel, (id, kind, request) -> {
                     Future<?> unusedAnswer = Stages.start(() -> serve(Kind.valueOf(kind), request), Runnable::run)
                             .whenComplete((answer, fault) -> Frames.answer(channel, id, answer, fault));

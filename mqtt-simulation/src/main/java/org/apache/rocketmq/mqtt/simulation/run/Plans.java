@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.simulation.run;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
@@ -12,6 +13,7 @@ import org.apache.rocketmq.mqtt.simulation.clients.JobLoad;
 import org.apache.rocketmq.mqtt.simulation.clients.Scenes;
 import org.apache.rocketmq.mqtt.simulation.clients.Workload;
 import org.apache.rocketmq.mqtt.simulation.cluster.Variant;
+import org.apache.rocketmq.mqtt.simulation.faults.AddGroups;
 import org.apache.rocketmq.mqtt.simulation.faults.Family;
 import org.apache.rocketmq.mqtt.simulation.faults.Fault;
 import org.apache.rocketmq.mqtt.simulation.faults.FaultChoice;
@@ -31,6 +33,14 @@ public final class Plans {
     private static final int SHORTEST_MILLIS = 15_000;
     private static final int LONGEST_MILLIS = 35_000;
 
+    /** When a run has further groups of the metadata. */
+    public enum Groups {
+        NONE,
+        FROM_START,
+        ADDED,
+        BOTH
+    }
+
     private Plans() {}
 
     public static Plan<Variant> of(long seed) {
@@ -39,10 +49,30 @@ public final class Plans {
 
     /** The seed chooses what is null. */
     public static Plan<Variant> of(long seed, @Nullable Variant wanted, @Nullable List<Family> families) {
+        return of(seed, wanted, families, null);
+    }
+
+    /** The seed chooses further groups only together with the variant, and adds some only together with the faults. */
+    public static Plan<Variant> of(
+            long seed, @Nullable Variant wanted, @Nullable List<Family> families, @Nullable Groups wantedGroups) {
         Variant variant = wanted == null ? Variant.random(new SeededRandom(seed, "variant")) : wanted;
+        RandomGenerator division = new SeededRandom(seed, "groups");
+        Groups drawn = division.nextInt(4) == 0 && wanted == null
+                ? Groups.values()[families == null ? division.nextInt(1, 4) : 1]
+                : Groups.NONE;
+        Groups groups = variant.features().contains(Feature.FLEETS)
+                ? Objects.requireNonNullElse(wantedGroups, drawn)
+                : Groups.NONE;
+        if (groups == Groups.FROM_START || groups == Groups.BOTH) {
+            variant = variant.with(Variant.FURTHER_GROUPS, Integer.toString(division.nextInt(1, 4)));
+        }
         long millis = new SeededRandom(seed, "length").nextInt(SHORTEST_MILLIS, LONGEST_MILLIS);
         FaultChoice choice = new FaultChoice(new SeededRandom(seed, "faults"), variant);
-        List<Fault> faults = choice.faults(families == null ? choice.families() : families, BEGIN, millis);
+        List<Fault> faults =
+                new ArrayList<>(choice.faults(families == null ? choice.families() : families, BEGIN, millis));
+        if (groups == Groups.ADDED || groups == Groups.BOTH) {
+            faults.add(new AddGroups(BEGIN.plusMillis(division.nextLong(1_000, millis / 2)), Duration.ofSeconds(12)));
+        }
         Workload workload = new Workload(new SeededRandom(seed, "workload"), variant.features());
         List<ClientStep> load = new ArrayList<>(workload.steps(Duration.ofMillis(millis)));
         Scenes scenes = new Scenes(new SeededRandom(seed, "scenes"), millis);

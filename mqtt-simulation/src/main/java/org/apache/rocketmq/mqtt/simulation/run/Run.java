@@ -193,8 +193,10 @@ public final class Run {
             }
         });
         rocketMq.onLost((message, isLost) -> history.lost(message.topic(), message.body(), isLost));
-        cluster.metadata().onLeaseEnd(history.leaseEnds::add);
-        cluster.metadata().onMove(history::moved);
+        cluster.forEachGroup(group -> {
+            group.onLeaseEnd(history.leaseEnds::add);
+            group.onMove(history::moved);
+        });
         cluster.metadata().onQueueClaim(history::queueClaimed);
         return clients;
     }

@@ -77,6 +77,12 @@ public final class Simulate implements Callable<Integer> {
     boolean isPlain;
 
     @Option(
+            names = "--groups",
+            paramLabel = "WHEN",
+            description = "Further groups of the metadata: ${COMPLETION-CANDIDATES}. Default: by the seed.")
+    Plans.@Nullable Groups groups;
+
+    @Option(
             names = "--shrink",
             paramLabel = "RUNS",
             description =
@@ -130,8 +136,8 @@ public final class Simulate implements Callable<Integer> {
         long begin = host.nanos();
         PrimitiveIterator.OfLong seeds = seeds().iterator();
         do {
-            Plan<Variant> plan =
-                    Plans.of(seeds.nextLong(), isPlain ? Variant.plain() : null, isHealthy ? List.of() : families);
+            Plan<Variant> plan = Plans.of(
+                    seeds.nextLong(), isPlain ? Variant.plain() : null, isHealthy ? List.of() : families, groups);
             Outcome outcome = shrinkRuns() > 0 ? Run.of(plan) : runWithLog(plan);
             List<Finding> findings = report(plan, outcome);
             if (!findings.isEmpty() && !summary.hasFindings() && shrinkRuns() > 0) {

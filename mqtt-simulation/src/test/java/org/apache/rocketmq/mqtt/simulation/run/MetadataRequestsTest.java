@@ -34,7 +34,7 @@ final class MetadataRequestsTest {
 
     /** Timers cause these, however many devices there are. */
     private static final Set<String> PERIODIC =
-            Set.of("RenewNode", "SaveBookmarksIf", "SaveOfDuty", "LoadBookmarks", "ReadAccessLog");
+            Set.of("RenewNode", "SaveBookmarksIf", "SaveOfDuty", "LoadBookmarks", "ReadAccessLog", "ListClients");
 
     private final World world = new World(1);
     private final Cluster cluster = new Cluster(world, Variant.plain());

@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.common.internal;
+
+import org.apache.rocketmq.mqtt.common.port.RouteTable;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
+
+/**
+ * A {@link RouteTable} whose routes are in several logs. A route of a session often replaces another, as when it is stored
+ * or its connection moves. Other nodes see the two changes in order only if they are in one log. Safe for any thread.
+ */
+public interface SessionRoutes {
+
+    /** The table to which a session adds its routes. It may have only a part of all routes. */
+    static RouteTable of(RouteTable all, Claim claim) {
+        return all instanceof SessionRoutes divided ? divided.of(claim) : all;
+    }
+
+    RouteTable of(Claim claim);
+}

@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.meta.client;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.port.Meters;
+import org.apache.rocketmq.mqtt.common.port.RetainedStore;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.meta.command.Answer;
+import org.apache.rocketmq.mqtt.meta.command.Command;
+import org.apache.rocketmq.mqtt.meta.command.Homes;
+import org.apache.rocketmq.mqtt.meta.command.LeavingRetained;
+import org.apache.rocketmq.mqtt.meta.command.Query;
+import org.apache.rocketmq.mqtt.meta.command.Result;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps each retained message in the {@linkplain Homes home} of its topic. Until the groups are settled, a write first moves
+ * the present message there, and a read asks the earlier homes too. See ADR 046. Safe for any thread.
+ */
+final class RetainedOfGroups implements RetainedStore {
+
+    private static final Comparator<TopicName> ORDER =
+            Comparator.comparing(topic -> topic.value().getBytes(StandardCharsets.UTF_8), Arrays::compareUnsigned);
+
+    private final Groups groups;
+    private final GroupsInUse inUse;
+    private final Meters.Counter moved;
+    private final InOrder<TopicName> writes = new InOrder<>();
+
+    RetainedOfGroups(Groups groups, GroupsInUse inUse, Meters meters) {
+        this.groups = groups;
+        this.inUse = inUse;
+        this.moved = meters.counter("mqtt_meta_moved", "kind", "retained");
+    }
+
+    @Override
+    public CompletionStage<Long> put(Message message, Origin origin) {
+        TopicName topic = message.topic();
+        return inUse.isSettled()
+                ? writes.afterOthers(
+                        topic,
+                        () -> groups.get(Homes.of(topic, groups.size()))
+                                .retained()
+                                .put(message, origin))
+                : writes.run(topic, () -> moveAndPut(message, origin));
+    }
+
+    private CompletionStage<Long> moveAndPut(Message message, Origin origin) {
+        int count = inUse.count();
+        List<Integer> homes = Homes.upTo(message.topic().value(), count);
+        CompletionStage<Void> arrived = CompletableFuture.completedStage(null);
+        for (int earlier : homes.subList(0, homes.size() - 1)) {
+            arrived = arrived.thenCompose(
+                            before -> move(earlier, new Query.FindLeavingRetained(message.topic()), count))
+                    .thenApply(next -> null);
+        }
+        return arrived.thenCompose(done ->
+                        groups.get(homes.get(homes.size() - 1)).retained().send(message, origin))
+                .thenCompose(result -> result instanceof Result.Elsewhere elsewhere
+                        ? inUse.use(elsewhere.groups()).thenCompose(known -> moveAndPut(message, origin))
+                        : CompletableFuture.completedStage(MetaRetainedStore.revisionOf(result)));
+    }
+
+    /**
+     * Moves the messages that a query finds in an earlier home.
+     *
+     * @param count the number of groups in use
+     * @return where the next page begins
+     */
+    CompletionStage<Optional<String>> move(int earlier, Query query, int count) {
+        MetaOperations from = groups.get(earlier).meta();
+        return from.ask(query)
+                .thenApply(Answer.LeavingPage.class::cast)
+                .thenCompose(page -> Stages.all(page.rows().stream()
+                                .map(row -> move(from, row, count))
+                                .toList())
+                        .thenApply(done -> Optional.ofNullable(page.next())));
+    }
+
+    private CompletionStage<Void> move(MetaOperations from, LeavingRetained row, int count) {
+        TopicName topic = row.message().topic();
+        return groups.get(Homes.of(topic, count))
+                .meta()
+                .done(new Command.CopyRetained(row), Category.RETRY)
+                .thenCompose(copied -> copied.result() instanceof Result.Elsewhere elsewhere
+                        ? inUse.use(elsewhere.groups()).thenCompose(known -> move(from, row, inUse.count()))
+                        : from.done(new Command.DropRetained(topic), Category.RETRY)
+                                .thenRun(moved::increment));
+    }
+
+    @Override
+    public CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes) {
+        List<Integer> homes = Homes.upTo(filter.value(), groups.size());
+        boolean isSettled = inUse.isSettled();
+        if (homes.size() == 1 || (isSettled && !homes.isEmpty())) {
+            return groups.get(homes.get(homes.size() - 1)).retained().find(filter, after, maxBytes);
+        }
+        List<GroupClient> asked =
+                homes.isEmpty() ? groups.all() : homes.stream().map(groups::get).toList();
+        Function<GroupClient, CompletionStage<Page>> read =
+                group -> group.retained().find(filter, after, Math.max(1, maxBytes / asked.size()));
+        return inUse.level(1)
+                .thenCompose(revision -> (isSettled ? new Groups(asked).inEach(read) : new Groups(asked).inTurn(read))
+                        .thenApply(pages -> merge(pages, revision)));
+    }
+
+    /** Joins pages as far as all are complete. If a message is on its way, the later group has the newer one. */
+    private static Page merge(List<Page> pages, long revision) {
+        NavigableMap<TopicName, Message> found = new TreeMap<>(ORDER);
+        pages.forEach(page -> page.messages().forEach(message -> found.put(message.topic(), message)));
+        TopicName next = pages.stream()
+                .map(Page::next)
+                .filter(Objects::nonNull)
+                .min(ORDER)
+                .orElse(null);
+        return new Page(List.copyOf((next == null ? found : found.headMap(next, true)).values()), next, revision);
+    }
+}

@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.meta.command;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+
+/**
+ * Divides clients and topics among the Raft groups of the metadata. Their <em>home</em> is the group that is to store the
+ * session or the retained message. These functions are part of the stored format. See ADR 046.
+ */
+public final class Homes {
+
+    /** The number of the group that each cluster has. */
+    public static final int ROOT = 0;
+
+    /** A prime, so that the epochs of one group still spread its wills over all nodes. */
+    public static final int MOST_GROUPS = 127;
+
+    /** The root uses the epochs below this one. Those of the other groups still fit into a number of JSON. */
+    private static final long FIRST_EPOCH_OF_GROUPS = 1L << 52;
+
+    private static final String FEATURE = "GROUP_";
+
+    private Homes() {}
+
+    /** @param groups the number of groups, with the root */
+    public static int of(ClientId client, int groups) {
+        return last(upTo(client, groups));
+    }
+
+    public static int of(TopicName topic, int groups) {
+        return last(upTo(topic.value(), groups));
+    }
+
+    private static int last(List<Integer> homes) {
+        return homes.get(homes.size() - 1);
+    }
+
+    /** The homes of a client in a cluster that grows to so many groups, ascending. */
+    public static List<Integer> upTo(ClientId client, int groups) {
+        return ofKey(client.value(), groups);
+    }
+
+    /**
+     * The same for a topic, or for all topics of a filter; empty if these differ. The first level with a digit, after the
+     * first of all, is likely to name a device. Later levels do not count, so that its wildcards need only one group.
+     */
+    public static List<Integer> upTo(String filter, int groups) {
+        boolean hasDigit = false;
+        int firstSlash = filter.indexOf('/');
+        for (int at = 0; at < filter.length() && !isOfRoot(filter); at++) {
+            char c = filter.charAt(at);
+            if (c == '+' || c == '#') {
+                return List.of();
+            } else if (c == '/' && hasDigit) {
+                return ofKey(filter.substring(0, at), groups);
+            }
+            hasDigit |= at > firstSlash && c >= '0' && c <= '9';
+        }
+        return ofKey(filter, groups);
+    }
+
+    /** The jump consistent hash of Lamping and Veach, with which a further group takes an equal share from the others. */
+    private static List<Integer> ofKey(String key, int groups) {
+        List<Integer> homes = new ArrayList<>(List.of(ROOT));
+        long random = hash(key);
+        for (long next = 1; next < groups && !isOfRoot(key); ) {
+            homes.add((int) next);
+            random = random * 2862933555777941757L + 1;
+            next = 1 + (next << 31) / ((random >>> 33) + 1);
+        }
+        return homes;
+    }
+
+    /** Whether the root keeps all that begins like this, such as shared groups, queues and forwards. */
+    public static boolean isOfRoot(String prefix) {
+        return prefix.startsWith("$");
+    }
+
+    /** A 64-bit FNV-1a hash, mixed like the end of MurmurHash3. Must never change, because all nodes must agree. */
+    public static long hash(String text) {
+        long hash = 0xcbf29ce484222325L;
+        for (byte value : text.getBytes(StandardCharsets.UTF_8)) {
+            hash = (hash ^ (value & 0xFF)) * 0x100000001b3L;
+        }
+        hash = (hash ^ (hash >>> 33)) * 0xff51afd7ed558ccdL;
+        hash = (hash ^ (hash >>> 33)) * 0xc4ceb9fe1a85ec53L;
+        return hash ^ (hash >>> 33);
+    }
+
+    /** The group that has given an epoch, and so has its claim. */
+    public static int ofEpoch(long epoch) {
+        return epoch < FIRST_EPOCH_OF_GROUPS ? ROOT : (int) (epoch % MOST_GROUPS);
+    }
+
+    /** All epochs of a group are above this one. */
+    public static long firstEpoch(int group) {
+        return group == ROOT ? 0 : FIRST_EPOCH_OF_GROUPS;
+    }
+
+    /** @param last at least {@link #firstEpoch} */
+    public static long nextEpoch(long last, int group) {
+        return last + 1 + (group == ROOT ? 0 : Math.floorMod(group - last - 1, MOST_GROUPS));
+    }
+
+    /** A node tells the root with this feature that it has joined a group. */
+    public static String feature(int group) {
+        return FEATURE + group;
+    }
+
+    /** The number of groups that features name, with the root. */
+    public static int groupsIn(Set<String> features) {
+        int groups = 1;
+        while (features.contains(feature(groups))) {
+            groups++;
+        }
+        return groups;
+    }
+}

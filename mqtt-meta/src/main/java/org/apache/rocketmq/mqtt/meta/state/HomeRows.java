@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.meta.state;
+
+import java.util.Objects;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.SessionState;
+import org.apache.rocketmq.mqtt.meta.command.AbsentSession;
+import org.apache.rocketmq.mqtt.meta.command.Command;
+import org.apache.rocketmq.mqtt.meta.command.Homes;
+import org.apache.rocketmq.mqtt.meta.command.Result;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Moves sessions to their {@linkplain Homes homes}, in a transaction. A former home still serves the clients that it has,
+ * and gives a session away when its client is absent. The new home makes no claim while it awaits the session, so the two
+ * copies stay the same. See ADR 046.
+ */
+record HomeRows(StateTransaction transaction, ClaimRows claims, SessionRows sessions) {
+
+    /** A node that has lost its lease has this time to store the last changes of its sessions. */
+    static final long LAPSED_MILLIS = 60_000;
+
+    /** A copy must fit into a command. */
+    private static final int MAX_HELD_BYTES = 1 << 20;
+
+    /** In place of a token: no earlier group has the session, and the next claim may begin one. */
+    private static final long SEARCHED = 0;
+
+    private static final long NO_TOKEN = -1;
+
+    Result divide(Command.Divide command) {
+        Division before = transaction.head.division;
+        if (before.groups() > 1 && before.number() != command.number()) {
+            return new Result.Refused("metadata group " + before.number() + " (expected: " + command.number() + ")");
+        }
+        Division after = new Division(
+                command.number(),
+                Math.max(before.groups(), command.groups()),
+                before.isSettled() || command.isSettled());
+        if (!after.equals(before)) {
+            transaction.setDivision(after);
+        }
+        if (after.number() != Homes.ROOT) {
+            transaction.skipEpochsTo(command.epoch());
+        }
+        return new Result.Divided(after.groups(), after.isSettled(), transaction.head.epoch);
+    }
+
+    /** Null if this group may make a claim of the client now. */
+    @Nullable
+    Result beforeClaim(ClientId client) {
+        Division division = transaction.head.division;
+        if (!division.isHomeOf(client)) {
+            return offer(client);
+        }
+        if (division.number() == Homes.ROOT) {
+            return null;
+        }
+        long token = tokenOf(client);
+        if (token == SEARCHED) {
+            transaction.delete(Table.REMOVED, key(client));
+            return null;
+        }
+        return token == NO_TOKEN && (division.isSettled() || claims.latest(client) != null) ? null : await(client);
+    }
+
+    Result locate(ClientId client) {
+        return transaction.head.division.isHomeOf(client)
+                ? await(client)
+                : Objects.requireNonNullElse(offer(client), Result.DONE);
+    }
+
+    /** The token keeps a delayed copy out, after the session was used and deleted here. */
+    private Result await(ClientId client) {
+        if (tokenOf(client) <= SEARCHED) {
+            transaction.put(Table.REMOVED, key(client), Keys.of(transaction.head.index));
+        }
+        return new Result.Awaited(tokenOf(client));
+    }
+
+    /** Null if the client stays for now. A session that was offered once gets no claim here again. */
+    private @Nullable Result offer(ClientId client) {
+        ClaimRow row = claims.latest(client);
+        if (row == null) {
+            return transaction.head.elsewhere(null);
+        }
+        long absentMillis = transaction.nowMillis - row.endedAt();
+        if (row.isConnected()
+                || row.clean()
+                || row.will() != null
+                || (row.unreleasedAt() != null && absentMillis < LAPSED_MILLIS)) {
+            return null;
+        }
+        SessionRow stored = sessions.states().get(client);
+        if (stored.hasParts() || heldBytes(stored.state()) > MAX_HELD_BYTES) {
+            return null;
+        }
+        SessionState state = sessions.withoutOutdatedReservations(client, row, stored.state());
+        return transaction.head.elsewhere(new AbsentSession(
+                row.epoch(), row.firstEpoch(), absentMillis, row.expirySeconds(), row.holder(), state));
+    }
+
+    private static long heldBytes(SessionState state) {
+        return state.inflight().stream()
+                .mapToLong(each -> each.source() instanceof Delivery.Held held
+                        ? held.message().weight()
+                        : 0)
+                .sum();
+    }
+
+    Result copy(Command.CopySession command) {
+        ClientId client = command.client();
+        boolean isAwaited = isAwaited(client, command.token());
+        if (isAwaited && claims.latest(client) == null) {
+            AbsentSession session = command.session();
+            sessions.states().create(client, session.state());
+            transaction.head.sessions++;
+            claims.put(
+                    client,
+                    new ClaimRow(
+                            session.epoch(),
+                            false,
+                            transaction.nowMillis - session.absentMillis(),
+                            null,
+                            null,
+                            session.expirySeconds(),
+                            null,
+                            session.firstEpoch(),
+                            session.holder()));
+        }
+        return new Result.Compared(isAwaited);
+    }
+
+    Result drop(Command.DropSession command) {
+        ClientId client = command.client();
+        ClaimRow row = claims.latest(client);
+        if (row != null && row.epoch() == command.epoch() && !row.isConnected()) {
+            claims.deleteKeys(client, row);
+            sessions.deleteSession(client, row);
+            claims.delete(client);
+        }
+        return Result.DONE;
+    }
+
+    Result settle(Command.SettleSession command) {
+        ClientId client = command.client();
+        if (isAwaited(client, command.token())) {
+            transaction.skipEpochsTo(command.epoch());
+            if (transaction.head.division.isSettled() || claims.latest(client) != null) {
+                transaction.delete(Table.REMOVED, key(client));
+            } else {
+                transaction.put(Table.REMOVED, key(client), Keys.of(SEARCHED));
+            }
+        }
+        return Result.DONE;
+    }
+
+    private boolean isAwaited(ClientId client, long token) {
+        return transaction.head.division.isHomeOf(client) && tokenOf(client) == token;
+    }
+
+    private long tokenOf(ClientId client) {
+        byte[] row = transaction.get(Table.REMOVED, key(client));
+        return row == null ? NO_TOKEN : Keys.number(row, 0);
+    }
+
+    private static byte[] key(ClientId client) {
+        return Keys.join(Keys.OF_AWAITED, Keys.of(client.value()));
+    }
+}

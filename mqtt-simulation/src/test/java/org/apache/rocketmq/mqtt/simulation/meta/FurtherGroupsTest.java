@@ -1,0 +1,418 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.meta;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.LmqNames;
+import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
+import org.apache.rocketmq.mqtt.common.internal.SessionRoutes;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.SessionChange;
+import org.apache.rocketmq.mqtt.common.model.SessionChange.Taken;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.model.Will;
+import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
+import org.apache.rocketmq.mqtt.common.port.CountingMeters;
+import org.apache.rocketmq.mqtt.common.port.RetainedStore;
+import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
+import org.apache.rocketmq.mqtt.meta.MetaSettings;
+import org.apache.rocketmq.mqtt.meta.client.Metadata;
+import org.apache.rocketmq.mqtt.meta.command.Answer;
+import org.apache.rocketmq.mqtt.meta.command.Command;
+import org.apache.rocketmq.mqtt.meta.command.Homes;
+import org.apache.rocketmq.mqtt.meta.command.Query;
+import org.apache.rocketmq.mqtt.simulation.kernel.Machine;
+import org.apache.rocketmq.mqtt.simulation.kernel.SimProcess;
+import org.apache.rocketmq.mqtt.simulation.kernel.World;
+import org.apache.rocketmq.mqtt.simulation.net.SimNetwork;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The metadata clients of gateways with several groups. */
+final class FurtherGroupsTest {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final int DEVICES = 450;
+    private static final TopicFilter SHARED = new TopicFilter("$share/g/t");
+
+    private final World world = new World(1);
+    private final SimNetwork network = new SimNetwork(world);
+    private final List<MetaGroup> groups =
+            IntStream.range(0, 5).mapToObj(this::newGroup).toList();
+    private int processes;
+
+    private record Gateway(SimProcess process, Metadata metadata) {}
+
+    @AfterEach
+    void close() {
+        assertThat(world.failures()).allMatch(failure -> failure.text().contains("has lost its lease"));
+        world.close();
+    }
+
+    @Test
+    void sessionsMoveWhenGroupsAreAddedAndTheirRoutesAreNeverMissing() {
+        stop(storeFleet(start(0)));
+
+        for (int[] numbers : new int[][] {{0, 1, 2}, {0, 1, 2, 3, 4}}) {
+            Gateway first = start(numbers);
+            Gateway second = start(numbers);
+            world.afterEachEvent(() -> {
+                for (int i = 0; i < DEVICES && second.process.isAlive(); i += 90) {
+                    assertThat(second.metadata.routes().mayHave(filterOf(i))).isTrue();
+                }
+            });
+            world.runFor(Duration.ofSeconds(5));
+
+            assertFleetIsAtHome(second, numbers.length);
+            stop(first);
+            stop(second);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            classes = {
+                Command.LocateSession.class,
+                Command.CopySession.class,
+                Command.DropSession.class,
+                Command.SettleSession.class,
+                Command.CopyRetained.class,
+                Command.DropRetained.class
+            })
+    void anotherGatewayCompletesTheMovesOfOneThatCrashes(Class<?> step) {
+        stop(storeFleet(start(0)));
+        Gateway first = start(0, 1, 2);
+        groups.forEach(group -> crashAt(group, step, first));
+        assertThat(world.runUntil(() -> !first.process.isAlive(), PATIENCE)).isTrue();
+
+        Gateway second = start(0, 1, 2);
+        world.runFor(Duration.ofSeconds(15));
+
+        assertFleetIsAtHome(second, 3);
+    }
+
+    @Test
+    void retainedMessagesAreReadAndReplacedWhileTheyMove() {
+        Gateway before = storeFleet(start(0));
+        Gateway gateway = start(0, 1, 2, 3);
+        Claim claim = claim(gateway, device(0)).claim();
+        List<Message> expected = new ArrayList<>(retained(gateway, "#"));
+        stop(before);
+
+        for (int i = 0;
+                ((Answer.StatusCounts) groups.get(Homes.ROOT).ask(new Query.Status())).retained() > 0 || i < 20;
+                i++) {
+            int device = i;
+            long upTo = call(gateway, metadata -> metadata.retained().find(new TopicFilter("fleet/#"), null, 1))
+                    .revision();
+            long revision = call(gateway, metadata -> retain(metadata, claim, device, device % 2 == 0 ? "new" : ""));
+            expected.removeIf(message -> message.topic().equals(stateOf(device)));
+            List<Message> found = retained(gateway, stateOf(device).value());
+            expected.addAll(found);
+
+            assertThat(revision).isGreaterThan(upTo);
+            assertThat(found).map(Message::revision).isEqualTo(device % 2 == 0 ? List.of(revision) : List.of());
+            assertThat(retained(gateway, "#"))
+                    .map(Message::revision)
+                    .containsExactlyInAnyOrderElementsOf(
+                            expected.stream().map(Message::revision).toList());
+        }
+    }
+
+    @Test
+    void aConnectedClientMovesWithItsNextConnection() {
+        Gateway before = start(0);
+        Gateway gateway = start(0, 1);
+        Claim first = claim(gateway, device(0)).claim();
+        call(gateway, metadata -> metadata.sessions().write(first, List.of(subscription(filterOf(0)))));
+        stop(before);
+        world.runFor(Duration.ofSeconds(5));
+
+        Claim takeover = claim(gateway, device(0)).claim();
+        call(gateway, metadata -> metadata.sessions().release(takeover, List.of()));
+        Claimed next = claim(gateway, device(0));
+
+        assertThat(List.of(first, takeover, next.claim()))
+                .map(claim -> Homes.ofEpoch(claim.epoch()))
+                .containsExactly(0, 0, 1);
+        assertThat(next.state().subscriptions()).containsOnlyKeys(filterOf(0));
+    }
+
+    @Test
+    void theRootGetsNoCommandForAReconnect() {
+        Gateway gateway = start(0, 1, 2, 3, 4);
+        world.runFor(Duration.ofSeconds(3));
+        int[] commands = new int[groups.size()];
+        groups.forEach(group ->
+                group.onCommit((entry, reply) -> commands[groups.indexOf(group)] += (int) entry.commands().stream()
+                        .filter(command -> !(command instanceof Command.RenewNode
+                                || command instanceof Command.ExpireNodes
+                                || command instanceof Command.SetClockLag))
+                        .count()));
+        Will will = new Will(new TopicName("w"), Payload.EMPTY, Qos.AT_LEAST_ONCE, false);
+
+        forFleet(
+                gateway,
+                (metadata, i) -> metadata.sessions()
+                        .claim(device(i), false, will)
+                        .thenCompose(claimed -> SessionRoutes.of(metadata.routes(), claimed.claim())
+                                .add(filterOf(i))
+                                .thenCompose(added -> retain(metadata, claimed.claim(), i, "online"))
+                                .thenCompose(retained -> metadata.sessions().end(claimed.claim(), List.of()))
+                                .thenCompose(due -> metadata.wills().published(due.orElseThrow()))));
+
+        assertThat(commands[Homes.ROOT]).isZero();
+        int all = IntStream.of(commands).sum();
+        assertThat(IntStream.of(commands).skip(1)).allMatch(share -> share > all / 5 && share < all * 3 / 10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {Command.HoldTaken.class, Command.ForgetTaken.class})
+    void aMessageOfASharedGroupIsInExactlyOneSessionAfterACrash(Class<?> step) {
+        Gateway first = start(0, 1);
+        world.runFor(Duration.ofSeconds(3));
+        ClientId group = new ClientId(SHARED.value());
+        Delivery.Source source = new Delivery.Queued(new QueueName("q"), "b", 1, 100);
+        Claim ofGroup = claim(first, group).claim();
+        call(
+                first,
+                metadata -> metadata.sessions()
+                        .write(
+                                ofGroup,
+                                List.of(new SessionChange.Sent(new Delivery(1, Qos.EXACTLY_ONCE, false, source)))));
+        Claim member = claim(first, device(0)).claim();
+        Delivery delivery = new Delivery(7, Qos.EXACTLY_ONCE, false, source);
+        List<SessionChange> changes = List.of(subscription(SHARED), new Taken(delivery, group, ofGroup.epoch(), 1));
+
+        crashAt(groups.get(Homes.ROOT), step, first);
+        first.process.loop().execute(() -> {
+            CompletionStage<?> unused = first.metadata.sessions().writeTaken(member, changes);
+        });
+        assertThat(world.runUntil(() -> !first.process.isAlive(), PATIENCE)).isTrue();
+        Gateway second = start(0, 1);
+
+        Claimed resumed = claim(second, device(0));
+        assertThat(resumed.state().inflight()).containsExactly(delivery);
+        Claim other = claim(second, device(1)).claim();
+        assertThat(this.<Set<Integer>>call(
+                        second, metadata -> metadata.sessions().writeTaken(other, changes)))
+                .containsExactly(7);
+        assertThat(claim(second, group).state().inflight()).isEmpty();
+        call(second, metadata -> metadata.sessions().release(resumed.claim(), List.of(new SessionChange.Completed(7))));
+        assertThat(claim(second, device(0)).state().inflight()).isEmpty();
+    }
+
+    @Test
+    void aGatewayThatIsCutOffFromOneGroupLosesItsLeaseInAll() {
+        Gateway cutOff = start(0, 1);
+        Gateway other = start(0, 1);
+
+        world.machines().stream()
+                .filter(machine -> machine.name().startsWith("member-1-"))
+                .forEach(member -> network.partition(cutOff.process.machine(), member, Duration.ofSeconds(15)));
+        world.runFor(Duration.ofSeconds(14));
+        assertThat(other.metadata.nodes().living()).hasSize(1);
+
+        assertThat(world.runUntil(cutOff.metadata::isReady, PATIENCE)).isTrue();
+        assertThat(claim(cutOff, device(0)).isPresent()).isFalse();
+    }
+
+    @Test
+    void aGatewayWithWrongGroupsDoesNotStart() {
+        start(0, 1, 2);
+        world.runFor(Duration.ofSeconds(3));
+
+        assertThatThrownBy(() -> start(0, 1))
+                .hasStackTraceContaining("metaGroups: 1 groups (expected: the 2 that the cluster uses)");
+        assertThatThrownBy(() -> start(0, 2, 1)).hasStackTraceContaining("group 1 has the members of group 2");
+        assertThatThrownBy(() -> start(0, 1, 3))
+                .hasStackTraceContaining("group 2 is empty, but the cluster has used it");
+        assertThatThrownBy(() -> start(4, 1, 2)).hasStackTraceContaining("group 1 has the metadata of another cluster");
+        assertThatThrownBy(() -> start(1, 2)).hasStackTraceContaining("expected: of the root group");
+    }
+
+    @Test
+    void quotasAndFurtherGroupsExcludeEachOther() {
+        Gateway single = start(0);
+        call(single, metadata -> metadata.quotas().set("u", QuotaKind.SESSIONS, 1L));
+        assertThatThrownBy(() -> start(0, 1)).hasStackTraceContaining("quotas are not available with metaGroups");
+
+        call(single, metadata -> metadata.quotas().set("u", QuotaKind.SESSIONS, null));
+        start(0, 1);
+        assertThatThrownBy(() -> call(single, metadata -> metadata.quotas().set("u", QuotaKind.SESSIONS, 1L)))
+                .hasStackTraceContaining("quotas are not available with metaGroups");
+    }
+
+    private void assertFleetIsAtHome(Gateway gateway, int count) {
+        for (int number = 0; number < count; number++) {
+            int home = number;
+            assertThat(((Answer.StatusCounts) groups.get(number).ask(new Query.Status())).sessions())
+                    .isEqualTo(IntStream.range(0, DEVICES)
+                            .filter(i -> Homes.of(device(i), count) == home)
+                            .count());
+            assertThat(((Answer.StatusCounts) groups.get(number).ask(new Query.Status())).retained())
+                    .isEqualTo(IntStream.range(0, DEVICES)
+                            .filter(i -> Homes.of(stateOf(i), count) == home)
+                            .count());
+        }
+        assertThat(retained(gateway, "fleet/+/state"))
+                .map(message -> message.topic().value())
+                .hasSize(DEVICES)
+                .isSorted()
+                .doesNotHaveDuplicates();
+        assertThat(retained(gateway, "fleet/5/#")).map(Message::topic).containsExactly(stateOf(5));
+        assertThat(call(gateway, Metadata::counts).sessions()).isEqualTo(DEVICES);
+        List<String> listed = new ArrayList<>();
+        String after = null;
+        do {
+            String from = after;
+            ClientDirectory.Page page = call(
+                    gateway,
+                    metadata -> metadata.clients().list(new ClientDirectory.Selection("", null, null), from, 100));
+            page.entries().forEach(entry -> listed.add(entry.client().value()));
+            after = page.next();
+        } while (after != null);
+        assertThat(listed).hasSize(DEVICES).isSorted().doesNotHaveDuplicates();
+        Optional<ClientDirectory.Found> found =
+                call(gateway, metadata -> metadata.clients().find(device(5)));
+        assertThat(found.orElseThrow().state().subscriptions()).containsOnlyKeys(filterOf(5));
+        forFleet(
+                gateway,
+                (metadata, i) -> metadata.sessions()
+                        .claim(device(i), false, null)
+                        .thenCompose(claimed -> {
+                            assertThat(claimed.state().subscriptions()).containsOnlyKeys(filterOf(i));
+                            assertThat(Homes.ofEpoch(claimed.claim().epoch())).isEqualTo(Homes.of(device(i), count));
+                            return metadata.sessions().release(claimed.claim(), List.of());
+                        }));
+    }
+
+    private Gateway storeFleet(Gateway gateway) {
+        forFleet(
+                gateway,
+                (metadata, i) -> metadata.sessions()
+                        .claim(device(i), false, null)
+                        .thenCompose(claimed -> retain(metadata, claimed.claim(), i, "old")
+                                .thenCompose(revision -> metadata.sessions()
+                                        .release(claimed.claim(), List.of(subscription(filterOf(i)))))));
+        return gateway;
+    }
+
+    private void forFleet(Gateway gateway, BiFunction<Metadata, Integer, CompletionStage<?>> work) {
+        call(
+                gateway,
+                metadata -> Stages.all(IntStream.range(0, DEVICES)
+                        .<CompletionStage<?>>mapToObj(i -> work.apply(metadata, i))
+                        .toList()));
+    }
+
+    private void crashAt(MetaGroup group, Class<?> step, Gateway gateway) {
+        group.onCommit((entry, reply) -> {
+            if (entry.commands().stream().anyMatch(step::isInstance) && gateway.process.isAlive()) {
+                world.after(Duration.ZERO, gateway.process::crash);
+            }
+        });
+    }
+
+    private static CompletionStage<Long> retain(Metadata metadata, Claim claim, int device, String text) {
+        Message message = new Message(stateOf(device), Payload.ofUtf8(text), Qos.AT_LEAST_ONCE, true, claim.client());
+        return metadata.retained().put(message, new Origin.Published(claim));
+    }
+
+    private static TopicName stateOf(int device) {
+        return new TopicName("fleet/" + device + "/state");
+    }
+
+    private List<Message> retained(Gateway gateway, String filter) {
+        List<Message> found = new ArrayList<>();
+        TopicName after = null;
+        do {
+            TopicName from = after;
+            RetainedStore.Page page =
+                    call(gateway, metadata -> metadata.retained().find(new TopicFilter(filter), from, 20_000));
+            found.addAll(page.messages());
+            after = page.next();
+        } while (after != null);
+        return found;
+    }
+
+    private static ClientId device(int number) {
+        return new ClientId("device-" + number);
+    }
+
+    private static TopicFilter filterOf(int device) {
+        return new TopicFilter("fleet/" + device + "/cmd");
+    }
+
+    private static SessionChange subscription(TopicFilter filter) {
+        return new SessionChange.Subscribed(filter, Qos.EXACTLY_ONCE, LmqNames.of(filter), StartPoint.EARLIEST);
+    }
+
+    private Claimed claim(Gateway gateway, ClientId client) {
+        return call(gateway, metadata -> metadata.sessions().claim(client, false, null));
+    }
+
+    private <T> T call(Gateway gateway, Function<Metadata, CompletionStage<T>> operation) {
+        return world.await(Stages.start(() -> operation.apply(gateway.metadata), gateway.process.loop()), PATIENCE);
+    }
+
+    private void stop(Gateway gateway) {
+        call(gateway, metadata -> metadata.nodes().leave());
+        gateway.process.crash();
+    }
+
+    private MetaGroup newGroup(int number) {
+        List<Machine> machines = IntStream.rangeClosed(1, 3)
+                .mapToObj(i -> world.newMachine("member-" + number + "-" + i, "10.1." + number + "." + i))
+                .toList();
+        return new MetaGroup(world, network, machines, MetaSettings.Timing.DEFAULT, number);
+    }
+
+    private Gateway start(int... numbers) {
+        String name = "gateway-" + ++processes;
+        SimProcess process = world.newMachine(name, "10.0.0." + processes).newProcess(name);
+        Host host = process.host();
+        Metadata metadata = Metadata.remote(
+                () -> groups.get(Homes.ROOT).networkOf(process),
+                IntStream.of(numbers)
+                        .mapToObj(number -> groups.get(number).addresses())
+                        .toList(),
+                name,
+                "",
+                MetaSettings.Timing.DEFAULT,
+                new CountingMeters(),
+                host.newScheduler("timers"),
+                host);
+        Gateway started = world.await(
+                process.runBlocking("start", () -> {
+                    metadata.start(PATIENCE);
+                    return new Gateway(process, metadata);
+                }),
+                PATIENCE);
+        IntStream.of(numbers).forEach(number -> groups.get(number).watch(process, metadata));
+        return started;
+    }
+}
