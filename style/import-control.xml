@@ -85,6 +85,11 @@
       <allow pkg="io.netty.util.collection"/>
     </subpackage>
 
+    <!-- The index of buckets that readers share. -->
+    <subpackage name="bucket">
+      <allow pkg="com.google.common.cache"/>
+    </subpackage>
+
     <!-- The cache of entries that readers share. -->
     <subpackage name="fetch">
       <disallow pkg="org.apache.rocketmq.mqtt.ds.read"/>

@@ -41,6 +41,7 @@ public final class LightQueue {
     private final BucketUse buckets;
     private final QueueAddress own;
     private final PullListener listener;
+    private final @Nullable BucketIndex index;
     private volatile @Nullable View view;
 
     /** The end of the own queue when it last answered alone: see {@link Broker#counted}. 0 once a view knows it. */
@@ -56,6 +57,18 @@ public final class LightQueue {
     private record View(ReadSource source, MergedQueue merged) {}
 
     public LightQueue(BrokerCalls calls, BucketUse buckets, Broker broker, QueueName name, PullListener listener) {
+        this(calls, buckets, broker, name, listener, null);
+    }
+
+    /** @param index is shared by the readers of subscribers */
+    public LightQueue(
+            BrokerCalls calls,
+            BucketUse buckets,
+            Broker broker,
+            QueueName name,
+            PullListener listener,
+            @Nullable BucketIndex index) {
+        this.index = index;
         this.calls = calls;
         this.buckets = buckets;
         this.own = QueueAddress.ofLightQueue(broker, name.value());
@@ -100,7 +113,15 @@ public final class LightQueue {
         return ask(
                 () -> report(own, offset, calls.pull(own, PullFilter.ALL, offset, max, 0)),
                 PullResponse::max,
-                merged -> merged.pull(offset, max, ofBacklog == null ? null : at -> ofBacklog.apply(bucket(), at)));
+                merged -> merged.pull(offset, max, ofBacklog == null ? null : at -> pullBacklog(at, ofBacklog)));
+    }
+
+    private CompletionStage<PullResponse> pullBacklog(
+            long offset, BiFunction<QueueAddress, Long, CompletionStage<PullResponse>> ofAll) {
+        QueueAddress bucket = bucket();
+        return index == null
+                ? ofAll.apply(bucket, offset)
+                : index.pull(bucket, offset, name(), () -> ofAll.apply(bucket, offset));
     }
 
     /**
@@ -227,7 +248,9 @@ public final class LightQueue {
     private MergedQueue viewOf(ReadSource source) {
         View known = view;
         if (known == null || !known.source.equals(source)) {
-            known = new View(source, new MergedQueue(new Stored(own), new Stored(bucket()), this::has));
+            QueueAddress bucket = bucket();
+            known = new View(source, new MergedQueue(new Stored(own), new Stored(bucket), this::has));
+            known.merged.expectBucketEnd(index == null ? 0 : index.backlogEnd(bucket));
             view = known;
         }
         return known.merged;
@@ -258,15 +281,21 @@ public final class LightQueue {
             return report(queue, offset, calls.pullLatest(queue, offset, max, 0));
         }
 
-        /** A session is usually some dozen entries behind the end, and one look at the index saves ten pulls. */
         @Override
         public CompletionStage<Found> locate(long position) {
+            return index == null || queue.equals(own)
+                    ? locateAtBroker(position)
+                    : index.locate(queue, position, () -> locateAtBroker(position));
+        }
+
+        /** A session is usually some dozen entries behind the end, and one look at the broker's index saves ten pulls. */
+        private CompletionStage<Found> locateAtBroker(long position) {
             return end().thenCompose(end -> {
                 long first = Math.max(0, end - SEARCHED_IN_INDEX);
                 return end <= 1
                         ? search(position, end, end)
                         : calls.logPositions(queue, first, (int) (end - first))
-                                .thenCompose(index -> locateIn(index.positions(), first, position, end));
+                                .thenCompose(found -> locateIn(found.positions(), first, position, end));
             });
         }
 

@@ -31,7 +31,7 @@ final class MergedQueue implements OffsetQueue {
     private static final long EXPIRED = -1;
 
     /** Fewer entries of the bucket are always pulled. */
-    private static final int BACKLOG = 8;
+    static final int BACKLOG = 8;
 
     private final Part own;
     private final Part bucket;
@@ -167,6 +167,11 @@ final class MergedQueue implements OffsetQueue {
     /** Readers may have offsets up to this end, from the time when the own queue was read alone. */
     void ownHasReached(long end) {
         splits.reached(end, 0);
+    }
+
+    /** The bucket probably reaches this end, so that the first read can take the way for a backlog. */
+    void expectBucketEnd(long end) {
+        bucket.backlogEnd = end;
     }
 
     /** Null unless the offset was read or {@linkplain #remember remembered} recently. */

@@ -345,6 +345,28 @@ public final class MessageCodec {
         return names != null && (names.startsWith(LmqNames.BUCKET) || names.contains("," + LmqNames.BUCKET));
     }
 
+    /**
+     * Stands for an entry of a bucket that a reader only passes: it has the entry's log positions and time, and is for no queue.
+     *
+     * @param referenceSize see {@link Reference#sizeOf}
+     */
+    public static MessageExt stubIn(String bucket, long logOffset, int referenceSize, long storedAtMillis) {
+        MessageExt stub = new MessageExt();
+        stub.setTopic(bucket);
+        stub.setCommitLogOffset(logOffset);
+        stub.setStoreTimestamp(storedAtMillis);
+        MessageAccessor.setProperties(
+                stub,
+                Map.of(
+                        MessageProperties.DISPATCH_LIST,
+                        bucket,
+                        MessageProperties.TOPIC,
+                        Reference.NO_TOPIC,
+                        MessageProperties.REFERENCE_SIZE,
+                        Integer.toString(referenceSize)));
+        return stub;
+    }
+
     /** The light queues that the broker added the message to; none if it was in a batch. */
     public static Set<String> indexedQueues(MessageExt stored) {
         String offsets = stored.getProperty(MessageProperties.QUEUE_OFFSETS);

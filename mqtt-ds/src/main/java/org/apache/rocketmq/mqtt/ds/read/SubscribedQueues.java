@@ -39,6 +39,7 @@ import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerListener;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
+import org.apache.rocketmq.mqtt.ds.bucket.BucketIndex;
 import org.apache.rocketmq.mqtt.ds.bucket.BucketUse;
 import org.apache.rocketmq.mqtt.ds.bucket.LightQueue;
 import org.apache.rocketmq.mqtt.ds.fetch.LateCopies;
@@ -63,6 +64,7 @@ public final class SubscribedQueues implements LightQueues, BrokerListener, Memo
     private final Function<TopicFilter, CompletionStage<Void>> readBackendTopics;
     private final QueueReaderContext context;
     private final BucketUse buckets;
+    private final BucketIndex bucketIndex;
     private final OffsetFillers fillers;
     private final RecentBursts bursts;
     private final Map<QueueName, SubscribedQueue> queues = new ConcurrentHashMap<>();
@@ -106,6 +108,7 @@ public final class SubscribedQueues implements LightQueues, BrokerListener, Memo
         this.bursts = bursts;
         this.readBackendTopics = readBackendTopics;
         this.buckets = buckets;
+        this.bucketIndex = new BucketIndex(cluster.calls());
         LmqMeters lmqMeters = new LmqMeters(meters);
         this.fillers = new OffsetFillers(
                 cluster.calls(), settings.dispatchTopic(), meters.counter("mqtt_queue_fillers"), lmqMeters.displaced);
@@ -494,7 +497,7 @@ public final class SubscribedQueues implements LightQueues, BrokerListener, Memo
     }
 
     QueueReader reader(QueueName name, Broker broker) {
-        LightQueue queue = new LightQueue(cluster.calls(), buckets, broker, name, fillers);
+        LightQueue queue = new LightQueue(cluster.calls(), buckets, broker, name, fillers, bucketIndex);
         return new QueueReader(cluster.calls(), queue, context.meters(), bursts, copies);
     }
 }

@@ -35,9 +35,13 @@ public final class Buckets {
     }
 
     public static LightQueue withBucket(BrokerCalls calls, Broker broker, QueueName name) {
+        return withBucket(calls, broker, name, new BucketIndex(calls));
+    }
+
+    public static LightQueue withBucket(BrokerCalls calls, Broker broker, QueueName name, BucketIndex index) {
         BucketUse use = unused();
         use.begin();
-        return new LightQueue(calls, use, broker, name, (queue, offset, response) -> {});
+        return new LightQueue(calls, use, broker, name, (queue, offset, response) -> {}, index);
     }
 
     public static LightQueue ownQueue(BrokerCalls calls, Broker broker, QueueName name) {

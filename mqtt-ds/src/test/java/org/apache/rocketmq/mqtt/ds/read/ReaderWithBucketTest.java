@@ -40,6 +40,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
+import org.apache.rocketmq.mqtt.ds.bucket.BucketIndex;
 import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
 import org.apache.rocketmq.mqtt.ds.bucket.FedBuckets;
 import org.apache.rocketmq.mqtt.ds.fetch.LateCopies;
@@ -56,6 +57,8 @@ import org.apache.rocketmq.remoting.protocol.header.GetMaxOffsetResponseHeader;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A reader takes the feed's entries of a queue that shares a bucket with another one. */
 final class ReaderWithBucketTest {
@@ -85,6 +88,8 @@ final class ReaderWithBucketTest {
     private final Map<Integer, MessageCodec.Encoded> inBucket = new ConcurrentHashMap<>();
     private final AtomicInteger endRequests = new AtomicInteger();
     private final AtomicInteger pulls = new AtomicInteger();
+    private final AtomicInteger pulledEntries = new AtomicInteger();
+    private final AtomicInteger listedPositions = new AtomicInteger();
     private final FedBuckets fed = new FedBuckets(0);
     private long position;
 
@@ -245,20 +250,107 @@ final class ReaderWithBucketTest {
         }
 
         for (int returning = 0; returning < 3; returning++) {
-            reader.close();
-            QueueReader fresh = new QueueReader(
-                    cluster.calls(),
-                    Buckets.withBucket(cluster.calls(), calls.queue().broker(), QUEUE),
-                    calls.meters(),
-                    calls.bursts(),
-                    calls.copies());
-            reader = new SharedQueueReader(subscribed, fresh, 0, context);
-            reader.check();
-            awaitEnd(21);
+            returnAt(QUEUE.value(), 0, new BucketIndex(cluster.calls()));
+
             assertThat(messagesInWindow()).containsExactly(100L, 1_100L, 2_100L);
         }
 
         assertThat(pulls).hasValue(1);
+    }
+
+    @Test
+    void aLaterReaderOfTheBucketPullsOnlyItsOwnEntries() {
+        BucketIndex index = indexOfBacklog();
+
+        returnAt(QUEUE.value(), 150, index);
+
+        assertThat(messagesInWindow()).containsExactly(1_100L, 2_100L);
+        assertThat(pulledEntries).hasValue(2);
+        assertThat(listedPositions).hasValue(1);
+    }
+
+    @Test
+    void aLaterReaderWithoutMessagesPullsNothing() {
+        BucketIndex index = indexOfBacklog();
+
+        returnAt(QUEUE.value(), 2_101, index);
+
+        assertThat(messagesInWindow()).isEmpty();
+        assertThat(pulledEntries).hasValue(0);
+    }
+
+    @Test
+    void aLaterReaderAlsoGetsWhatBothQueuesHaveGotSince_MQTT_4_6_0_5() {
+        BucketIndex index = indexOfBacklog();
+        own.add(position += 100);
+        storeInBucket(QUEUE.value());
+
+        returnAt(QUEUE.value(), 150, index);
+
+        assertThat(messagesInWindow()).containsExactly(1_100L, 2_100L, 3_100L, 3_200L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 2_101})
+    void theIndexOfADeletedBucketIsNotUsed(long from) {
+        BucketIndex index = indexOfBacklog();
+        replaceBucket();
+
+        returnAt(QUEUE.value(), from, index);
+
+        assertThat(messagesInWindow()).containsExactly(3_500L, 5_600L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 21})
+    void norForAPullWithoutASearch(long offset) throws Exception {
+        BucketIndex index = indexOfBacklog();
+        replaceBucket();
+        QueueReader fresh = readerOf(QUEUE.value(), index);
+
+        PullResponse pulled = fresh.pull(context.sharedEntries(), offset, 32)
+                .toCompletableFuture()
+                .get(20, SECONDS);
+
+        assertThat(pulled.messages())
+                .extracting(MessageExt::getCommitLogOffset)
+                .isEqualTo(bucket.subList((int) offset, bucket.size()));
+    }
+
+    private void replaceBucket() {
+        bucket.clear();
+        for (int i = 0; i < 30; i++) {
+            storeInBucket(i == 4 || i == 25 ? QUEUE.value() : OTHER);
+        }
+    }
+
+    /** The bucket gets the log positions up to 3,000, of which 100, 1,100 and 2,100 are for the queue. Another queue is read. */
+    private BucketIndex indexOfBacklog() {
+        for (int i = 1; i < 30; i++) {
+            storeInBucket(i % 10 == 0 ? QUEUE.value() : OTHER);
+        }
+        BucketIndex index = new BucketIndex(cluster.calls());
+        returnAt(OTHER, 0, index);
+        assertThat(messagesInWindow()).hasSize(27);
+        pulledEntries.set(0);
+        listedPositions.set(0);
+        return index;
+    }
+
+    private void returnAt(String name, long from, BucketIndex index) {
+        reader.close();
+        reader = new SharedQueueReader(subscribed, readerOf(name, index), from, context);
+        reader.check();
+        awaitEnd(own.size() + bucket.size());
+    }
+
+    private QueueReader readerOf(String name, BucketIndex index) {
+        return new QueueReader(
+                cluster.calls(),
+                Buckets.withBucket(cluster.calls(), calls.queue().broker(), new QueueName(name), index),
+                calls.meters(),
+                calls.bursts(),
+                calls.copies());
     }
 
     /** Announces a message with its content, and shows it in the feed. */
@@ -334,6 +426,7 @@ final class ReaderWithBucketTest {
 
     private RemotingCommand positions(RemotingCommand request) {
         ScriptedQueue queue = askedBy(request);
+        listedPositions.addAndGet(Integer.parseInt(request.getExtFields().get("count")));
         return queue.positions(queue.entries().stream()
                 .skip(Long.parseLong(request.getExtFields().get("index")))
                 .limit(Long.parseLong(request.getExtFields().get("count")))
@@ -342,6 +435,7 @@ final class ReaderWithBucketTest {
 
     private RemotingCommand pulled(RemotingCommand request) {
         pulls.incrementAndGet();
+        pulledEntries.addAndGet(ScriptedQueue.askedBy(request).getMaxMsgNums());
         return askedBy(request).pulled(ScriptedQueue.askedBy(request));
     }
 

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.common.internal.LmqNames;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.simulation.clients.Action;
 import org.apache.rocketmq.mqtt.simulation.clients.ClientStep;
 import org.apache.rocketmq.mqtt.simulation.clients.Content;
@@ -19,6 +21,7 @@ import org.apache.rocketmq.mqtt.simulation.kernel.Plan;
 import org.apache.rocketmq.mqtt.simulation.kernel.Step;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Counts the requests to brokers for a session that goes on at another gateway. Times are in milliseconds. */
 final class ResumeCostTest {
@@ -26,6 +29,12 @@ final class ResumeCostTest {
     private static final int DEVICES = 20;
     private static final List<String> TOPICS =
             IntStream.range(0, DEVICES).mapToObj(i -> "a/x/" + i).toList();
+    /** As many as in a fleet of 200,000. */
+    private static final List<String> IN_ONE_BUCKET = IntStream.iterate(0, i -> i + 1)
+            .mapToObj(i -> "a/x/" + i)
+            .filter(topic -> bucketOf(topic).equals(LmqNames.BUCKET + "0"))
+            .limit(65)
+            .toList();
 
     /** With room for few light queues, buckets are used from the start, or from when most filters have a queue. */
     @ParameterizedTest
@@ -34,6 +43,35 @@ final class ResumeCostTest {
         long requests = requests(maxLightQueues, true) - requests(maxLightQueues, false);
 
         assertThat((double) requests / DEVICES).isBetween(1.0, most);
+    }
+
+    /** Each device has missed one message, and the bucket has those of all. The checks of the run find one that is lost. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void devicesOfOneBucketReturnWithFewRequests(boolean isBurst) {
+        long requests = requestsOfOneBucket(isBurst, true) - requestsOfOneBucket(isBurst, false);
+
+        assertThat((double) requests / IN_ONE_BUCKET.size()).isBetween(1.0, 7.0);
+    }
+
+    private static long requestsOfOneBucket(boolean isBurst, boolean leaves) {
+        List<Step> steps = new ArrayList<>();
+        for (int i = 0; i < IN_ONE_BUCKET.size(); i++) {
+            Profile device = Profile.of("device" + i, Profile.Protocol.MQTT5, 0, Profile.LASTING);
+            steps.add(new ClientStep(Plans.BEGIN, new Action.Subscribe(device, IN_ONE_BUCKET.get(i), 1, List.of())));
+            if (leaves) {
+                steps.add(at(12_000, new Action.Leave(device, Connection.End.DISCONNECTED, 8_000 + 50 * i, 0)));
+            }
+        }
+        for (int i = 0; i < IN_ONE_BUCKET.size(); i++) {
+            Content command = new Content(List.of(IN_ONE_BUCKET.get(i)), 1, Content.Option.NONE, 0);
+            steps.add(at(14_000 + (isBurst ? i / 5 * 5 : i) * 20L, new Action.Publish(WRITER, command)));
+        }
+        return requests(4, steps);
+    }
+
+    private static String bucketOf(String topic) {
+        return LmqNames.bucketOf(LmqNames.of(new TopicFilter(topic)).value());
     }
 
     private static long requests(int maxLightQueues, boolean moves) {
@@ -51,6 +89,10 @@ final class ResumeCostTest {
                 steps.add(at(millis + 20L * i, new Action.Publish(WRITER, command)));
             }
         }
+        return requests(maxLightQueues, steps);
+    }
+
+    private static long requests(int maxLightQueues, List<Step> steps) {
         Map<String, String> settings = Map.of("maxFileLightQueues", String.valueOf(maxLightQueues));
         Outcome outcome = Run.of(new Plan<>(1, new Variant(Variant.plain().brokers(), new TreeMap<>(settings)), steps));
         assertThat(outcome.findings()).isEmpty();
