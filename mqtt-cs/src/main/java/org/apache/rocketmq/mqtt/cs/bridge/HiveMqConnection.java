@@ -63,10 +63,12 @@ final class HiveMqConnection implements RemoteClient.Connection {
     private static final int CONNECT_SECONDS = 10;
     private static final int KEEP_ALIVE_SECONDS = 30;
     private static final Duration SESSION_EXPIRY = Duration.ofDays(7);
-    /** Servers drop what does not fit into their queue behind this window, and mosquitto exceeds a small one. */
+    /** mosquitto exceeds a smaller one with the backlog of a session, and the library then disconnects. */
     private static final int RECEIVE_MAXIMUM = 65_000;
     /** The weight of the received messages that are not done. */
     private static final int MOST_BYTES = 1 << 20;
+    /** As many as a client may have. More could pass their time limit while they wait for a slow store. */
+    private static final int MOST_MESSAGES = 64;
 
     private final Host host;
     private final Bridge bridge;
@@ -174,7 +176,7 @@ final class HiveMqConnection implements RemoteClient.Connection {
     private void received(Mqtt5Publish packet) {
         try {
             Message message = HiveMqMessages.messageOf(packet, host.millis());
-            int weight = Math.min(message.weight(), MOST_BYTES);
+            int weight = Math.max(MOST_BYTES / MOST_MESSAGES, Math.min(message.weight(), MOST_BYTES));
             room.acquireUninterruptibly(weight);
             listener.received(message, HiveMqMessages.faultOf(packet), () -> {
                 acknowledge(packet);
@@ -315,10 +317,15 @@ final class HiveMqConnection implements RemoteClient.Connection {
         farewell = endsSession
                 ? Mqtt5Disconnect.builder().sessionExpiryInterval(0).build()
                 : Mqtt5Disconnect.builder().build();
-        room.release(Integer.MAX_VALUE / 2); // the thread must go on
+        unblock();
         if (server != null) { // the library cannot interrupt an attempt
             disconnect(farewell);
         }
+    }
+
+    /** The thread must go on, although its further messages will never be done. */
+    private void unblock() {
+        room.release(Integer.MAX_VALUE / 4);
     }
 
     private void disconnect(Mqtt5Disconnect packet) {
@@ -334,6 +341,7 @@ final class HiveMqConnection implements RemoteClient.Connection {
             return;
         }
         hasEnded = true;
+        unblock();
         requests.dispose();
         thread.shutdown();
         listener.ended(

@@ -24,7 +24,7 @@ final class RealRemoteClientTest extends RemoteClientContract {
     private final Mosquitto server;
 
     RealRemoteClientTest() throws IOException {
-        server = Mosquitto.start();
+        server = Mosquitto.start("max_queued_messages 0");
     }
 
     @BeforeAll

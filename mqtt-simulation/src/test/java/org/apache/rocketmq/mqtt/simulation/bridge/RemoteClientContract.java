@@ -134,12 +134,12 @@ abstract class RemoteClientContract {
     void deliversInOrderAndNotToThePublisher() {
         Peer one = subscribed("one", "a/#");
         Peer other = subscribed("other", "a/#");
-        String[] numbers = IntStream.range(0, 300).mapToObj(Integer::toString).toArray(String[]::new);
+        String[] numbers = IntStream.range(0, 50).mapToObj(Integer::toString).toArray(String[]::new);
 
         one.publish("a/b", numbers);
         other.publish("a/b", "answer");
 
-        assertThat(other.payloadsUpTo("299")).containsExactly(numbers);
+        assertThat(other.payloadsUpTo("49")).containsExactly(numbers);
         assertThat(one.payloadsUpTo("answer")).containsExactly("answer");
     }
 
@@ -158,6 +158,25 @@ abstract class RemoteClientContract {
 
         assertThat(second.payloadsUpTo("3")).containsExactly("1", "2", "3");
         assertThat(List.of(result(first.hasSession), result(second.hasSession))).containsExactly(false, true);
+    }
+
+    @Test
+    void aBacklogArrivesOnceAfterAReconnect() {
+        String[] numbers = IntStream.range(0, 3_000).mapToObj(Integer::toString).toArray(String[]::new);
+        Peer first = subscribed("bridge", "a");
+        subscribed("device", "none").publish("a", numbers);
+        first.close(false);
+
+        Peer second = new Peer(bridge("bridge", "a"));
+        await(() -> {
+            while (!second.acknowledgements.isEmpty()) {
+                second.acknowledgements.remove(0).run();
+            }
+            return second.messages.size() >= numbers.length || second.end.isDone();
+        });
+
+        assertThat(second.end).isNotDone();
+        assertThat(second.payloadsUpTo("2999")).isEqualTo(List.of(numbers));
     }
 
     @Test
