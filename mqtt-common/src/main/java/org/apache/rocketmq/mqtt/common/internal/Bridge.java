@@ -123,6 +123,7 @@ public record Bridge(
                 : null;
     }
 
+    /** The clients of the other server may neither set nor see the properties of AMQP. */
     private @Nullable Message moved(Message message, String from, String to, @Nullable ClientId publisher) {
         String topic = message.topic().value();
         String renamed = topic.startsWith(from) ? to + topic.substring(from.length()) : "";
@@ -135,6 +136,8 @@ public record Bridge(
                         qos.min(message.qos()),
                         retain && message.retain(),
                         publisher)
-                .with(message.properties());
+                .with(message.properties()
+                        .withUserProperties(
+                                AmqpProperty.removeFrom(message.properties().userProperties())));
     }
 }

@@ -17,6 +17,9 @@ final class RequestLane<T> {
     /** So many that a receiver which fails by chance gets its message in the end. */
     private static final int OWN_FAILURES = 9;
 
+    /** After so many messages in a row, the next ones are taken to be alike. Otherwise they would fill the memory. */
+    private static final int PATIENT_MESSAGES = 3;
+
     final Object key;
     final List<T> messages = new ArrayList<>(2);
     /** Index of the message that is sent next; above 0 only during a probe. */
@@ -29,8 +32,10 @@ final class RequestLane<T> {
     private int failures;
     private int pauses;
     private int timeouts;
-    /** Failures while the receiver accepted other messages. They stay after a refusal: the next message may be alike. */
+    /** Failures while the receiver accepted other messages. */
     private int ownFailures;
+
+    private int refusedInARow;
 
     RequestLane(Object key) {
         this.key = key;
@@ -65,6 +70,7 @@ final class RequestLane<T> {
         } else {
             failedMessages = 0;
             ownFailures = 0;
+            refusedInARow = 0;
             beginNextMessage();
         }
     }
@@ -75,6 +81,7 @@ final class RequestLane<T> {
         if (isProbing()) {
             next = next < messages.size() ? next : 0;
         } else {
+            ownFailures = ++refusedInARow < PATIENT_MESSAGES ? 0 : ownFailures;
             beginNextMessage();
         }
     }

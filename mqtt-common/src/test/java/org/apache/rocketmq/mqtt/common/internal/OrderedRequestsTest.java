@@ -179,6 +179,19 @@ final class OrderedRequestsTest {
     }
 
     @Test
+    void theNextMessageOfAClientGetsAllItsAttempts() {
+        requests = requests(100, 1);
+        answer(messages -> messages.get(0) % 2 == 0 && host.millis() < 30_000 ? FAILED : Answer.ACCEPTED);
+        for (int second = 0; second < 60; second++) {
+            add(2 * second, 2 * second + 2, 2);
+            pass(1);
+        }
+        pass(10);
+
+        assertArrivedOnceInOrder(120, 2, 0);
+    }
+
+    @Test
     void givesUpAMessageOnWhichTheReceiverHangs() {
         millis = messages -> messages.contains(1) ? Duration.ofDays(1).toMillis() : 50;
 

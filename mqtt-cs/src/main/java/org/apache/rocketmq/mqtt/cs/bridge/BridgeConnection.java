@@ -43,6 +43,7 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
 
     private boolean expectsSession;
     private boolean wasReady;
+    private boolean wasEndedByMessage;
     private boolean isClosing;
 
     BridgeConnection(
@@ -73,6 +74,10 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
 
     boolean wasReady() {
         return wasReady;
+    }
+
+    boolean wasEndedByMessage() {
+        return wasEndedByMessage;
     }
 
     boolean isClosing() {
@@ -129,7 +134,7 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
     private void finish(String reason, boolean blamesMessage) {
         if (!closed.isDone()) {
             isClosing = true;
-            outbound.disconnected(reason, blamesMessage);
+            wasEndedByMessage = outbound.disconnected(reason, blamesMessage);
             closed.complete(null);
         }
     }

@@ -67,7 +67,9 @@ public final class BridgeTarget implements ForwardTarget {
         connection = next;
         ended = next.open(forward.url(), hadSession).thenRun(() -> {
             hadSession |= next.wasReady();
-            failures = next.wasReady() && services.host().nanos() - begin > STABLE.toNanos() ? 0 : failures;
+            // Otherwise the bad messages of one device would keep the bridge disconnected.
+            boolean wasSound = next.wasEndedByMessage() || services.host().nanos() - begin > STABLE.toNanos();
+            failures = next.wasReady() && wasSound ? 0 : failures;
             if (!isStopped) {
                 Future<?> unused =
                         loop.schedule(() -> connect(claim), PAUSES.pauseMillis(failures++), TimeUnit.MILLISECONDS);

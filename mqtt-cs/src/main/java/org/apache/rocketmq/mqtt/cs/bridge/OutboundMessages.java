@@ -15,6 +15,7 @@ import org.apache.rocketmq.mqtt.common.internal.Answer;
 import org.apache.rocketmq.mqtt.common.internal.Bridge;
 import org.apache.rocketmq.mqtt.common.internal.ForwardTarget.Item;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,9 @@ final class OutboundMessages {
     private final EventExecutor loop;
     private RemoteClient.@Nullable Connection connection;
     private int suspects;
+
+    /** Whether the last message had QoS 0, so that the server may still end the connection because of it. */
+    private boolean followsUnanswered;
 
     private record Publication(Message message, CompletableFuture<Answer> answer) {}
 
@@ -97,16 +101,24 @@ final class OutboundMessages {
     private void answered(Publication publication, Optional<String> refusal) {
         if (inFlight.remove(publication)) {
             suspects = Math.max(0, suspects - 1);
+            followsUnanswered = publication.message.qos() == Qos.AT_MOST_ONCE;
             publication.answer.complete(refusal.map(Answer::refused).orElse(Answer.ACCEPTED));
             proceed();
         }
     }
 
-    /** Answers all messages. The session sends those again that are unavailable. */
-    void disconnected(String reason, boolean blamesMessage) {
+    /**
+     * Answers all messages. The session sends those again that are unavailable.
+     *
+     * @return whether a message is blamed, or may be the cause
+     */
+    boolean disconnected(String reason, boolean blamesMessage) {
         connection = null;
-        boolean isFound = blamesMessage && suspects > 0 && inFlight.size() == 1;
-        if (blamesMessage && !inFlight.isEmpty()) {
+        boolean hasSuspects = blamesMessage && !inFlight.isEmpty();
+        boolean isFound = hasSuspects && suspects > 0 && inFlight.size() == 1 && !followsUnanswered;
+        boolean isCause = hasSuspects || (blamesMessage && followsUnanswered);
+        followsUnanswered = false;
+        if (hasSuspects) {
             suspects = isFound ? 0 : inFlight.size();
         }
         inFlight.forEach(each -> each.answer.complete(isFound ? Answer.refused(reason) : Answer.unavailable(reason)));
@@ -114,5 +126,6 @@ final class OutboundMessages {
         waiting.forEach(each -> each.answer.complete(Answer.unavailable(reason)));
         waiting.clear();
         overdue.values().removeIf(answer -> answer.isDone() && answer.join().kind() == Answer.Kind.UNAVAILABLE);
+        return isCause;
     }
 }
