@@ -64,6 +64,19 @@ final class CtlTest {
     }
 
     @Test
+    void anImportStoresNoRulesIfTheGatewayTakesNoUsers(@TempDir Path folder) throws Exception {
+        Path users = Files.writeString(
+                folder.resolve("users"), "user_id,password_hash,salt\npump,99cd2e5a95d555ee7be3b038a4a84625,salt\n");
+        Path rules = Files.writeString(folder.resolve("rules"), "{deny, all}.");
+        gateway.access.hasUsers = false;
+
+        assertThat(run("import", users.toString(), rules.toString())).isOne();
+
+        assertThat(messages.toString(StandardCharsets.UTF_8)).contains("expected: with file");
+        assertThat(gateway.get("/rules/stored", "StoredRules").toString()).doesNotContain("deny");
+    }
+
+    @Test
     void printsTablesAndJson() {
         assertThat(run("clients", "list")).isZero();
         assertThat(printed().lines()).hasSize(3).first().asString().startsWith("id     state      gateway  address");

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 /** One listener, two rules and users in memory. Each user may publish below its name. */
 final class FakeAccess implements AccessSource, AccessSource.Users, Authorizer {
 
+    volatile boolean hasUsers = true;
+
     private static final Rule OWN = new Rule(1, "allow publish topic=%u/#", null);
     private static final Rule OTHERS = new Rule(4, "deny both topic=*", "* is no wildcard");
 
@@ -65,7 +67,7 @@ final class FakeAccess implements AccessSource, AccessSource.Users, Authorizer {
 
     @Override
     public Users users() {
-        return this;
+        return hasUsers ? this : null;
     }
 
     @Override

@@ -134,7 +134,10 @@ final class Arguments {
                 && number.longValue() <= most) {
             return number.longValue();
         }
-        throw invalid(name, value, "a whole number from " + least + " to " + most);
+        throw invalid(
+                name,
+                value instanceof LongString ? "the text " + value : value,
+                "a whole number from " + least + " to " + most);
     }
 
     private static @Nullable String text(Map<String, Object> arguments, String name) {

@@ -98,6 +98,9 @@ final class Import {
     /** The rules come first, so that no new user connects without them. */
     private boolean store(ImportCalls calls, long faults) {
         long total = files.values().stream().mapToLong(Contents::userCount).sum();
+        if (total > 0) { // rules for users that the gateway cannot take would lock all clients out
+            JsonObject unused = calls.send("GET", "/users?limit=1", null);
+        }
         JsonObject result = new JsonObject();
         if (files.values().stream().anyMatch(Contents::lacksDenial)) {
             tell(

@@ -51,10 +51,11 @@ record ForwardRequest(
         if (url != null && BridgeRequest.isUrl(url)) {
             return bridge(name, BridgeRequest.url(url), before, checks, host);
         }
-        URI receiver = receiver();
         if (bridge != null) {
-            throw ApiException.invalid("url", receiver.getScheme() + "://", "mqtt:// or mqtts:// for a bridge");
+            throw ApiException.invalid(
+                    "url", url == null ? "missing" : "not valid", "mqtt:// or mqtts:// for a bridge");
         }
+        URI receiver = receiver();
         List<TopicFilter> topics = topics(checks);
         Forward.Mode format = format();
         int batch = Objects.requireNonNullElse(batchSize, format.hasBatches() ? DEFAULT_BATCH : 1);
