@@ -73,7 +73,8 @@ public record QueueReader(
 
     /** @param max messages, including those that references name; the first entry may name more */
     public CompletionStage<ReadResult> read(long offset, int max) {
-        return pull(offset, max).thenCompose(response -> decode(response, offset, max, Map::of));
+        long generation = logGeneration();
+        return pull(offset, max).thenCompose(response -> decode(response, generation, offset, max, Map::of));
     }
 
     /** The first step of {@link #read}. */
@@ -102,10 +103,11 @@ public record QueueReader(
     /**
      * The second step of {@link #read}. It reads the messages of references, and may leave out the last entries.
      *
+     * @param generation the log generation of the entries. Throws RETRY if another one has begun
      * @param announced messages that need not be read, by their log positions
      */
     public CompletionStage<ReadResult> decode(
-            PullResponse response, long offset, int max, Supplier<Map<Long, Message>> announced) {
+            PullResponse response, long generation, long offset, int max, Supplier<Map<Long, Message>> announced) {
         int count = response.messages().size();
         long first = count == 0 ? offset : response.firstFrom(offset);
         List<StoredMessage> messages = new ArrayList<>(count);
@@ -115,6 +117,10 @@ public record QueueReader(
         for (MessageExt stored : response.messages()) {
             long at = first + messages.size();
             long position = queue.broker().positionOf(Reference.lastOffsetOf(stored));
+            // A lost entry would raise the mark beyond the end of the new log, which then looks like a further loss.
+            if (logGeneration() != generation) {
+                throw new GatewayException(Category.RETRY, queue + ": the entries may be from a former log");
+            }
             queue.broker().sawMessageAt(position);
             if (!queue.has(stored)) {
                 meters.entriesOfOthers.increment();

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.ds.read;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -225,7 +226,8 @@ final class QueuePuller {
 
     /** @param then is not called if the offsets have changed their meaning meanwhile */
     void decode(CompletionStage<PullResponse> pull, long offset, int max, Consumer<ReadResult> then) {
-        pull.thenCompose(response -> reader.decode(response, offset, max, window::announced))
+        long generation = Objects.requireNonNull(window.start()).logGeneration();
+        pull.thenCompose(response -> reader.decode(response, generation, offset, max, window::announced))
                 .whenComplete((result, fault) -> {
                     if (!window.isClosed()) {
                         onStepDone(view.isStartValid() ? () -> then.accept(result) : this::step, fault);

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.ds.read;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
@@ -32,6 +33,16 @@ final class Contexts {
             LmqMeters meters,
             Function<Broker, CompletionStage<?>> refresh,
             OtherQueues others) {
+        return of(calls, scheduler, meters, refresh, others, (broker, at) -> CompletableFuture.completedStage(null));
+    }
+
+    static QueueReaderContext of(
+            BrokerCalls calls,
+            Scheduler scheduler,
+            LmqMeters meters,
+            Function<Broker, CompletionStage<?>> refresh,
+            OtherQueues others,
+            BiFunction<Broker, Long, CompletionStage<Void>> feedReaches) {
         return new QueueReaderContext(
                 scheduler,
                 HOLD_MILLIS,
@@ -39,7 +50,7 @@ final class Contexts {
                 new QuietWindows(scheduler),
                 meters,
                 refresh,
-                (broker, position) -> CompletableFuture.completedStage(null),
+                feedReaches,
                 others,
                 new SharedEntries(calls, others),
                 Host.system());

@@ -152,6 +152,30 @@ final class SharedQueueReaderTest {
     }
 
     @Test
+    void lostEntriesThatWaitedForTheFeedStartNoFurtherLogGeneration() throws Exception {
+        CompletableFuture<Long> awaited = new CompletableFuture<>();
+        CompletableFuture<Void> feed = new CompletableFuture<>();
+        QueueReaderContext withLateFeed = Contexts.of(
+                cluster.calls(), scheduler, context.meters(), context.refresh(), context.otherQueues(), (at, last) -> {
+                    awaited.complete(last);
+                    return feed;
+                });
+        reader = new SharedQueueReader(subscribed, calls, 0, withLateFeed);
+        cluster.listen(restartingTheReader());
+        queue = List.of(99_000L, 99_100L, 99_200L);
+        reader.check();
+        assertThat(done(awaited)).isEqualTo(99_200);
+
+        replaceThemBySix();
+        feed.complete(null);
+
+        await().atMost(20, SECONDS).until(() -> reader.view.window().end() == 6);
+        done(cluster.commitLogs().refresh(broker));
+        assertThat(broker.logGeneration()).isEqualTo(1);
+        assertThat(broker.mark()).isEqualTo(broker.positionOf(600));
+    }
+
+    @Test
     void rejectsAnOldOffsetOfASlowConsumerAfterADiskChange() throws Exception {
         readThreeMessages();
         replaceThemBySix();
