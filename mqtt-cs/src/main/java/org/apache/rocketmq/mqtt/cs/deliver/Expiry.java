@@ -12,11 +12,8 @@ import org.apache.rocketmq.mqtt.common.model.StoredMessage;
  */
 public final class Expiry {
 
-    /** How long a connected subscriber has to take a message, at least. */
-    static final long LEAST_MILLIS = 2_000;
-
-    /** A message is late if it expired longer ago, for example during an outage of the broker. */
-    static final long MOST_OVERDUE_MILLIS = 5_000;
+    /** How long a connected subscriber has to take a message, and the most by which that prolongs its lifetime. */
+    static final long GRACE_MILLIS = 2_000;
 
     private Expiry() {}
 
@@ -33,8 +30,8 @@ public final class Expiry {
     }
 
     static long whileConnected(long expiresAt, long availableAtMillis) {
-        long least = availableAtMillis + LEAST_MILLIS;
-        return expiresAt == 0 || expiresAt >= least ? expiresAt : Math.min(least, expiresAt + MOST_OVERDUE_MILLIS);
+        // [MQTT5-3.3.2-5] A message can reach its queues long after it has expired, for example with a late burst.
+        return expiresAt == 0 ? 0 : Math.max(expiresAt, Math.min(availableAtMillis, expiresAt) + GRACE_MILLIS);
     }
 
     /** Most messages never expire and need no clock. */

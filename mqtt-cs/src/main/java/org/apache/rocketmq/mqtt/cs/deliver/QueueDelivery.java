@@ -360,7 +360,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     /** Looks only when the message could be sent. A subscriber that takes its messages in time loses none. */
     private boolean mustLookAhead(Cursor source, StoredMessage next, Qos qos) {
         boolean hasWaited = subscription.mayBeOfAbsence(next, broker)
-                || context.loop.host.millis() - next.storedAtMillis() >= Expiry.LEAST_MILLIS;
+                || context.loop.host.millis() - next.storedAtMillis() >= Expiry.GRACE_MILLIS;
         if (hasWaited && (qos == Qos.AT_MOST_ONCE || merge.room() > 0)) {
             if (trimmer == null) {
                 boolean hasOneTopic = subscription.filter != null && !subscription.filter.hasWildcard();

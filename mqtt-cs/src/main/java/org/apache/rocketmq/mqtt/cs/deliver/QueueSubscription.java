@@ -161,10 +161,9 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
     Unwanted unwanted(String broker) {
         long now = context.omissions.takesExpired() ? 0 : context.loop.host.millis();
         if (absence == null || context.receiver.acknowledgesAll()) {
-            return new Unwanted(0, 0, granted, now, Expiry.MOST_OVERDUE_MILLIS);
+            return new Unwanted(0, 0, granted, now, Expiry.GRACE_MILLIS);
         }
-        return new Unwanted(
-                absence.latestEnd(broker), absence.latestMillis(broker), granted, now, Expiry.MOST_OVERDUE_MILLIS);
+        return new Unwanted(absence.latestEnd(broker), absence.latestMillis(broker), granted, now, Expiry.GRACE_MILLIS);
     }
 
     void passed(Message message) {

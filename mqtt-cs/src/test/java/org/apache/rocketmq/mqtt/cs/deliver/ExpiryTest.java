@@ -17,11 +17,12 @@ final class ExpiryTest {
     @ParameterizedTest
     @CsvSource({
         "never, 0, 0, 0",
-        "interval 0, 99990, 0, 102000",
+        "interval 0, 99990, 0, 101990",
         "interval 1, 100990, 0, 102000",
         "a longer interval is not extended, 103000, 0, 103000",
-        "stored late, 96000, 0, 101000",
-        "stored after an outage, 40000, 0, 45000",
+        "stored late, 99000, 0, 101000",
+        "added to its queue too late, 96000, 0, 98000",
+        "stored after an outage, 40000, 0, 42000",
         "copy in the retry queue, 99990, 1, 99990"
     })
     void aConnectedSubscriberHasTimeToTakeAMessage(String what, long expiresAt, int attempts, long expected) {
