@@ -139,6 +139,7 @@ final class Cursor {
 
     /** Shows a count the messages that the cursor has yet to pass, as far as they are in memory. */
     void show(QueueTally tally) {
+        locateIfNew();
         boolean isCatchingUp = queue.unreadFrom() != Long.MAX_VALUE;
         MessageWindow window = queue.window();
         long first = window.firstFrom(lowestPosition());
@@ -167,9 +168,7 @@ final class Cursor {
 
     /** See {@link SessionDelivery#backlog}. Entries before the window are taken to have as many messages as those in it. */
     long backlog() {
-        if (state == State.UNLOCATED) { // a session that resumes with a full output has not looked for its next message
-            locate();
-        }
+        locateIfNew();
         MessageWindow window = queue.window();
         long entries = hasOffset ? Math.max(0, window.end() - offset) : 0;
         long known = Math.min(entries, window.size());
@@ -245,9 +244,7 @@ final class Cursor {
     StoredMessage peek() {
         isEarly = false;
         released = NONE;
-        if (state == State.UNLOCATED) {
-            locate();
-        }
+        locateIfNew();
         while (state == State.LOCATED) {
             MessageWindow window = queue.window();
             if (window.generation() != generation || offset > window.end()) {
@@ -416,6 +413,13 @@ final class Cursor {
         seenNext = -1;
         dropSlice();
         locate();
+    }
+
+    /** A session without room for messages has not looked for its next one. */
+    private void locateIfNew() {
+        if (state == State.UNLOCATED) {
+            locate();
+        }
     }
 
     private void locate() {
