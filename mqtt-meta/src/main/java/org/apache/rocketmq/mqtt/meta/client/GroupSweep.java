@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.client;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -8,9 +9,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
+import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Query;
+import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,6 +78,9 @@ final class GroupSweep implements AutoCloseable {
         isRunning = true;
         AtomicLong stayed = new AtomicLong();
         CompletionStage<?> unused = round(count, stayed)
+                .thenCompose(done -> stayed.get() == 0 && count == groups.size()
+                        ? forgetAwaited()
+                        : CompletableFuture.completedStage(List.of()))
                 .whenComplete((done, fault) -> scheduler.after(0, () -> {
                     isRunning = false;
                     if (fault != null) {
@@ -114,6 +121,15 @@ final class GroupSweep implements AutoCloseable {
                 .thenCompose(
                         page -> Stages.all(page.clients().stream().map(move).toList())
                                 .thenApply(moved -> Optional.ofNullable(page.next())));
+    }
+
+    /** Homes still await the sessions that have ended in their former groups. Their epochs must be above those. */
+    private CompletionStage<List<Boolean>> forgetAwaited() {
+        return inUse.level(groups.size())
+                .thenCompose(epoch -> groups.inTurn(group -> pages(after -> group.meta()
+                        .done(new Command.ForgetAwaited(), Category.RETRY)
+                        .thenApply(outcome ->
+                                outcome.result() instanceof Result.StillEnding ? Optional.of("") : Optional.empty()))));
     }
 
     private interface Page {

@@ -115,7 +115,7 @@ final class GroupsInUse {
     private CompletionStage<List<Result.Divided>> divide(int number, boolean settles, long epoch) {
         return new Groups(groups.all().subList(0, number))
                 .inEach(group -> group.meta()
-                        .done(new Command.Divide(group.number(), number, settles, epoch))
+                        .done(new Command.Divide(group.number(), number, settles, epoch), Category.RETRY)
                         .thenApply(outcome -> (Result.Divided) outcome.result()));
     }
 }

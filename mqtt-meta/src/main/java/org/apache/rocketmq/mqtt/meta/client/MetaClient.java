@@ -413,7 +413,7 @@ final class MetaClient implements AutoCloseable {
 
         /** Whether the command keeps the lease of the node. */
         boolean isOfLease() {
-            return kind == Command.RenewNode.class || kind == Command.JoinNode.class;
+            return kind == Command.RenewNode.class || kind == Command.JoinNode.class || kind == Command.JoinGroup.class;
         }
     }
 }

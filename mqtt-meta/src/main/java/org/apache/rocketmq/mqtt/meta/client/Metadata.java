@@ -58,6 +58,8 @@ public final class Metadata implements AutoCloseable {
     /** Of the root. */
     private final MetaOperations meta;
 
+    private final GroupsInUse inUse;
+    private final RetainedOfGroups divided;
     private final @Nullable GroupSweep sweep;
     private final MetaSessionStore sessions;
     private final WillStore wills;
@@ -155,9 +157,9 @@ public final class Metadata implements AutoCloseable {
                 IntStream.range(0, transports.size()).mapToObj(connect).toList());
         this.meta = groups.root().meta();
         boolean isDivided = groups.size() > 1;
-        GroupsInUse inUse = new GroupsInUse(groups);
+        this.inUse = new GroupsInUse(groups);
         SessionMover mover = new SessionMover(groups, inUse, lease, meters);
-        RetainedOfGroups divided = new RetainedOfGroups(groups, inUse, meters);
+        this.divided = new RetainedOfGroups(groups, inUse, meters);
         this.sweep = isDivided ? new GroupSweep(groups, inUse, mover, divided, nodes, scheduler) : null;
         this.wills = isDivided ? new WillsOfGroups(groups) : groups.root().wills();
         this.routes = isDivided ? new RoutesOfGroups(groups) : groups.root().routes();
@@ -304,14 +306,18 @@ public final class Metadata implements AutoCloseable {
      *
      * @param patience maximum time for the start of the member, and for each answer of the metadata
      * @throws org.apache.rocketmq.mqtt.common.runtime.GatewayException of category RETRY if the metadata does not
-     *     answer in time, FATAL if another process uses the node name, or the members belong to different groups
+     *     answer in time, FATAL if another process uses the node name, the members belong to different groups, or restored groups do not fit together
      */
     public void start(Duration patience) throws IOException, InterruptedException {
         if (member != null) {
             member.start(patience);
         }
         groups.all().forEach(group -> group.transport().check());
-        new GroupCheck(groups, patience, meta.host()).run();
+        if (groups.size() > 1) {
+            GroupCheck.Found found = new GroupCheck(groups, patience, meta.host()).run();
+            new GroupRepair(groups, found, inUse, divided, patience).run();
+            lease.joinOnly(found.marks(), fault -> failure.accept(fault));
+        }
         for (GroupClient group : groups.all()) {
             group.poller().load(patience);
         }

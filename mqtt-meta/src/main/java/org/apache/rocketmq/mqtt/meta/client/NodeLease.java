@@ -10,14 +10,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.LeaseRenewals;
 import org.apache.rocketmq.mqtt.common.internal.RouteCopy;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.meta.command.Command;
+import org.apache.rocketmq.mqtt.meta.command.GroupMarks;
 import org.apache.rocketmq.mqtt.meta.command.Homes;
 import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.apache.rocketmq.mqtt.meta.member.MetaMember;
@@ -60,6 +64,11 @@ final class NodeLease implements AutoCloseable {
 
     /** When {@link #renew} last ran. A long time since then shows that the process was suspended. */
     private volatile long ranAt;
+
+    /** By the number of the group; empty if there is only one. */
+    private volatile List<GroupMarks> checked = List.of();
+
+    private volatile Consumer<Throwable> replaced = fault -> {};
 
     private volatile boolean isKept;
     private volatile boolean isHeld;
@@ -184,6 +193,12 @@ final class NodeLease implements AutoCloseable {
         return features.stream().map(Feature::name).collect(Collectors.toUnmodifiableSet());
     }
 
+    /** Joins only groups that still have these marks, and otherwise tells the listener. */
+    void joinOnly(List<GroupMarks> marks, Consumer<Throwable> listener) {
+        checked = marks;
+        replaced = listener;
+    }
+
     /** Lets the member in this process keep the lease, so that late renewals cannot end it. */
     void keptBy(MetaMember member) {
         member.keepLease(() -> new Command.RenewNode(node, incarnation));
@@ -278,12 +293,21 @@ final class NodeLease implements AutoCloseable {
             others = others.thenCombine(
                     group.run.incarnation() == run
                             ? keepWhileJoining(group, run)
-                            : send(group, run, new Command.JoinNode(node, run, peerAddress, gone, features)),
+                            : send(group, run, joining(number, run, gone, features)),
                     (before, outcome) -> isDone(before) ? outcome : before);
         }
         return others.thenCompose(outcome -> isDone(outcome)
-                ? send(groups[Homes.ROOT], run, new Command.JoinNode(node, run, peerAddress, gone, ofRoot))
+                ? send(groups[Homes.ROOT], run, joining(Homes.ROOT, run, gone, ofRoot))
                 : CompletableFuture.completedStage(outcome));
+    }
+
+    private Command joining(int group, long run, String gone, Set<String> offered) {
+        Command.JoinNode join = new Command.JoinNode(node, run, peerAddress, gone, offered);
+        if (checked.isEmpty()) {
+            return join;
+        }
+        GroupMarks marks = checked.get(group);
+        return new Command.JoinGroup(join, marks.get(GroupMarks.ID), marks.get(GroupMarks.RESTORED_AT));
     }
 
     /** A run that has ended never joins again, because other nodes pass its end on. */
@@ -417,6 +441,9 @@ final class NodeLease implements AutoCloseable {
                         "another process has this node name, this one waits until it stops node={} address={}",
                         node,
                         taken.peerAddress());
+            } else if (outcome != null && outcome.result().equals(GroupMarks.REPLACED)) {
+                replaced.accept(new GatewayException(Category.FATAL, GroupMarks.REPLACED.why()));
+                return; // what this node knows of routes and moves is wrong for good
             } else {
                 LOG.warn("cannot join, will be retried node={} outcome={}", node, outcome, fault);
             }

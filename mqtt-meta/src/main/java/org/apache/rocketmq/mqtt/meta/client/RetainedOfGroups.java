@@ -86,20 +86,29 @@ final class RetainedOfGroups implements RetainedStore {
         return from.ask(query)
                 .thenApply(Answer.LeavingPage.class::cast)
                 .thenCompose(page -> Stages.all(page.rows().stream()
-                                .map(row -> move(from, row, count))
+                                .map(row -> move(earlier, row, count))
                                 .toList())
                         .thenApply(done -> Optional.ofNullable(page.next())));
     }
 
-    private CompletionStage<Void> move(MetaOperations from, LeavingRetained row, int count) {
+    private CompletionStage<Void> move(int earlier, LeavingRetained row, int count) {
         TopicName topic = row.message().topic();
         return groups.get(Homes.of(topic, count))
                 .meta()
                 .done(new Command.CopyRetained(row), Category.RETRY)
-                .thenCompose(copied -> copied.result() instanceof Result.Elsewhere elsewhere
-                        ? inUse.use(elsewhere.groups()).thenCompose(known -> move(from, row, inUse.count()))
-                        : from.done(new Command.DropRetained(topic), Category.RETRY)
-                                .thenRun(moved::increment));
+                .thenCompose(outcome -> {
+                    if (outcome.result() instanceof Result.Elsewhere elsewhere) {
+                        // Another node may have moved the message meanwhile, and replaced it.
+                        return inUse.use(elsewhere.groups())
+                                .thenCompose(
+                                        known -> move(earlier, new Query.FindLeavingRetained(topic), inUse.count()))
+                                .thenApply(next -> null);
+                    }
+                    return groups.get(earlier)
+                            .meta()
+                            .done(new Command.DropRetained(topic, (Result.Copied) outcome.result()), Category.RETRY)
+                            .thenRun(moved::increment);
+                });
     }
 
     @Override

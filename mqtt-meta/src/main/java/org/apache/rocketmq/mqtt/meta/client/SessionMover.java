@@ -127,10 +127,10 @@ final class SessionMover {
             }
             CompletionStage<Outcome> copied =
                     home.done(new Command.CopySession(client, token, session), Category.RETRY);
-            return copied.thenCompose(outcome -> outcome.result().equals(new Result.Compared(true))
+            return copied.thenCompose(outcome -> outcome.result() instanceof Result.Copied copy
                     ? home.knownToAll(copied)
-                            .thenCompose(known ->
-                                    earlier.done(new Command.DropSession(client, session.epoch()), Category.RETRY))
+                            .thenCompose(known -> earlier.done(
+                                    new Command.DropSession(client, session.epoch(), copy), Category.RETRY))
                             .thenApply(dropped -> {
                                 moved.increment();
                                 return true;

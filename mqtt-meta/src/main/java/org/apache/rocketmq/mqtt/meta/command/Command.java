@@ -279,7 +279,7 @@ public sealed interface Command {
 
     /**
      * Tells a group its number, and how many groups there are at least. From then on it begins no session and retains no
-     * message whose {@linkplain Homes home} is another group. Returns {@link Result.Divided}.
+     * message whose {@linkplain Homes home} is another group. Returns {@link Result.Divided}. With one group, it only asks.
      *
      * @param isSettled whether the group has all its retained messages, and has or awaits each of its sessions
      * @param epoch the later epochs of the group are higher
@@ -287,16 +287,30 @@ public sealed interface Command {
     record Divide(int number, int groups, boolean isSettled, long epoch) implements Command {}
 
     /**
-     * Begins to move a session without a claim. Its home returns {@link Result.Awaited}. Another group returns
-     * {@link Result.Elsewhere}, unless it must keep the session.
+     * Begins to move a session without a claim. Its home returns {@link Result.Awaited}, unless it knows that no earlier
+     * group has the session. Another group returns {@link Result.Elsewhere}, unless it must keep the session.
      */
     record LocateSession(ClientId client) implements Command {}
 
-    /** Copies a session to its home. Returns {@link Result.Compared}: whether the home awaits it with this token. */
+    /** Copies a session to its home. Returns {@link Result.Copied} if the home awaits it with this token. */
     record CopySession(ClientId client, long token, AbsentSession session) implements Command {}
 
     /** Deletes a session of which its home has a copy. */
-    record DropSession(ClientId client, long epoch) implements Command {}
+    record DropSession(ClientId client, long epoch, Result.Copied copy) implements Command {}
+
+    /**
+     * Deletes a session and its will after a restore, because a later group has a later state. A session that is just
+     * moving stays.
+     *
+     * @param epoch of the last CONNECT that the later group knows
+     */
+    record DiscardSession(ClientId client, long epoch, Result.Copied copy) implements Command {}
+
+    /** No earlier group has a session of this home. Returns {@link Result.StillEnding} until all tokens are deleted. */
+    record ForgetAwaited() implements Command {}
+
+    /** How a node with further groups joins each. Refused if the group has other {@link GroupMarks} by now. */
+    record JoinGroup(JoinNode join, long id, long restoredAt) implements Command {}
 
     /**
      * Tells the home of a client that no earlier group has its session any longer.
@@ -316,9 +330,9 @@ public sealed interface Command {
     /** The session has the messages of {@link HoldTaken}. Refused like that. */
     record ForgetTaken(Claim claim) implements Command {}
 
-    /** Has no effect if the home knows the topic already. Another group returns {@link Result.Elsewhere}. */
+    /** The home keeps what it knows of the topic, and returns {@link Result.Copied}; others return {@link Result.Elsewhere}. */
     record CopyRetained(LeavingRetained retained) implements Command {}
 
     /** Deletes a retained message or removal of which its home has a copy. */
-    record DropRetained(TopicName topic) implements Command {}
+    record DropRetained(TopicName topic, Result.Copied copy) implements Command {}
 }

@@ -148,6 +148,7 @@ public final class MetaCodec {
     public static final Codec<FilterLimits> FILTER_LIMITS = record(
             FilterLimits.class, record(FilterLimits.Rule.class, FILTER, NUMBER).list());
 
+    private static final Codec<Result.Copied> COPIED = record(Result.Copied.class, SMALL, NUMBER);
     private static final Codec<LeavingRetained> LEAVING_RETAINED =
             record(LeavingRetained.class, message(NUMBER, PROPERTIES), I64, NUMBER, NUMBER);
 
@@ -228,12 +229,20 @@ public final class MetaCodec {
             .add(44, Command.Divide.class, SMALL, SMALL, FLAG, NUMBER)
             .add(45, Command.LocateSession.class, CLIENT)
             .add(46, Command.CopySession.class, CLIENT, NUMBER, ABSENT_SESSION)
-            .add(47, Command.DropSession.class, CLIENT, NUMBER)
+            .add(47, Command.DropSession.class, CLIENT, NUMBER, COPIED)
             .add(48, Command.SettleSession.class, CLIENT, NUMBER, NUMBER)
             .add(49, Command.HoldTaken.class, CLAIM, CHANGES_AHEAD)
             .add(50, Command.ForgetTaken.class, CLAIM)
             .add(51, Command.CopyRetained.class, LEAVING_RETAINED)
-            .add(52, Command.DropRetained.class, TOPIC)
+            .add(52, Command.DropRetained.class, TOPIC, COPIED)
+            .add(53, Command.DiscardSession.class, CLIENT, I64, COPIED)
+            .add(54, Command.ForgetAwaited.class)
+            .add(
+                    55,
+                    Command.JoinGroup.class,
+                    record(Command.JoinNode.class, TEXT, I64, TEXT, TEXT.optional(), FEATURES),
+                    I64,
+                    I64)
             .versionedCodec();
 
     private static final Codec<Result> RESULT = result(DUE_WILL, absent(Claimed.UNKNOWN));
@@ -446,6 +455,7 @@ public final class MetaCodec {
                 .add(17, Result.Elsewhere.class, SMALL, NUMBER, ABSENT_SESSION.optional())
                 .add(18, Result.Awaited.class, NUMBER)
                 .add(19, Result.Held.class, CHANGES_AHEAD)
+                .add(20, Result.Copied.class, SMALL, NUMBER)
                 .codec();
     }
 

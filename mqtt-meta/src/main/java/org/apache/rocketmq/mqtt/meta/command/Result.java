@@ -78,6 +78,13 @@ public sealed interface Result {
     /** The home of a client makes no claim until {@link Command.SettleSession}: an earlier group may have the session. */
     record Awaited(long token) implements Result {}
 
+    /**
+     * The home has a session or retained message, or a later state of it.
+     *
+     * @param number see {@link GroupMarks#COPIES}
+     */
+    record Copied(int home, long number) implements Result {}
+
     /** The messages that have left their shared groups, and may not be in the client's session yet. */
     record Held(List<SessionChange> taken) implements Result {}
 }

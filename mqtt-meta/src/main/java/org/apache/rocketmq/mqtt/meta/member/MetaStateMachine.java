@@ -197,9 +197,10 @@ final class MetaStateMachine extends BaseStateMachine implements Replica.Owner {
 
     private static void logRefusedGateways(Entry entry, Reply reply) {
         for (int i = 0; i < reply.results().size(); i++) {
+            Command command = i < entry.commands().size() ? entry.commands().get(i) : null;
             if (reply.results().get(i) instanceof Result.Refused refused
-                    && i < entry.commands().size()
-                    && entry.commands().get(i) instanceof Command.JoinNode join) {
+                    && (command instanceof Command.JoinGroup checked ? checked.join() : command)
+                            instanceof Command.JoinNode join) {
                 LOG.error("gateway refused node={} address={}: {}", join.node(), join.peerAddress(), refused.why());
             }
         }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param node owner of the client; null if the claim was released, is parked or has ended
  * @param will will of a live claim, or will of an ended one that waits for its delay; null if there is none
  * @param expirySeconds how long the session is kept after the claim has ended, see {@link ClaimRequest}
- * @param firstEpoch epoch of the CONNECT if the connection has moved since; otherwise 0
+ * @param firstEpoch epoch of the CONNECT if the connection or the session has moved since; otherwise 0
  * @param holder the last login; null for groups, and if only operators or earlier releases have claimed the client
  */
 record ClaimRow(

@@ -10,6 +10,7 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Entry;
+import org.apache.rocketmq.mqtt.meta.command.GroupMarks;
 import org.apache.rocketmq.mqtt.meta.command.Reply;
 import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.apache.rocketmq.mqtt.meta.command.RouteRow;
@@ -26,6 +27,8 @@ final class EntryApplier {
     /** The maximum number of removals that one entry checks. */
     private static final int REMOVALS = 1_000;
 
+    private static final Result NOT_JOINED = new Result.Refused("the sender has no lease");
+
     private final StateTransaction transaction;
     private final RouteRows routes;
     private final DueWillRows wills;
@@ -36,6 +39,7 @@ final class EntryApplier {
     private final NodeRows nodes;
     private final RetainedRows retained;
     private final CountedThings counted;
+    private final GroupMarkRows marks;
     private final HomeRows homes;
     private final ForeignClaims foreign;
 
@@ -49,7 +53,8 @@ final class EntryApplier {
         sessions = new SessionRows(transaction, routes, wills, claims, states, counted, lateEnds);
         transits = new TransitRows(transaction, routes, claims, states, sessions);
         senders = new SenderRows(transaction);
-        homes = new HomeRows(transaction, claims, sessions);
+        marks = new GroupMarkRows(transaction);
+        homes = new HomeRows(transaction, claims, sessions, marks);
         foreign = new ForeignClaims(transaction, sessions);
         nodes = new NodeRows(transaction, sessions, new NodeRemains(transaction, sessions, wills), senders);
         retained = new RetainedRows(transaction, sessions, wills, new RetainedIndex(transaction));
@@ -112,9 +117,13 @@ final class EntryApplier {
         } else if (command instanceof Command.RemoveRoutes remove) {
             return route(remove.node(), sender, remove.filters(), false);
         } else if (command instanceof Command.JoinNode join) {
-            Result joined = nodes.join(join, sender);
-            retained.index().build(); // the only step that a new cluster needs
+            Result joined = join(join, sender);
+            if (joined instanceof Result.Done) {
+                marks.joinedAlone();
+            }
             return joined;
+        } else if (command instanceof Command.JoinGroup join) {
+            return marks.isAsChecked(join) ? join(join.join(), sender) : GroupMarks.REPLACED;
         } else if (command instanceof Command.RenewNode renew) {
             return nodes.renew(renew.node(), renew.incarnation());
         } else if (command instanceof Command.LeaveNode leave) {
@@ -136,6 +145,12 @@ final class EntryApplier {
             return new Result.Expired(nodes.expireSessions(expire.disconnectedBeforeMillis(), expire.most()));
         }
         return applyToTransit(command, sender);
+    }
+
+    private Result join(Command.JoinNode join, String sender) {
+        Result joined = nodes.join(join, sender);
+        retained.index().build(); // the only step that a new cluster needs
+        return joined;
     }
 
     private Result claim(Command.ClaimSession claim, Claimer claimer, String sender) {
@@ -176,10 +191,10 @@ final class EntryApplier {
         } else if (command instanceof Command.DiscardWill discard) {
             return sessions.discardWill(discard.claim());
         }
-        return applyToTimetable(command);
+        return applyToTimetable(command, sender);
     }
 
-    private Result applyToTimetable(Command command) {
+    private Result applyToTimetable(Command command, String sender) {
         if (command instanceof Command.AddTimed add) {
             return timetable(add.timetable()).add(add.entry(), add.quota());
         } else if (command instanceof Command.CancelTimed cancel) {
@@ -195,13 +210,15 @@ final class EntryApplier {
         } else if (command instanceof Command.SummarizeRoutes summarize) {
             return routes.summarize(summarize.group());
         } else if (command instanceof Command.Restored restored) {
-            transaction.restored(restored.backupTerm());
+            if (transaction.restored(restored.backupTerm()) && marks.restored()) {
+                nodes.endAll(); // gateways may still run, with the other groups
+            }
             return Result.DONE;
         }
-        return applyToLimits(command);
+        return applyToLimits(command, sender);
     }
 
-    private Result applyToLimits(Command command) {
+    private Result applyToLimits(Command command, String sender) {
         if (command instanceof Command.Reserve reserve) {
             return counted.reserve(reserve);
         } else if (command instanceof Command.EndReplay end) {
@@ -215,12 +232,17 @@ final class EntryApplier {
         } else if (command instanceof Command.ExpireRetained) {
             return new Result.Expired(retained.deleteTooOld(REMOVALS));
         }
-        return applyToGroups(command);
+        return applyToGroups(command, sender);
     }
 
-    private Result applyToGroups(Command command) {
+    private Result applyToGroups(Command command, String sender) {
         if (command instanceof Command.Divide divide) {
-            return homes.divide(divide);
+            // A sweep from before a restore has not seen all rows.
+            return divide.isSettled() && !nodes.hasJoined(sender) ? NOT_JOINED : homes.divide(divide);
+        } else if (command instanceof Command.ForgetAwaited) {
+            return nodes.hasJoined(sender) ? homes.forgetAwaited(REMOVALS) : NOT_JOINED;
+        } else if (command instanceof Command.DiscardSession discard) {
+            return homes.discard(discard);
         } else if (command instanceof Command.LocateSession locate) {
             return homes.locate(locate.client());
         } else if (command instanceof Command.CopySession copy) {
@@ -230,8 +252,11 @@ final class EntryApplier {
         } else if (command instanceof Command.SettleSession settle) {
             return homes.settle(settle);
         } else if (command instanceof Command.CopyRetained copy) {
-            return retained.copy(copy.retained());
+            Result refusal = marks.refusalOfCopy();
+            Result result = refusal == null ? retained.copy(copy.retained()) : refusal;
+            return result instanceof Result.Done ? marks.copied() : result;
         } else if (command instanceof Command.DropRetained drop) {
+            marks.handedOver(drop.copy());
             return retained.drop(drop.topic());
         } else if (command instanceof Command.HoldTaken hold) {
             return foreign.hold(hold);

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.state;
 
+import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
 import org.apache.rocketmq.mqtt.meta.command.AbsentSession;
 import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Homes;
@@ -16,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * and gives a session away when its client is absent. The new home makes no claim while it awaits the session, so the two
  * copies stay the same. See ADR 046.
  */
-record HomeRows(StateTransaction transaction, ClaimRows claims, SessionRows sessions) {
+record HomeRows(StateTransaction transaction, ClaimRows claims, SessionRows sessions, GroupMarkRows marks) {
 
     /** A node that has lost its lease has this time to store the last changes of its sessions. */
     static final long LAPSED_MILLIS = 60_000;
@@ -33,6 +36,9 @@ record HomeRows(StateTransaction transaction, ClaimRows claims, SessionRows sess
         Division before = transaction.head.division;
         if (before.groups() > 1 && before.number() != command.number()) {
             return new Result.Refused("metadata group " + before.number() + " (expected: " + command.number() + ")");
+        }
+        if (command.groups() == 1) {
+            return new Result.Divided(before.groups(), before.isSettled(), transaction.head.epoch);
         }
         Division after = new Division(
                 command.number(),
@@ -62,13 +68,19 @@ record HomeRows(StateTransaction transaction, ClaimRows claims, SessionRows sess
             transaction.delete(Table.REMOVED, key(client));
             return null;
         }
-        return token == NO_TOKEN && (division.isSettled() || claims.latest(client) != null) ? null : await(client);
+        return hasArrived(client) ? null : await(client);
+    }
+
+    /** Whether this home has the last word about a client. An earlier group can have it only from a backup. */
+    private boolean hasArrived(ClientId client) {
+        return tokenOf(client) == NO_TOKEN && (transaction.head.division.isSettled() || claims.latest(client) != null);
     }
 
     Result locate(ClientId client) {
-        return transaction.head.division.isHomeOf(client)
-                ? await(client)
-                : Objects.requireNonNullElse(offer(client), Result.DONE);
+        if (!transaction.head.division.isHomeOf(client)) {
+            return Objects.requireNonNullElse(offer(client), Result.DONE);
+        }
+        return hasArrived(client) ? Result.DONE : await(client);
     }
 
     /** The token keeps a delayed copy out, after the session was used and deleted here. */
@@ -111,36 +123,79 @@ record HomeRows(StateTransaction transaction, ClaimRows claims, SessionRows sess
 
     Result copy(Command.CopySession command) {
         ClientId client = command.client();
-        boolean isAwaited = isAwaited(client, command.token());
-        if (isAwaited && claims.latest(client) == null) {
+        Result refusal = marks.refusalOfCopy();
+        if (refusal != null) {
+            return refusal;
+        }
+        if (!isAwaited(client, command.token())) {
+            return new Result.Compared(false);
+        }
+        if (claims.latest(client) == null) {
             AbsentSession session = command.session();
             sessions.states().create(client, session.state());
             transaction.head.sessions++;
+            transaction.skipEpochsTo(session.epoch());
             claims.put(
                     client,
                     new ClaimRow(
-                            session.epoch(),
+                            transaction.head.nextEpoch(), // tells whether the row is older than a restore of this group
                             false,
                             transaction.nowMillis - session.absentMillis(),
                             null,
                             null,
                             session.expirySeconds(),
                             null,
-                            session.firstEpoch(),
+                            session.firstEpoch() == 0 ? session.epoch() : session.firstEpoch(),
                             session.holder()));
         }
-        return new Result.Compared(isAwaited);
+        return marks.copied();
     }
 
     Result drop(Command.DropSession command) {
         ClientId client = command.client();
         ClaimRow row = claims.latest(client);
         if (row != null && row.epoch() == command.epoch() && !row.isConnected()) {
-            claims.deleteKeys(client, row);
-            sessions.deleteSession(client, row);
-            claims.delete(client);
+            delete(client, row);
+            marks.handedOver(command.copy());
         }
         return Result.DONE;
+    }
+
+    Result discard(Command.DiscardSession command) {
+        ClientId client = command.client();
+        ClaimRow row = claims.latest(client);
+        if (row == null
+                || transaction.head.division.isHomeOf(client)
+                || row.epochOfConnect() > command.epoch()
+                || (row.epochOfConnect() == command.epoch() && offer(client) != null)) {
+            return Result.DONE;
+        }
+        sessions.wills().published(row.epoch()); // the later state has dealt with it
+        if (row.isParked()) {
+            claims.deleteKeys(client, row);
+        }
+        if (row.isConnected()) {
+            DueWill unused = sessions.endWithWill(client, row.withoutWill(), List.of(), DueWillRows.NO_NODE, false);
+        }
+        ClaimRow ended = claims.latest(client);
+        if (ended != null) {
+            delete(client, ended);
+        }
+        marks.handedOver(command.copy());
+        return Result.DONE;
+    }
+
+    private void delete(ClientId client, ClaimRow ended) {
+        claims.deleteKeys(client, ended);
+        sessions.deleteSession(client, ended);
+        claims.delete(client);
+    }
+
+    Result forgetAwaited(int most) {
+        Set<byte[]> keys =
+                transaction.rows(Table.REMOVED, Keys.OF_AWAITED, most).keySet();
+        keys.forEach(key -> transaction.delete(Table.REMOVED, key));
+        return keys.size() == most ? new Result.StillEnding() : Result.DONE;
     }
 
     Result settle(Command.SettleSession command) {

@@ -32,6 +32,14 @@ record NodeRows(StateTransaction transaction, SessionRows sessions, NodeRemains 
                 : new Result.Refused("node " + node + " was joined by " + row.sender() + ", not by " + sender);
     }
 
+    boolean hasJoined(String sender) {
+        return all().values().stream().anyMatch(node -> node.sender().equals(sender));
+    }
+
+    void endAll() {
+        all().keySet().forEach(node -> end(node, epoch -> DueWillRows.NO_NODE));
+    }
+
     boolean supports(String node, Feature feature) {
         NodeRow row = get(node);
         return row != null && row.supports(feature);

@@ -48,6 +48,7 @@ record SenderRows(StateTransaction transaction) {
 
     private static boolean isRepeatable(Command command) {
         return command instanceof Command.JoinNode
+                || command instanceof Command.JoinGroup
                 || command instanceof Command.RenewNode
                 || command instanceof Command.ExpireNodes
                 || command instanceof Command.ExpireSessions

@@ -99,15 +99,21 @@ final class StateTransaction implements AutoCloseable {
         return nowMillis + head.clockLag;
     }
 
-    /** Skips the epochs that were used after the backup: brokers have messages and wills with keys made of them. */
-    void restored(long backupTerm) {
-        if (backupTerm > head.backupTerm) {
+    /**
+     * Skips the epochs that were used after the backup: brokers have messages and wills with keys made of them.
+     *
+     * @return false if the restore was known
+     */
+    boolean restored(long backupTerm) {
+        boolean isNew = backupTerm > head.backupTerm;
+        if (isNew) {
             head.backupTerm = backupTerm;
             head.backupEpoch = head.epoch;
             put(Table.HEAD, BACKUP_TERM_KEY, Codec.I64.encode(backupTerm));
             put(Table.HEAD, BACKUP_EPOCH_KEY, Codec.I64.encode(head.epoch));
             skipEpochsToNow();
         }
+        return isNew;
     }
 
     private void skipEpochsToNow() {

@@ -97,6 +97,7 @@ final class MetaCodecTest {
                 new Result.Divided(3, true, 9),
                 new Result.Elsewhere(3, 9, new AbsentSession(5, 3, 1_000, 60, null, SessionState.EMPTY)),
                 new Result.Awaited(7),
+                new Result.Copied(2, 9),
                 new Result.Held(List.of()),
                 new Result.Ended(null),
                 new Result.Retained(0),
@@ -305,7 +306,7 @@ final class MetaCodecTest {
 
         assertThatThrownBy(() -> MetaCodec.ENTRY.decode(changed(entry, tagAt, 99)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("command tag: 99 (expected: 1..52)");
+                .hasMessage("command tag: 99 (expected: 1..55)");
         assertThatThrownBy(() -> MetaCodec.ENTRY.decode(changed(entry, tagAt + 1, 2)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("command 11 version: 2 (expected: 1..1)");
@@ -317,7 +318,7 @@ final class MetaCodecTest {
         assertThatThrownBy(() -> MetaCodec.ANSWER.decode(new byte[] {0, 1}))
                 .hasMessage("answer tag: 0 (expected: 1..18)");
         assertThatThrownBy(() -> MetaCodec.REPLY.decode(new byte[] {1, 0, 1, 99}))
-                .hasMessage("result tag: 99 (expected: 1..19)");
+                .hasMessage("result tag: 99 (expected: 1..20)");
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.apache.rocketmq.mqtt.common.internal.ReservedKeys;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -30,6 +31,8 @@ import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The steps of a move from the root to the only further group, and the claims of that group at the root. */
 final class HomeRowsTest extends StateTestBase {
@@ -38,6 +41,8 @@ final class HomeRowsTest extends StateTestBase {
     private static final TopicFilter FILTER = new TopicFilter("t/+");
     private static final Command CLAIM = new Command.ClaimSession(CLIENT, "n1", false, null, Map.of(), 600L);
     private static final Command LOCATE = new Command.LocateSession(CLIENT);
+    private static final SessionChange RESERVED = new SessionChange.Received(1, ReservedKeys.reserve("k"));
+    private static final Result.Copied FIRST_COPY = new Result.Copied(1, 1);
 
     private MetaState homeState;
     private EntryWriter home;
@@ -66,9 +71,9 @@ final class HomeRowsTest extends StateTestBase {
         long token = token(home.apply("n1", CLAIM));
         AbsentSession session = offered(writer.apply("n1", CLAIM));
         assertThat(home.apply("n1", new Command.CopySession(CLIENT, token, session)))
-                .isEqualTo(new Result.Compared(true));
+                .isEqualTo(FIRST_COPY);
         assertThat(home.apply("n1", CLAIM)).as("while the root has a copy").isEqualTo(new Result.Awaited(token));
-        writer.done("n1", new Command.DropSession(CLIENT, session.epoch()));
+        writer.done("n1", new Command.DropSession(CLIENT, session.epoch(), FIRST_COPY));
         home.done("n1", new Command.SettleSession(CLIENT, token, 0));
 
         assertThat(List.of(counts(state).sessions(), counts(state).routes())).containsExactly(0L, 0L);
@@ -88,7 +93,7 @@ final class HomeRowsTest extends StateTestBase {
         divideRoot();
         long token = token(home.apply("n1", LOCATE));
         Command copy = new Command.CopySession(CLIENT, token, offered(writer.apply("n1", LOCATE)));
-        assertThat(home.apply("n1", copy)).isEqualTo(new Result.Compared(true));
+        assertThat(home.apply("n1", copy)).isEqualTo(FIRST_COPY);
         home.done("n1", new Command.SettleSession(CLIENT, token, 0));
         home.done(
                 "n1",
@@ -145,6 +150,33 @@ final class HomeRowsTest extends StateTestBase {
         assertThat(home.apply("n1", new Command.Divide(2, 3, false, 0))).isInstanceOf(Result.Refused.class);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void onlyASessionThatWasInTheBackupOfItsHomeForgetsItsReservedKeys(boolean arrivesBeforeBackup) {
+        Claim claim = subscribe();
+        writer.done("n1", new Command.ReleaseSession(claim, List.of(RESERVED)));
+        divideRoot();
+        if (!arrivesBeforeBackup) {
+            restoreHome();
+        }
+        long token = token(home.apply("n1", LOCATE));
+        assertThat(home.apply("n1", new Command.CopySession(CLIENT, token, offered(writer.apply("n1", LOCATE)))))
+                .isEqualTo(FIRST_COPY);
+        home.done("n1", new Command.SettleSession(CLIENT, token, 0));
+        if (arrivesBeforeBackup) {
+            restoreHome();
+        }
+
+        assertThat(home.claim("n1", "c", false, 600, null).state().received()).hasSize(arrivesBeforeBackup ? 0 : 1);
+    }
+
+    private void restoreHome() {
+        long now = home.now;
+        homeState.apply(1, homeState.appliedIndex() + 1, new Entry(now, "leader", 1, List.of(new Command.Restored(3))));
+        home = new EntryWriter(homeState);
+        home.now = now;
+    }
+
     @Test
     void aLaterClaimOfAnotherGroupFencesTheRetainedMessagesOfAnEarlierOne() {
         Claim earlier = new Claim(CLIENT, Homes.nextEpoch(Homes.firstEpoch(1), 1));
@@ -170,7 +202,7 @@ final class HomeRowsTest extends StateTestBase {
         Command copy = new Command.CopyRetained(((Answer.LeavingPage) state.query(new Query.FindLeavingRetained(topic)))
                 .rows()
                 .get(0));
-        home.done("n1", copy);
+        assertThat(home.apply("n1", copy)).isEqualTo(FIRST_COPY);
         assertThat(counts(homeState).retained()).isOne();
 
         Message removal = new Message(topic, Payload.EMPTY, Qos.AT_LEAST_ONCE, true, CLIENT);
@@ -179,7 +211,7 @@ final class HomeRowsTest extends StateTestBase {
         home.now += 2 * RetainedRows.MEMORY_MILLIS;
         home.done("n1", new Command.RenewNode("n1", 1));
         home.done("n1", new Command.ExpireNodes(0));
-        home.done("n1", copy);
+        assertThat(home.apply("n1", copy)).isInstanceOf(Result.Copied.class);
 
         assertThat(counts(homeState).retained()).isZero();
     }

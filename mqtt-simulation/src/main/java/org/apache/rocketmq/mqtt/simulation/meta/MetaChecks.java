@@ -104,6 +104,8 @@ final class MetaChecks {
                 renewals.put(renewal.node(), world.nanos());
             } else if (command instanceof Command.JoinNode join) {
                 renewals.put(join.node(), world.nanos());
+            } else if (command instanceof Command.JoinGroup join) {
+                renewals.put(join.join().node(), world.nanos());
             } else if (command instanceof Command.ExpireNodes) {
                 before.nodes().stream()
                         .map(node -> node.name())

@@ -33,7 +33,7 @@ public final class MetaGroup {
     private final SimNetwork network;
     private final List<Machine> machines;
     private final MetaSettings.Timing timing;
-    private final MetaChecks checks;
+    private MetaChecks checks;
     private final List<SimMember> members = new ArrayList<>();
 
     private final class Wires implements RaftServer.Peers {
@@ -112,6 +112,25 @@ public final class MetaGroup {
             disk.recover(network.world().random("disk of member " + member));
             members.set(member, start(member, disk));
         }
+    }
+
+    /** The committed log. Running the result restores all members from it, and drops the listeners of this group. */
+    Runnable backUp() {
+        RaftServer leader = members.get(leader().orElseThrow()).raft;
+        List<RaftDisk.Slot> log = List.copyOf(leader.disk.log.subList(0, leader.commit() + 1));
+        long term = leader.disk.term;
+        return () -> {
+            members.forEach(member -> member.process.crash());
+            checks = new MetaChecks(network.world(), number);
+            for (int member = 0; member < members.size(); member++) {
+                RaftDisk disk = new RaftDisk();
+                disk.log.addAll(log);
+                disk.flushed = disk.last();
+                disk.term = term;
+                disk.backupTerm = term;
+                members.set(member, start(member, disk));
+            }
+        };
     }
 
     /** The running member that leads in the highest term. It may be paused or cut off. */

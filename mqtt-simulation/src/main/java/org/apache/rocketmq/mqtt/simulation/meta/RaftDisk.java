@@ -22,6 +22,9 @@ final class RaftDisk {
     long term;
     int vote = NO_MEMBER;
 
+    /** 0 unless the disk was restored. */
+    long backupTerm;
+
     /** The last entry that survives a crash. */
     int flushed = -1;
 

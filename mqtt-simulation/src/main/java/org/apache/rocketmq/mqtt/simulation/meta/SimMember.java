@@ -116,6 +116,11 @@ final class SimMember implements Replica.Owner, RaftServer.StateMachine {
     }
 
     @Override
+    public long backupTerm() {
+        return raft.disk.backupTerm;
+    }
+
+    @Override
     public Answer complete(Query query, Answer ofState) {
         return ofState;
     }

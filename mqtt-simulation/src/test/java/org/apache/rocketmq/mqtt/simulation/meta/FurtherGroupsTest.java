@@ -3,13 +3,17 @@ package org.apache.rocketmq.mqtt.simulation.meta;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -36,6 +40,7 @@ import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
 import org.apache.rocketmq.mqtt.meta.client.Metadata;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
@@ -62,6 +67,7 @@ final class FurtherGroupsTest {
     private final SimNetwork network = new SimNetwork(world);
     private final List<MetaGroup> groups =
             IntStream.range(0, 5).mapToObj(this::newGroup).toList();
+    private final List<Throwable> fatal = new ArrayList<>();
     private int processes;
 
     private record Gateway(SimProcess process, Metadata metadata) {}
@@ -266,6 +272,207 @@ final class FurtherGroupsTest {
                 .hasStackTraceContaining("quotas are not available with metaGroups");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 70})
+    void aSessionInTwoBackupsHasOneOwnerAndItsLaterState(int secondsAfterStart) {
+        Gateway gateway = connectInRoot(new Will(new TopicName("w"), Payload.EMPTY, Qos.AT_LEAST_ONCE, true));
+        Runnable root = groups.get(Homes.ROOT).backUp();
+        moveAndSubscribe(gateway, filterOf(1));
+        Runnable home = groups.get(1).backUp();
+        gateway.process.crash();
+        root.run();
+        home.run();
+
+        Gateway first = start(0, 1);
+        Gateway second = start(0, 1);
+        List<DueWill> wills = new ArrayList<>();
+        List.of(first, second).forEach(each -> each.metadata.wills().listen(wills::add));
+        world.runFor(Duration.ofSeconds(secondsAfterStart));
+        Claimed resumed = claim(first, device(0));
+        call(first, metadata -> metadata.sessions().write(resumed.claim(), List.of(subscription(filterOf(2)))));
+        world.runFor(Duration.ofSeconds(5));
+        Claimed takeover = claim(second, device(0));
+
+        assertThat(takeover.state().subscriptions()).containsOnlyKeys(filterOf(0), filterOf(1), filterOf(2));
+        assertThatThrownBy(() -> call(
+                        first,
+                        metadata -> metadata.sessions().write(resumed.claim(), List.of(subscription(filterOf(3))))))
+                .hasStackTraceContaining("fenced");
+        assertThat(call(second, Metadata::counts).sessions()).isOne();
+        assertThat(wills).isEmpty();
+    }
+
+    @Test
+    void aRootThatIsRestoredAloneStopsTheGatewaysAndBringsNothingBack() {
+        Gateway before = storeFleet(start(0));
+        Gateway gateway = start(0, 1, 2);
+        Runnable root = groups.get(Homes.ROOT).backUp();
+        stop(before);
+        world.runFor(Duration.ofSeconds(5));
+        Claim clean = call(gateway, metadata -> metadata.sessions().claim(device(0), true, null))
+                .claim();
+        call(gateway, metadata -> retain(metadata, clean, 0, ""));
+        call(gateway, metadata -> metadata.sessions().release(clean, List.of()));
+
+        root.run();
+        assertThat(world.runUntil(() -> !gateway.process.isAlive(), PATIENCE)).isTrue();
+        Gateway next = start(0, 1, 2);
+
+        assertThat(fatal).singleElement().asString().contains("was restored", "restart of this gateway");
+        assertThat(call(next, Metadata::counts).sessions()).isEqualTo(DEVICES - 1);
+        assertThat(retained(next, "#")).hasSize(DEVICES - 1);
+        assertThat(claim(next, device(0)).isPresent()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aGroupThatLacksWhatHasMovedThereIsRefusedUntilTheRootIsRestoredToo(boolean isSession) {
+        Gateway before = start(0);
+        Claim claim = call(before, metadata -> metadata.sessions().claim(device(0), !isSession, null))
+                .claim();
+        call(
+                before,
+                metadata -> isSession
+                        ? metadata.sessions().release(claim, List.of())
+                        : retain(metadata, claim, 0, "old").thenAccept(revision -> {}));
+        Gateway gateway = start(0, 1);
+        Runnable root = groups.get(Homes.ROOT).backUp();
+        Runnable home = groups.get(1).backUp();
+        stop(before);
+        world.runFor(Duration.ofSeconds(5));
+
+        home.run();
+        assertThat(world.runUntil(() -> !gateway.process.isAlive(), PATIENCE)).isTrue();
+        assertThatThrownBy(() -> start(0, 1))
+                .hasStackTraceContaining("group 1 lacks sessions or retained messages that the root has moved there");
+
+        root.run();
+        Gateway next = start(0, 1);
+        assertThat(claim(next, device(0)).isPresent()).isEqualTo(isSession);
+        assertThat(retained(next, "#")).hasSize(isSession ? 0 : 1);
+    }
+
+    /** Each group is backed up at any moment of two extensions. In the order of the groups, no restore is refused. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4})
+    void backupsFromAnyMomentsGiveEachSessionAndRetainedMessageOnceOrAreRefused(int seed) {
+        Gateway before = storeFleet(start(0));
+        Gateway few = start(0, 1);
+        Gateway gateway = start(0, 1, 2);
+        List<List<Runnable>> backups = new ArrayList<>();
+        for (Gateway leaving : List.of(before, few)) {
+            stop(leaving);
+            long seen = -1;
+            for (int i = 0; i < 600; i++) {
+                world.runFor(Duration.ofMillis(5));
+                long rows = groups.stream()
+                        .map(group -> (Answer.StatusCounts) group.ask(new Query.Status()))
+                        .reduce(0L, (hash, counts) -> hash * 31 + counts.sessions() + counts.retained(), Long::sum);
+                if (rows != seen) {
+                    backups.add(groups.stream().limit(3).map(MetaGroup::backUp).toList());
+                }
+                seen = rows;
+            }
+        }
+        gateway.process.crash();
+        int[] moments = new Random(seed).ints(3, 0, backups.size()).toArray();
+
+        IntStream.range(0, 3)
+                .forEach(group -> backups.get(moments[group]).get(group).run());
+        Throwable refusal = catchThrowable(() -> assertFleetArrives(start(0, 1, 2)));
+        if (refusal != null) {
+            assertThat(refusal).hasStackTraceContaining("lacks sessions or retained messages");
+            Arrays.sort(moments);
+            IntStream.range(0, 3)
+                    .forEach(group -> backups.get(moments[group]).get(group).run());
+            assertFleetArrives(start(0, 1, 2));
+        }
+    }
+
+    @Test
+    void aRestoredRootThatHasGoneOnAloneRefusesItsFormerGroups() {
+        Gateway before = start(0);
+        Gateway gateway = start(0, 1);
+        Runnable root = groups.get(Homes.ROOT).backUp();
+        stop(before);
+        world.runFor(Duration.ofSeconds(3));
+        stop(gateway);
+        root.run();
+
+        assertThat(claim(start(0), device(0)).isPresent()).isFalse();
+        assertThatThrownBy(() -> start(0, 1)).hasStackTraceContaining("group 1 has the metadata of another cluster");
+    }
+
+    @Test
+    void aDelayedCopyDoesNotReplaceALaterRetainedMessageWhenGroupsAreAppended() {
+        Gateway before = storeFleet(start(0));
+        Gateway sweeper = start(0, 1, 2);
+        Gateway writer = start(0, 1);
+        start(0, 1, 2);
+        Claim claim = claim(writer, device(0)).claim();
+        AtomicBoolean isCutOff = new AtomicBoolean();
+        groups.get(Homes.ROOT).onCommit((entry, reply) -> {
+            if (entry.commands().stream().anyMatch(Command.DropRetained.class::isInstance)
+                    && !isCutOff.getAndSet(true)) {
+                world.machines().stream()
+                        .filter(machine -> machine.name().startsWith("member-1-"))
+                        .forEach(member -> network.partition(sweeper.process.machine(), member, Duration.ofSeconds(3)));
+            }
+        });
+        stop(before);
+        assertThat(world.runUntil(isCutOff::get, PATIENCE)).isTrue();
+        world.runFor(Duration.ofMillis(200));
+
+        forFleet(writer, (metadata, i) -> retain(metadata, claim, i, "new"));
+        stop(writer);
+        world.runFor(Duration.ofSeconds(60));
+
+        assertThat(retained(sweeper, "#"))
+                .map(message -> message.payload().utf8())
+                .hasSize(DEVICES)
+                .containsOnly("new");
+    }
+
+    @Test
+    void aHomeForgetsTheClientsThatHaveEndedInTheRoot() {
+        Gateway before = start(0);
+        Gateway gateway = start(0, 1);
+        Claim clean = call(gateway, metadata -> metadata.sessions().claim(device(0), true, null))
+                .claim();
+        stop(before);
+        world.runFor(Duration.ofSeconds(5));
+        int withToken = groups.get(1).rows(0).getOrDefault("removed", 0);
+
+        call(gateway, metadata -> metadata.sessions().release(clean, List.of()));
+        world.runFor(Duration.ofSeconds(5));
+
+        assertThat(groups.get(1).rows(0)).containsEntry("removed", withToken - 1);
+    }
+
+    /** Device 0 stays connected in the root while a further group comes into use. */
+    private Gateway connectInRoot(Will will) {
+        Gateway before = start(0);
+        Gateway gateway = start(0, 1);
+        Claim claim = call(gateway, metadata -> metadata.sessions().claim(device(0), false, will))
+                .claim();
+        call(gateway, metadata -> metadata.sessions().write(claim, List.of(subscription(filterOf(0)))));
+        stop(before);
+        world.runFor(Duration.ofSeconds(5));
+        return gateway;
+    }
+
+    private void moveAndSubscribe(Gateway gateway, TopicFilter filter) {
+        Claim inRoot = claim(gateway, device(0)).claim();
+        call(gateway, metadata -> metadata.sessions().release(inRoot, List.of()));
+        Claim atHome = claim(gateway, device(0)).claim();
+        call(gateway, metadata -> metadata.sessions().release(atHome, List.of(subscription(filter))));
+    }
+
+    private void assertFleetArrives(Gateway gateway) {
+        world.runFor(Duration.ofSeconds(5));
+        assertFleetIsAtHome(gateway, 3);
+    }
+
     private void assertFleetIsAtHome(Gateway gateway, int count) {
         for (int number = 0; number < count; number++) {
             int home = number;
@@ -406,6 +613,10 @@ final class FurtherGroupsTest {
                 new CountingMeters(),
                 host.newScheduler("timers"),
                 host);
+        metadata.onFailure(fault -> {
+            fatal.add(fault);
+            world.after(Duration.ZERO, process::crash);
+        });
         Gateway started = world.await(
                 process.runBlocking("start", () -> {
                     metadata.start(PATIENCE);
