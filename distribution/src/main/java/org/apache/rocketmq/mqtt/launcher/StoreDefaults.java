@@ -5,6 +5,7 @@ import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.DrainedWills;
@@ -59,8 +60,9 @@ final class StoreDefaults {
                     "two members of a shared subscription can get the same message of QoS 2"),
             Map.entry("SessionStore.storesSentAhead()", "a client can get the last messages of a connection again"));
 
-    /** It only calls another method, which each store has. */
-    private static final String SHORT_FORM = "MessageStore.appendOnce(Message, String, boolean)";
+    /** They only call another method, which each store has. */
+    private static final Set<String> SHORT_FORMS =
+            Set.of("MessageStore.appendOnce(Message, String, boolean)", "RouteTable.removeForGood(TopicFilter)");
 
     private StoreDefaults() {}
 
@@ -89,7 +91,7 @@ final class StoreDefaults {
         return Stream.of(store.getClass().getMethods())
                 .filter(method -> method.isDefault() && method.getDeclaringClass() == port)
                 .map(StoreDefaults::nameOf)
-                .filter(name -> !name.equals(SHORT_FORM))
+                .filter(name -> !SHORT_FORMS.contains(name))
                 .sorted()
                 .map(name -> "extension: " + store.getClass().getName() + " does not override " + name + ": "
                         + EFFECTS.getOrDefault(name, "see its Javadoc"))
