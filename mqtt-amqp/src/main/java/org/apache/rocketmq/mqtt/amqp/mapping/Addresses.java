@@ -83,8 +83,8 @@ public final class Addresses {
     }
 
     /**
-     * Filters that rules are likely to allow, and whose topics can have the words of a filter: its first levels, also
-     * joined by dots. The wider ones come first, and the filter itself is among them.
+     * Returns the filter, and wider filters that access rules are likely to name: its first levels, also joined by
+     * dots. The wider ones come first.
      */
     public static List<TopicFilter> areasOf(TopicFilter filter) {
         List<String> levels = List.of(filter.value().split("/", -1));

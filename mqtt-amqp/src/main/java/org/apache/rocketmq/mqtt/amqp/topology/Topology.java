@@ -48,7 +48,7 @@ public final class Topology {
     private static final long NEW_LINK = 0;
     private static final long FOLLOWED_LINK = 1;
 
-    /** A bit of an exchange whose queues all store their bindings as periods, which earlier releases did not. */
+    /** This bit is set if all queues of the exchange store their bindings as periods. Earlier releases do not. */
     private static final long LISTED = 32;
 
     private static final int MOST_EXCHANGES = 1_000;
@@ -197,7 +197,7 @@ public final class Topology {
         return reached;
     }
 
-    /** What a queue must follow: those of its own bindings whose exchanges exist, and all links before them. */
+    /** Returns the queue's bindings to existing exchanges, and all links that lead to these exchanges. */
     public List<Binding> waysTo(List<Binding> bindings) {
         List<Binding> ways = bindings.stream()
                 .filter(each -> each.isOfQueue() && exchanges.containsKey(each.source()))

@@ -25,7 +25,7 @@ record ClientPage(
      *
      * @param connected whether the connected ones
      * @param away how many absent ones
-     * @param uncounted those of them whose figures are lower bounds, and which may therefore have too low a rank
+     * @param uncounted clients with only a lower bound for their backlog; their rank may be too low
      * @param isComplete whether no client of the selection is left out
      */
     record Coverage(boolean connected, int away, int uncounted, boolean isComplete) {}

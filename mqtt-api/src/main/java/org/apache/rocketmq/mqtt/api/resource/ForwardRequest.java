@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A forward, as users write it.
  *
- * @param mode null: the format of release 9dc8cae3, whose callers know no mode
+ * @param mode null selects the format of release 9dc8cae3, which had no modes
  * @param batchSize null: 500 in a mode with batches
  * @param maxRequests null: 1 in a mode with batches, otherwise 100
  * @param secret null: as before, unless the URL changes; empty: none

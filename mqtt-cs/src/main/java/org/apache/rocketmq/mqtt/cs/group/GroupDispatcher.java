@@ -49,7 +49,7 @@ final class GroupDispatcher {
     /** The members that are not stopped. Replaced at each change. */
     private List<MemberState> open = List.of();
 
-    /** Those of them that the rules allow to get messages. */
+    /** The members that may get messages under the rules. */
     private List<MemberState> eligible = List.of();
 
     private boolean hasPriorities;
