@@ -82,6 +82,14 @@ final class SharedBurstsTest {
     }
 
     @Test
+    void shareAReferenceWithSixteenMessagesEach() throws Exception {
+        done(Stages.all(inOneTurn(messages(4, 0, 16))));
+
+        assertThat(references()).isEqualTo(1);
+        awaitEachInOrder(4, 16);
+    }
+
+    @Test
     void storeTheirMessagesAloneIfThereAreFew() throws Exception {
         done(Stages.all(inOneTurn(messages(15, 0, 1))));
 

@@ -15,6 +15,7 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.PublishHistory;
+import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Awaited;
 import org.apache.rocketmq.mqtt.ds.send.SharedBursts.Destination;
 import org.apache.rocketmq.mqtt.ds.send.SharedBursts.Share;
@@ -34,8 +35,8 @@ final class PublisherSequence extends Owners.Owner<Publication> {
     /** A burst takes two requests after each other. */
     private static final int SMALLEST_BURST = 3;
 
-    /** More messages are worth a burst of their own. */
-    private static final int LARGEST_SHARE = SharedBursts.FEWEST_MESSAGES - 1;
+    /** More messages leave little room for those of others. */
+    private static final int LARGEST_SHARE = Reference.MOST / 2;
 
     /** A publisher that pauses so long does not wait for each acknowledgement, so a late one costs it nothing. */
     private static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(5 * SharedBursts.PATIENT_WAIT_MILLIS);

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Starts the publishers that got messages in one turn of an event loop. If there are many, they share bursts: a request
  * costs a broker several times as much as a message in a batch. At a high rate they {@linkplain Gathering wait} for
- * each other. Any thread; each loop owns its publishers.
+ * each other, and for the broker's answer to the last bursts. Any thread; each loop owns its publishers.
  */
 final class SharedBursts {
 
@@ -81,7 +81,12 @@ final class SharedBursts {
         private Set<PublisherSequence> sequences = new LinkedHashSet<>();
         private boolean isTurnEnding;
         private boolean isWaiting;
-        /** Makes the timer of an earlier wait void. */
+        private boolean hasWaited;
+
+        /** Whether bursts have begun, of which none is stored yet. A busy broker gets fewer and fuller ones this way. */
+        private boolean isStoring;
+
+        /** Makes the timers and answers of an earlier start void. */
         private long starts;
 
         Ready(SendLoop loop, long longestWaitMillis, int enough, Consumer<PublisherSequence> withoutBurst) {
@@ -103,34 +108,57 @@ final class SharedBursts {
 
         private void endTurn() {
             isTurnEnding = false;
-            if (!gathering.isWorthAWait() || count(sequences) >= enough) {
-                start();
-            } else if (!isWaiting && !sequences.isEmpty()) {
-                isWaiting = true;
-                long waitsAt = starts;
-                loop.postAfter(gathering.longestWaitMillis, () -> {
-                    if (starts == waitsAt) {
-                        start();
-                    }
-                });
+            startIfDue();
+        }
+
+        private void startIfDue() {
+            if (sequences.isEmpty()) {
+                return;
             }
+            if (hasWaited || !gathering.isWorthAWait() || count(sequences) >= enough) {
+                if (!isStoring) {
+                    start();
+                }
+            } else if (!isWaiting) {
+                isWaiting = true;
+                loop.postAfter(gathering.longestWaitMillis, beforeNextStart(() -> hasWaited = true));
+            }
+        }
+
+        private Runnable beforeNextStart(Runnable change) {
+            long startsThen = starts;
+            return () -> {
+                if (starts == startsThen) {
+                    change.run();
+                    startIfDue();
+                }
+            };
         }
 
         private void start() {
             Set<PublisherSequence> all = sequences;
-            boolean hasWaited = isWaiting;
+            boolean haveGathered = isWaiting;
             sequences = new LinkedHashSet<>();
             isWaiting = false;
+            hasWaited = false;
             starts++;
-            if (!share(all, hasWaited ? FEWEST_AFTER_WAIT : FEWEST_MESSAGES) && hasWaited) {
+            Runnable stored = beforeNextStart(() -> isStoring = false);
+            isStoring = share(all, haveGathered ? FEWEST_AFTER_WAIT : FEWEST_MESSAGES, () -> loop.post(stored));
+            if (isStoring) {
+                loop.postAfter(PATIENT_WAIT_MILLIS, stored); // a broker that hangs must not hold back other messages
+            } else if (haveGathered) {
                 gathering.waitedInVain();
             }
             all.forEach(withoutBurst);
         }
     }
 
-    /** Returns whether there is a burst. */
-    private boolean share(Set<PublisherSequence> sequences, int fewest) {
+    /**
+     * Returns whether there is a burst.
+     *
+     * @param afterEach runs on the loop when a burst has ended
+     */
+    private boolean share(Set<PublisherSequence> sequences, int fewest, Runnable afterEach) {
         if (sequences.size() < 2 || count(sequences) < fewest || !senders.allReadReferences()) {
             return false;
         }
@@ -145,7 +173,7 @@ final class SharedBursts {
         offered.values()
                 .removeIf(shares ->
                         shares.stream().mapToInt(each -> each.messages().size()).sum() < fewest);
-        offered.values().forEach(this::storeInBursts);
+        offered.values().forEach(shares -> storeInBursts(shares, afterEach));
         return !offered.isEmpty();
     }
 
@@ -157,12 +185,12 @@ final class SharedBursts {
         return messages;
     }
 
-    private void storeInBursts(List<Share> shares) {
+    private void storeInBursts(List<Share> shares, Runnable afterEach) {
         List<Share> burst = new ArrayList<>();
         BurstSize size = new BurstSize();
         for (Share share : shares) {
             if (!size.addAll(share.messages())) {
-                store(burst);
+                store(burst, afterEach);
                 burst = new ArrayList<>();
                 size = new BurstSize();
                 if (!size.addAll(share.messages())) {
@@ -173,10 +201,10 @@ final class SharedBursts {
             share.sequence().take(share);
             burst.add(share);
         }
-        store(burst);
+        store(burst, afterEach);
     }
 
-    private void store(List<Share> shares) {
+    private void store(List<Share> shares, Runnable afterEach) {
         if (shares.isEmpty()) {
             return;
         }
@@ -188,6 +216,7 @@ final class SharedBursts {
                 (done, fault) -> {
                     burst.forEach(each -> each.finish(fault));
                     shares.forEach(each -> each.sequence().stored(each));
+                    afterEach.run();
                 },
                 shares.get(0).sequence().loop);
     }
