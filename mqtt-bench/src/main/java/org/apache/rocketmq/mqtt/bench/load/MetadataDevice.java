@@ -50,7 +50,11 @@ final class MetadataDevice {
 
     MetadataDevice(int number, Metadata gateway) {
         // Real client IDs are not in the order of their creation.
-        this.client = new ClientId("device-" + Long.toHexString(number * 0x9E3779B97F4A7C15L));
+        this(new ClientId("device-" + Long.toHexString(number * 0x9E3779B97F4A7C15L)), gateway);
+    }
+
+    private MetadataDevice(ClientId client, Metadata gateway) {
+        this.client = client;
         this.commands = new TopicFilter(topic("cmd"));
         this.gateway = gateway;
         filters.add(commands);
@@ -67,6 +71,16 @@ final class MetadataDevice {
     /** Stores the session with fewer requests than a gateway needs. */
     CompletionStage<?> create() {
         return claim().thenCompose(claimed -> gateway.sessions().release(held(), List.of(subscription(commands))));
+    }
+
+    /** Stores the session that a device of {@link DevicesTest} has if it subscribes before the first message. */
+    static CompletionStage<?> create(Devices fleet, int number, Metadata gateway) {
+        MetadataDevice device = new MetadataDevice(new ClientId(fleet.clientId(Integer.toString(number))), gateway);
+        TopicFilter own = new TopicFilter(fleet.topic(number));
+        SessionChange subscribed =
+                new SessionChange.Subscribed(own, Qos.AT_LEAST_ONCE, LmqNames.of(own), StartPoint.EARLIEST);
+        return device.claim(null, StartPoint.EARLIEST, "")
+                .thenCompose(claimed -> gateway.sessions().release(device.held(), List.of(subscribed)));
     }
 
     /** CONNECT, and a SUBSCRIBE that repeats the filter of the session. */
@@ -132,9 +146,13 @@ final class MetadataDevice {
 
     private CompletionStage<Claimed> claim() {
         Will will = new Will(new TopicName(topic("state")), OFFLINE, Qos.AT_LEAST_ONCE, false);
+        return claim(will, startPoint(), client.value());
+    }
+
+    private CompletionStage<Claimed> claim(@Nullable Will will, StartPoint from, String user) {
         ClaimRequest request = new ClaimRequest(
-                client, false, ClaimRequest.LONGEST, will, Map.of(LmqNames.ofDirectQueue(client), startPoint()));
-        Person login = new Person(client, client.value(), "10.0.0.1");
+                client, false, ClaimRequest.LONGEST, will, Map.of(LmqNames.ofDirectQueue(client), from));
+        Person login = new Person(client, user, "10.0.0.1");
         return ((OwnedSessions) gateway.sessions())
                 .claim(request, login, OwnedSessions.NO_EPOCH, () -> true)
                 .thenApply(answer -> {

@@ -58,6 +58,9 @@ public final class MetadataLoadTest implements Scenario {
         if (!options.list("pid").stream().allMatch(pid -> pid.matches("[0-9]{1,10}"))) {
             throw new UsageException("--pid: " + options.get("pid") + " (expected: numbers, with commas)");
         }
+        if (!options.get("fleet").isEmpty() && !options.get("steps").equals("create")) {
+            throw new UsageException("--fleet needs --steps create");
+        }
         boolean areConnected = false;
         for (String step : options.list("steps")) {
             List<String> possible = areConnected ? OF_CONNECTED : List.of("create", "connect");
@@ -146,7 +149,7 @@ public final class MetadataLoadTest implements Scenario {
 
         private CompletionStage<?> start(String step, int index) {
             return switch (step) {
-                case "create" -> nextDevice().create();
+                case "create" -> create(index);
                 case "connect" -> connect(index);
                 case "reconnect" -> connected[index].end().thenCombine(connect(index), (ended, done) -> done);
                 case "takeover" -> connected[index].takeOver(after(connected[index].gateway()));
@@ -155,6 +158,16 @@ public final class MetadataLoadTest implements Scenario {
                 case "qos2-out" -> connected[index].receive();
                 default -> connected[index].end();
             };
+        }
+
+        private CompletionStage<?> create(int index) {
+            String name = options.get("fleet");
+            return name.isEmpty()
+                    ? nextDevice().create()
+                    : MetadataDevice.create(
+                            new Devices("bench/" + name, order.size(), true, false, 0),
+                            index,
+                            gateways.get(index % gateways.size()));
         }
 
         /** Connects another device, because the member has cached the session that has just ended. */

@@ -231,7 +231,7 @@ enum Workload {
 
     /** The scenario of the clients with its arguments, or in parentheses why the server cannot do this work. */
     String command(Server server) {
-        if (usesAmqp() && server != Server.GATEWAY && server != Server.RABBITMQ) {
+        if (usesAmqp() && server != Server.GATEWAY && server != Server.BASELINE && server != Server.RABBITMQ) {
             return NO_AMQP;
         }
         if (mqtt.startsWith("service") && !server.usesRocketMq()) {
