@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.internal;
 
+import java.util.function.BiConsumer;
+import java.util.Objects;
+import org.apache.rocketmq.mqtt.common.internal.RequestLane.Keyed;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -28,10 +31,8 @@ import org.jspecify.annotations.Nullable;
 public final class OrderedRequests<T> {
     private static final int REQUEST_BYTES = 512 << 10;
     private static final Backoff OUTAGE_PAUSES = new Backoff(100, 5_000);
-    /** Probes are rare, because one overtakes a message if an outage ends just before it. */
-    private static final Duration BETWEEN_PROBES = Duration.ofSeconds(30);
-
-    private static final Duration WAIT_AT_STOP = Duration.ofSeconds(10);
+    
+private static final Duration WAIT_AT_STOP = Duration.ofSeconds(10);
     /** Single refusals are faults of their messages. */
     private static final int REFUSALS_FOR_PROBLEM = 3;
 
@@ -40,6 +41,7 @@ public final class OrderedRequests<T> {
     private final Executor owner;
     private final Host host;
     private final RequestPace pace;
+ private final Probes<T> probes = new Probes<>();
     private final Map<Object, RequestLane<T>> lanes = new HashMap<>();
     /** The lanes that have neither a request nor a pause. */
     private final Deque<RequestLane<T>> ready = new ArrayDeque<>();
@@ -54,8 +56,7 @@ public final class OrderedRequests<T> {
 
     private int failingLanes;
     private int outagePauses;
-    private int probes;
-    private long probedAtNanos;
+    private Repetition repetition = Repetition.NONE;
     private int refusedInARow;
     private @Nullable Pause pause;
     private @Nullable String failure;
@@ -73,12 +74,20 @@ public final class OrderedRequests<T> {
 
         void givenUp(T message, String reason);
 
+        /** Whether messages that are given up are kept. If not, one that a probe has overtaken is still sent. */
+        default boolean hasDeadLetters() {
+            return true;
+        }
+
         /** A request has ended, so {@link #wantsMessages} may have changed. */
         default void answered() {}
     }
 
     /** @param isFirst whether no other was on the way when it began */
     private record Request<T>(RequestLane<T> lane, int size, long number, long startNanos, boolean isFirst) {}
+
+    /** Of an accepted message, for {@link Probes}. No other request begins until it has ended. */
+    private enum Repetition { NONE, DUE, RUNNING }
 
     private record Pause(long endNanos, Future<?> timer) {}
 
@@ -99,7 +108,7 @@ public final class OrderedRequests<T> {
         if (lane.messages.isEmpty()) {
             ready.add(lane);
         }
-        lane.messages.add(message);
+        lane.messages.add(new Keyed<>(key, message));
         unsent++;
     }
 
@@ -121,7 +130,11 @@ public final class OrderedRequests<T> {
     }
 
     public void flush() {
-        while (stopped == null && pause == null && running < pace.requests() && !ready.isEmpty()) {
+        if (stopped == null && pause == null && repetition == Repetition.DUE) {
+            repetition = Repetition.RUNNING;
+            attempt(List.of(Objects.requireNonNull(probes.latest())), pace.timeLimit(0), (answers, fault) -> repeated(answers));
+        }
+        while (stopped == null && pause == null && repetition == Repetition.NONE && running < pace.requests() && !ready.isEmpty()) {
             send(ready.remove());
         }
     }
@@ -129,28 +142,44 @@ public final class OrderedRequests<T> {
     private void send(RequestLane<T> lane) {
         List<T> messages = new ArrayList<>();
         long bytes = 0;
-        for (T each : lane.upcoming(pace.size())) {
-            bytes += limits.bytes.applyAsInt(each);
+        for (Keyed<T> each : lane.upcoming(pace.size())) { bytes += limits.bytes.applyAsInt(each.message());
             if (bytes > REQUEST_BYTES && !messages.isEmpty()) {
                 break;
             }
-            messages.add(each);
+            messages.add(each.message());
         }
         Request<T> request = new Request<>(lane, messages.size(), ++started, host.nanos(), running == 0);
         Duration limit = pace.timeLimit(lane.timeouts());
-        running++;
         unsent -= messages.size();
+        attempt(messages, limit, (answers, fault) -> ended(request, limit, answers, fault));
+    }
+
+    private void attempt(List<T> messages, Duration limit, BiConsumer<@Nullable List<Answer>, @Nullable Throwable> onEnd) {
+        running++;
         CompletableFuture<List<Answer>> attempt = receiver.send(messages, limit).toCompletableFuture();
         CompletionStage<?> unused = host.within(limit, attempt).whenComplete((answers, fault) -> {
             attempt.cancel(true);
-            owner.execute(() -> ended(request, limit, answers, fault));
+            owner.execute(() -> {
+                if (stopped == null || !stopped.isDone()) {
+                    onEnd.accept(answers, fault);
+                    finishRequest();
+                }
+            });
         });
     }
 
-    private void ended(Request<T> request, Duration limit, @Nullable List<Answer> answers, @Nullable Throwable fault) {
-        if (stopped != null && stopped.isDone()) {
-            return;
+    private void repeated(@Nullable List<Answer> answers) {
+        repetition = Repetition.NONE;
+        if (answers != null) {
+            Answer answer = answers.get(0);
+            if (answer.kind() == Kind.ACCEPTED || answer.kind() == Kind.REFUSED) {
+                probes.confirmed(started);
+            }
+            pauseAll(answer.pause().toMillis());
         }
+    }
+
+    private void ended(Request<T> request, Duration limit, @Nullable List<Answer> answers, @Nullable Throwable fault) {
         RequestLane<T> lane = request.lane;
         failingLanes -= lane.isFailing() ? 1 : 0;
         if (answers != null) {
@@ -164,7 +193,9 @@ public final class OrderedRequests<T> {
         if (failingLanes == 0 && outagePauses == 0) {
             failure = null;
         }
-        running--;
+}
+
+ private void finishRequest() { running--;
         if (stopped != null && running == 0) {
             stopped.complete(null);
         }
@@ -191,7 +222,7 @@ public final class OrderedRequests<T> {
         }
         pauseAll(pauseMillis);
         if (decisive.kind() == Kind.FAILED) {
-            failed(request.lane, open.size(), decisive.reason(), isTimeout);
+            failed(request, open.size(), decisive.reason(), isTimeout);
             return;
         }
         if (decisive.kind() == Kind.REFUSED) {
@@ -203,19 +234,19 @@ public final class OrderedRequests<T> {
     /** Removes the messages that are done from their lane, and returns the answers for the others. */
     private List<Answer> settle(Request<T> request, List<Answer> answers) {
         boolean isForEach = answers.size() == request.size;
-        List<T> sent = request.lane.upcoming(request.size);
-        List<T> kept = new ArrayList<>(0);
+        if (request.lane.isProbing() && answers.get(0).kind() == Kind.ACCEPTED && receiver.hasDeadLetters()) {
+            giveUpOvertaken(request.lane);
+        }
+        List<Keyed<T>> sent = request.lane.upcoming(request.size); List<Keyed<T>> kept = new ArrayList<>(0);
         List<Answer> open = new ArrayList<>(0);
-        boolean hasAccepted = false;
+        T accepted = null;
         for (int i = 0; i < request.size; i++) {
             Answer answer = answers.get(isForEach ? i : 0);
             if (answer.kind() == Kind.ACCEPTED) {
-                hasAccepted = true;
-                refusedInARow = 0;
-                receiver.accepted(sent.get(i));
+                accepted = sent.get(i).message(); refusedInARow = 0; receiver.accepted(accepted);
             } else if (answer.kind() == Kind.REFUSED && isForEach) {
                 refusedInARow++;
-                receiver.givenUp(sent.get(i), answer.reason());
+                receiver.givenUp(sent.get(i).message(),  answer.reason());
             } else {
                 kept.add(sent.get(i));
                 open.add(answer);
@@ -223,9 +254,9 @@ public final class OrderedRequests<T> {
         }
         sent.clear();
         sent.addAll(kept);
-        if (hasAccepted) {
+        if (accepted != null) {
             works |= request.number > doubtedAt;
-            probes = 0;
+            probes.accepted(accepted, limits.bytes.applyAsInt(accepted));
             long nanos = host.nanos() - request.startNanos;
             if (request.isFirst && request.size == 1) {
                 pace.measured(nanos);
@@ -238,13 +269,20 @@ public final class OrderedRequests<T> {
         return open;
     }
 
-    private void doubt() {
-        works = false;
+    /** Sending them now would break the order of their key. */
+    private void giveUpOvertaken(RequestLane<T> lane) {
+        for (T each : lane.removeOvertaken(lane.upcoming(1).get(0).key())) {
+            unsent--;
+            receiver.givenUp(each, lane.failure + ", while a later message was accepted");
+        }
+    }
+
+    private void doubt() { probes.doubt(); works = false;
         doubtedAt = started;
         pace.failed();
     }
 
-    private void failed(RequestLane<T> lane, int messages, String reason, boolean isTimeout) {
+    private void failed(Request<T> request, int messages, String reason, boolean isTimeout) { RequestLane<T> lane = request.lane; lane.failure = reason;
         failure = reason;
         if (!lane.hasNextFailedBefore()) {
             doubt();
@@ -258,23 +296,27 @@ public final class OrderedRequests<T> {
         if (lane.failed(messages == 1, isTimeout, works)) {
             unsent--;
             refusedInARow++;
-            receiver.givenUp(lane.messages.remove(0), reason + ", while other messages were accepted");
+            receiver.givenUp(lane.messages.remove(0).message(), reason + ", while other messages were accepted");
             lane.refused();
             proceed(lane);
-        } else if (lane.isProbing() || (!wasProbe && beginsProbe(lane))) {
+        } else if (lane.isProbing() || (!wasProbe && beginsProbe(request))) {
             ready.addFirst(lane);
         } else {
             Future<?> unused = after(lane.nextPauseMillis(), () -> ready.add(lane));
         }
     }
 
-    private boolean beginsProbe(RequestLane<T> lane) {
-        if (works || !lane.mayProbe() || (probes > 0 && host.nanos() - probedAtNanos < BETWEEN_PROBES.toNanos())) {
+    private boolean beginsProbe(Request<T> failed) {
+        if (works || !failed.lane.mayProbe()) {
             return false;
         }
-        probedAtNanos = host.nanos();
-        lane.beginProbe(Integer.lowestOneBit(++probes)); // 1, 2, 1, 4, ...: several messages in a row may fail
-        return true;
+        Probes.Step step = probes.after(failed.number, failingLanes == 0, running == 1, host.nanos());
+        if (step == Probes.Step.REPEAT) {
+            repetition = Repetition.DUE;
+        } else if (step == Probes.Step.PROBE) {
+            failed.lane.beginProbe(probes.depth());
+        }
+        return step == Probes.Step.PROBE;
     }
 
     private void proceed(RequestLane<T> lane) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.internal;
 
+import java.util.stream.IntStream;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -9,11 +10,11 @@ import java.util.List;
  * one request on the way, and ends when it is empty.
  *
  * <p>If its first message always fails, only a later one can show whether the receiver works. Such a <i>probe</i> follows
- * at once on the failures of all messages before it, so that it overtakes none that the receiver would accept.
+ * at once on a failure. If it is accepted, it has overtaken the earlier messages of its key.
  */
 final class RequestLane<T> {
     private static final Backoff PAUSES = new Backoff(100, 5_000);
-    private static final int FAILURES_BEFORE_PROBE = 7;
+    
     /** So many that a receiver which fails by chance gets its message in the end. */
     private static final int OWN_FAILURES = 9;
 
@@ -21,8 +22,10 @@ final class RequestLane<T> {
     private static final int PATIENT_MESSAGES = 3;
 
     final Object key;
-    final List<T> messages = new ArrayList<>(2);
-    /** Index of the message that is sent next; above 0 only during a probe. */
+    final List<Keyed<T>> messages = new ArrayList<>(2);
+    /** Why its latest request has failed. */
+ String failure = "";
+/** Index of the message that is sent next; above 0 only during a probe. */
     private int next;
 
     private int lastProbed;
@@ -30,6 +33,9 @@ final class RequestLane<T> {
     private int failedMessages;
 
     private int failures;
+    /** Of the first message, in requests of its own. */
+    private int failuresAlone;
+
     private int pauses;
     private int timeouts;
     /** Failures while the receiver accepted other messages. */
@@ -37,12 +43,15 @@ final class RequestLane<T> {
 
     private int refusedInARow;
 
+    /** Several keys can share a lane. */
+    record Keyed<T>(Object key, T message) {}
+
     RequestLane(Object key) {
         this.key = key;
     }
 
     /** A view of the messages that the next request may have. */
-    List<T> upcoming(int most) {
+    List<Keyed<T>> upcoming(int most) {
         return messages.subList(next, Math.min(messages.size(), next + (isProbing() ? 1 : most)));
     }
 
@@ -62,10 +71,26 @@ final class RequestLane<T> {
         return isProbing() ? 0 : timeouts;
     }
 
+    /** Removes the messages of a key that stand before the present probe. */
+    List<T> removeOvertaken(Object probed) {
+        List<T> overtaken = new ArrayList<>(0);
+        for (int i = next - 1; i >= 0; i--) {
+            if (messages.get(i).key.equals(probed)) {
+                overtaken.add(0, messages.remove(i).message);
+                next--;
+                failedMessages -= i < failedMessages ? 1 : 0;
+                if (i == 0) {
+                    beginNextMessage();
+                }
+            }
+        }
+        return overtaken;
+    }
+
     /** To be called when the accepted messages are removed. */
     void accepted() {
         if (isProbing()) {
-            failedMessages = next;
+            failedMessages = Math.min(failedMessages, next);
             next = 0;
         } else {
             failedMessages = 0;
@@ -79,7 +104,7 @@ final class RequestLane<T> {
     void refused() {
         failedMessages -= hasNextFailedBefore() ? 1 : 0;
         if (isProbing()) {
-            next = next < messages.size() ? next : 0;
+            next = next <= failedMessages && next < messages.size() ? next : 0;
         } else {
             ownFailures = ++refusedInARow < PATIENT_MESSAGES ? 0 : ownFailures;
             beginNextMessage();
@@ -87,8 +112,7 @@ final class RequestLane<T> {
     }
 
     private void beginNextMessage() {
-        failures = 0;
-        pauses = 0;
+        failures = 0; failuresAlone = 0; pauses = 0;
         timeouts = 0;
     }
 
@@ -98,14 +122,13 @@ final class RequestLane<T> {
      * @return whether the first message is to be given up
      */
     boolean failed(boolean isAlone, boolean isTimeout, boolean acceptsOthers) {
-        if (isAlone) {
-            failedMessages = Math.max(failedMessages, next + 1);
+        if (isAlone && next <= failedMessages) { failedMessages = Math.max(failedMessages, next + 1);
         }
         if (isProbing()) {
             next = next < lastProbed && next + 1 < messages.size() && !acceptsOthers ? next + 1 : 0;
             return false;
         }
-        failures++;
+        failures++; failuresAlone += isAlone ? 1 : 0;
         timeouts += isTimeout ? 1 : 0;
         if (isAlone && acceptsOthers && ++ownFailures == 1) {
             pauses = 0;
@@ -114,12 +137,16 @@ final class RequestLane<T> {
     }
 
     boolean mayProbe() {
-        return failures >= FAILURES_BEFORE_PROBE && failedMessages > 0 && messages.size() > 1;
+        return failuresAlone >= OWN_FAILURES && messages.size() > 1;
     }
 
-    /** @param depth how many messages are tried, until one is accepted */
+    /** @param depth how many messages are tried, until one is accepted. A single one has another key, if possible */
     void beginProbe(int depth) {
-        next = 1;
+        Object first = messages.get(0).key;
+        next = IntStream.range(1, messages.size())
+                .filter(i -> depth > 1 || !messages.get(i).key.equals(first))
+                .findFirst()
+                .orElse(1);
         lastProbed = depth;
     }
 

@@ -82,8 +82,9 @@ final class OrderedRequestsTest {
 
     private void assertArrivedOnceInOrder(int count, int devices, Integer... missing) {
         assertThat(givenUp).containsExactly(missing);
-        assertThat(arrived).hasSize(count - missing.length).doesNotHaveDuplicates();
-        for (int i = 0; i < devices; i++) {
+        assertThat(arrived).hasSize(count - missing.length).doesNotHaveDuplicates(); assertOrderOfDevices(devices); }
+
+ private void assertOrderOfDevices(int devices) { for (int i = 0; i < devices; i++) {
             int device = i;
             assertThat(arrived.stream().filter(number -> number % devices == device))
                     .isSorted();
@@ -168,6 +169,34 @@ final class OrderedRequestsTest {
         assertThat(requests.problem()).isNull();
     }
 
+    /** The outage ends just before each of its requests in turn. */
+    @ParameterizedTest
+    @CsvSource({"1,1,1", "1,500,1", "100,1,1", "1,1,3", "1,500,3", "100,1,3"})
+    void anOutageKeepsTheOrderWheneverItEnds(int most, int batchSize, int devices) {
+        int endsWithDeadLetter = 0;
+        for (int failures = 1; failures < 60; failures++) {
+            arrived.clear();
+            givenUp.clear();
+            requests = requests(most, batchSize);
+            add(0, 3, devices);
+            pass(1);
+            int end = sent.size() + failures;
+            answer(messages -> sent.size() <= end ? FAILED : Answer.ACCEPTED);
+
+            add(3, 30, devices);
+            pass(400);
+
+            assertOrderOfDevices(devices);
+            assertThat(arrived.stream().distinct()).hasSize(30 - givenUp.size());
+            assertThat(arrived.size() + givenUp.size()).isLessThanOrEqualTo(31);
+            assertThat(givenUp).isSubsetOf(3);
+            endsWithDeadLetter += givenUp.size();
+        }
+        assertThat(endsWithDeadLetter)
+                .as("only the first probe of a single device cannot tell an outage from a bad message")
+                .isEqualTo(devices == 1 ? 1 : 0);
+    }
+
     @Test
     void givesUpSeveralMessagesInARow() {
         answer(messages -> messages.get(0) >= 10 && messages.get(0) < 14 ? FAILED : Answer.ACCEPTED);
@@ -175,7 +204,37 @@ final class OrderedRequestsTest {
         add(0, 40, 1);
         pass(180);
 
-        assertArrivedOnceInOrder(40, 1, 10, 11, 12, 13);
+        assertOrderOfDevices(1);
+        arrived.removeIf(number -> number == 9); // repeated, to learn that the receiver works
+        assertThat(arrived).hasSize(35).doesNotHaveDuplicates();
+        assertThat(givenUp).containsExactly(10, 11, 12, 13);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 100})
+    void givesUpTheFirstMessageOfEachDeviceAlsoWithoutARepetition(int most) {
+        requests = requests(most, 1);
+        answer(messages -> messages.get(0) < 2 ? FAILED : Answer.ACCEPTED);
+
+        add(0, 10, 2);
+        pass(600);
+
+        givenUp.sort(null);
+        assertArrivedOnceInOrder(10, 2, 0, 1);
+    }
+
+    @Test
+    void anOutageOnlyDelaysIfTheReceiverAcceptsRepetitionsDuringIt() {
+        add(0, 1, 1);
+        pass(1);
+        answer(messages -> messages.contains(0) ? Answer.ACCEPTED : FAILED);
+        add(1, 10, 1);
+        pass(600);
+        answer(messages -> Answer.ACCEPTED);
+        pass(10);
+
+        assertThat(givenUp).isEmpty();
+        assertThat(arrived.stream().distinct()).hasSize(10).isSorted();
     }
 
     @Test

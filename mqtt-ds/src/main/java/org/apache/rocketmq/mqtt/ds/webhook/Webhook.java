@@ -120,8 +120,9 @@ public final class Webhook implements ReadAheadHandler.Target, AutoCloseable {
             accepted(sent);
         }
 
-        @Override
-        public void answered() {
+        @Override public boolean hasDeadLetters() { return false; }
+
+@Override public void answered() {
             problem = requests.problem();
         }
     }
