@@ -24,6 +24,7 @@ final class ClusterResource {
 
     private final GatewayCalls calls;
     private final FileDifferences files;
+    private final ForwardFailures forwards;
     private final Operation<NoDetails, GatewayReport> report;
     private final Operation<Draining, GatewayReport> drain;
     private final Supplier<CompletionStage<Totals>> totals;
@@ -67,6 +68,7 @@ final class ClusterResource {
 
     ClusterResource(ApiPorts ports, GatewayCalls calls, FileDifferences files) {
         this.files = files;
+        this.forwards = new ForwardFailures(ports.devices(), calls);
         this.calls = calls;
         this.totals = ports.totals();
         this.report = calls.define(
@@ -134,15 +136,26 @@ final class ClusterResource {
         CompletionStage<Optional<Totals>> counts = CompletableFuture.completedFuture(totals)
                 .thenCompose(Supplier::get)
                 .handle((known, fault) -> Optional.ofNullable(known));
-        CompletionStage<List<String>> differences = files.find();
+        CompletionStage<List<Trouble>> warnings = files.find()
+                .thenCombine(
+                        forwards.find()
+                                .exceptionally(fault -> List.of()), // the counts report a failure of the metadata
+                        ClusterResource::warnings);
         return reports()
                 .thenCompose(
-                        reports -> counts.thenCombine(differences, (known, texts) -> overview(reports, known, texts)));
+                        reports -> counts.thenCombine(warnings, (known, found) -> overview(reports, known, found)));
     }
 
-    private Overview overview(Reports reports, Optional<Totals> counts, List<String> differences) {
-        List<Trouble> problems = new ArrayList<>();
-        differences.forEach(text -> problems.add(new Trouble("warning", "files", text, null)));
+    /** The cluster serves its clients without a forward, so a failed one is no error. */
+    private static List<Trouble> warnings(List<String> differences, List<ForwardFailures.Failure> failures) {
+        return Stream.concat(
+                        differences.stream().map(text -> new Trouble("warning", "files", text, null)),
+                        failures.stream().map(each -> new Trouble("warning", "forward", each.text(), each.gateway())))
+                .toList();
+    }
+
+    private Overview overview(Reports reports, Optional<Totals> counts, List<Trouble> warnings) {
+        List<Trouble> problems = new ArrayList<>(warnings);
         if (counts.isEmpty()) {
             problems.add(new Trouble("error", "metadata", "the metadata does not answer", null));
         }

@@ -204,6 +204,31 @@ final class DeviceRoutesTest {
         assertThat(ctl("forwards", "test", "f", "on", "--topic", "a/b")).isEqualTo(1);
         assertThat(printed()).contains("500", "a/b on");
         assertThat(ctl("forwards", "test", "other")).isEqualTo(4);
+        assertThat(printed()).contains("forward: other (expected: one of f)");
+    }
+
+    @Test
+    void theStatusWarnsOfAForwardThatFails() throws Exception {
+        assertThat(ctl("forwards", "bridge", "old", "mqtt://127.0.0.1:1", "out:a"))
+                .isZero();
+        assertThat(gateway.get("/overview", "Overview").toString()).contains("\"verdict\":\"ok\"");
+
+        gateway.devices.problem = "not connected";
+
+        assertThat(gateway.get("/overview", "Overview").toString())
+                .contains("\"verdict\":\"warning\"", "\"kind\":\"forward\"");
+        assertThat(ctl("status")).isZero();
+        assertThat(printed()).contains("warning", "bridge old: not connected");
+    }
+
+    @Test
+    void aDirectionIsNotSilentlyTakenAsPartOfAFilter() throws Exception {
+        assertThat(ctl("forwards", "save", "old", "mqtt://127.0.0.1:1", "out:a/#"))
+                .isEqualTo(1);
+        assertThat(printed()).contains("without a direction");
+        assertThat(ctl("forwards", "save", "f", "http://127.0.0.1:1/", "out:a/#"))
+                .isZero();
+        assertThat(printed()).contains("out:a/# is taken literally");
     }
 
     @Test

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.apache.rocketmq.mqtt.api.ctl.ApiClient.Answer;
+import org.apache.rocketmq.mqtt.common.internal.Bridge;
 import org.jspecify.annotations.Nullable;
 
 /** Runs one command. Data goes to the standard output, everything else to the standard error. */
@@ -175,6 +176,13 @@ public final class Ctl {
                 && shown.get("url").getAsString().startsWith("http")) {
             messages.println(
                     "mqttctl: the forward has the mode legacy, which many receivers cannot read (expected: --mode binary)");
+        }
+        if (command.addition() == Command.Addition.MODE_WARNING) {
+            arguments.values().stream()
+                    .skip(2)
+                    .filter(Bridge::beginsWithDirection)
+                    .forEach(filter -> messages.println("mqttctl: the filter " + Printer.printable(filter)
+                            + " is taken literally (expected: no direction, which only a bridge has)"));
         }
         if (command.addition() == Command.Addition.ACCEPTANCE) {
             return shown.get("isAccepted").getAsBoolean() ? 0 : FAILED;

@@ -124,6 +124,12 @@ record BridgeRequest(
     }
 
     private static void requirePrefix(String list, TopicFilter filter, String setting, String prefix) {
+        if (Bridge.beginsWithDirection(filter.value())) {
+            throw ApiException.invalidText(
+                    list,
+                    filter.value(),
+                    "a topic filter without a direction, which only mqttctl forwards bridge reads");
+        }
         if (!filter.value().startsWith(prefix)) {
             throw ApiException.invalidText(
                     list, filter.value(), "a filter that begins with the " + setting + " " + prefix);

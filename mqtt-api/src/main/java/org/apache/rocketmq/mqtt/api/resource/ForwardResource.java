@@ -11,6 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
 import org.apache.rocketmq.mqtt.api.cluster.Operation;
@@ -221,10 +222,15 @@ public final class ForwardResource {
 
     private CompletionStage<Forward> find(Request request) {
         String name = request.path("name");
-        return stored.load()
-                .thenApply(all -> named(name, all)
-                        .orElseThrow(() -> new ApiException(
-                                ApiException.Code.NOT_FOUND, "forward: " + name + " (expected: one of /forwards)")));
+        return stored.load().thenApply(all -> named(name, all).orElseThrow(() -> unknown(name, all)));
+    }
+
+    private static ApiException unknown(String name, List<Forward> all) {
+        String names = all.stream().map(Forward::name).sorted().collect(Collectors.joining(", "));
+        return new ApiException(
+                ApiException.Code.NOT_FOUND,
+                "forward: " + name + " (expected: "
+                        + (all.isEmpty() ? "a saved one, but there is none" : "one of " + names) + ")");
     }
 
     private CompletionStage<ForwardView> describe(Forward forward, Request request) {

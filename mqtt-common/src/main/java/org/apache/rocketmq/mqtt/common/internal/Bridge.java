@@ -107,6 +107,11 @@ public record Bridge(
         former = List.copyOf(former);
     }
 
+    /** Whether a text begins like a filter of {@code mqttctl forwards bridge}. */
+    public static boolean beginsWithDirection(String filter) {
+        return filter.startsWith("in:") || filter.startsWith("out:") || filter.startsWith("both:");
+    }
+
     public Bridge withClientId(ClientId other) {
         return new Bridge(inbound, former, localPrefix, remotePrefix, qos, retain, other, credentials);
     }
@@ -118,9 +123,12 @@ public record Bridge(
 
     /** The message as this cluster stores it; null if no inbound filter chooses it, or its topic lacks the prefix. */
     public @Nullable Message toLocal(Message message, ClientId publisher) {
-        return inbound.stream().anyMatch(filter -> filter.matches(message.topic()))
-                ? moved(message, remotePrefix, localPrefix, publisher)
-                : null;
+        return fetches(message.topic()) ? moved(message, remotePrefix, localPrefix, publisher) : null;
+    }
+
+    /** @param topic as the other server names it */
+    public boolean fetches(TopicName topic) {
+        return inbound.stream().anyMatch(filter -> filter.matches(topic));
     }
 
     /** The clients of the other server may neither set nor see the properties of AMQP. */

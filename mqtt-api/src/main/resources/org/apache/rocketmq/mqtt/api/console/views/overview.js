@@ -51,7 +51,6 @@ const connections = ({ gateways }) => gateways.reduce((sum, gateway) => sum + (g
 
 function findings({ verdict: judgement, problems }, lists) {
   if (problems.length > 0) return findingsOf(problems);
-  if (lists.some(({ list, items }) => list.name === 'forwards' && items.length > 0)) return [{ severity: 'warning', text: t('overview.forwards') }];
   const hasTrouble = lists.some(({ items }) => items.length > 0);
   return [hasTrouble ? { severity: 'warning', text: t('overview.clients') } : { severity: judgement, text: t(`overview.${judgement}`) }];
 }
