@@ -32,6 +32,7 @@
     <!-- The client for other MQTT servers. -->
     <subpackage name="bridge">
       <allow pkg="com.hivemq.client.mqtt"/>
+      <allow class="com.hivemq.client.internal.mqtt.MqttClientConnectionConfig"/>
       <allow pkg="io.reactivex"/>
     </subpackage>
 

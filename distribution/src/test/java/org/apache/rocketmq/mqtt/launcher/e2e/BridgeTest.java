@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher.e2e;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -11,6 +12,7 @@ import com.google.gson.JsonPrimitive;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5PayloadFormatIndicator;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -204,6 +206,148 @@ final class BridgeTest extends DeviceFixture {
         assertThat(payloadsUpTo(moved, "100")).isEqualTo(numbers(0, 101));
         assertThat(get(path).body().getAsJsonObject("bridge").has("lastFailure"))
                 .isTrue();
+    }
+
+    private void retain(Device device, String level, String payload, MqttQos qos) {
+        device.client
+                .publishWith()
+                .topic(first + "/" + level)
+                .qos(qos)
+                .retain(true)
+                .payload(payload.getBytes(UTF_8))
+                .send();
+    }
+
+    /** Each as its last level and its payload. */
+    private List<String> retainedAt(Device device) throws InterruptedException {
+        try (device) {
+            device.subscribe(all).subscribe("end" + first).publish("end" + first, "");
+            List<String> found = new ArrayList<>();
+            for (Mqtt5Publish next = device.next(); next.getTopic().getLevels().size() > 1; next = device.next()) {
+                if (next.isRetain()) {
+                    found.add(next.getTopic().getLevels().get(1) + "=" + Device.payloadOf(next));
+                }
+            }
+            return found.stream().sorted().toList();
+        }
+    }
+
+    @Test
+    void bothServersHaveTheSameRetainedMessagesAfterAnOutage() throws Exception {
+        Mosquitto server = own(Mosquitto.start());
+        CuttableLink link = own(new CuttableLink(server.address()));
+        bothWays("mqtt://127.0.0.1:" + link.port(), "");
+        Device moved = here().subscribe(all);
+        Device old = there(server);
+        for (String level : List.of("same", "changedHere", "removedHere", "changedThere")) {
+            retain(old, level, "before", MqttQos.AT_MOST_ONCE);
+        }
+        assertThat(moved.next(4)).hasSize(4);
+
+        link.cut();
+        retain(moved, "both", "here", MqttQos.AT_LEAST_ONCE);
+        retain(old, "both", "there", MqttQos.AT_LEAST_ONCE);
+        retain(moved, "bothRemovedHere", "", MqttQos.AT_LEAST_ONCE);
+        retain(old, "bothRemovedHere", "there", MqttQos.AT_LEAST_ONCE);
+        retain(moved, "bothRemovedThere", "here", MqttQos.AT_LEAST_ONCE);
+        retain(old, "bothRemovedThere", "", MqttQos.AT_LEAST_ONCE);
+        retain(old, "changedThere", "there", MqttQos.AT_MOST_ONCE);
+        retain(old, "new", "there", MqttQos.AT_MOST_ONCE);
+        old.publish("after", "those of QoS 0");
+        retain(moved, "changedHere", "here", MqttQos.AT_LEAST_ONCE);
+        retain(moved, "removedHere", "", MqttQos.AT_LEAST_ONCE);
+        link.heal();
+
+        // each message of the outage, and no copy of an unchanged one
+        assertThat(moved.next(10).stream().map(Device::payloadOf)).doesNotContain("before");
+        List<String> expected = List.of(
+                "both=there",
+                "bothRemovedHere=there",
+                "changedHere=here",
+                "changedThere=there",
+                "new=there",
+                "same=before");
+        assertThat(retainedAt(here())).isEqualTo(expected);
+        assertThat(retainedAt(there(server))).isEqualTo(expected);
+    }
+
+    @Test
+    void retainedMessagesThatCrossEachOtherEndEqual() throws Exception {
+        Mosquitto server = own(Mosquitto.start());
+        bothWays(urlOf(server), "");
+        Device moved = here().subscribe(all);
+        Device old = there(server).subscribe(all);
+
+        for (String level : numbers(0, 25)) {
+            CompletableFuture<Void> writer =
+                    CompletableFuture.runAsync(() -> retain(moved, level, "here", MqttQos.AT_LEAST_ONCE));
+            retain(old, level, "there", MqttQos.AT_LEAST_ONCE);
+            writer.join();
+        }
+
+        assertThat(moved.next(50)).hasSameSizeAs(old.next(50));
+        assertThat(retainedAt(here())).hasSize(25).isEqualTo(retainedAt(there(server)));
+    }
+
+    @Test
+    void aPacketThatIsNotValidOrTooLargeHoldsUpNoOthers() throws Exception {
+        Mosquitto server = own(Mosquitto.start());
+        CuttableLink link = own(new CuttableLink(server.address()));
+        bothWays("mqtt://127.0.0.1:" + link.port(), "");
+        Device moved = here().subscribe(all);
+        Device old = there(server);
+
+        link.cut(); // so that the packets follow a CONNACK
+        try (Socket device =
+                new Socket(server.address().getAddress(), server.address().getPort())) {
+            String publish = "\0" + (char) topic.length() + topic + "\0\1" + "\6\10\0\3a/#" + "bad";
+            device.getOutputStream()
+                    .write(("\20\16\0\4MQTT\5\2\0\0\0\0\1d" + "\62" + (char) publish.length() + publish + "\340\0")
+                            .getBytes(ISO_8859_1));
+            assertThat(device.getInputStream().readAllBytes()).contains(0x40);
+        }
+        old.publish(topic, "x".repeat(5 << 20));
+        old.publish(topic, "passes");
+        link.heal();
+
+        assertThat(payloadsUpTo(moved, "passes")).hasSize(1);
+        awaitView("\"deadLetters\":1");
+        assertThat(get("/clients/" + encoded(get(path).text("session")) + "/deadletters")
+                        .body()
+                        .toString())
+                .contains("Response Topic");
+        old.publish(topic, "x".repeat(5 << 20));
+        awaitView("maxPacketSizeInByte");
+    }
+
+    @Test
+    void carriesABurstOfQos0AndALargeMessageBehindIt() throws Exception {
+        Mosquitto server = own(Mosquitto.start("max_queued_messages 0"));
+        bothWays(urlOf(server), "");
+        Device moved = here().subscribe(all);
+        Device old = there(server);
+
+        for (String number : numbers(0, 500)) {
+            old.client
+                    .publishWith()
+                    .topic(topic)
+                    .payload(number.getBytes(UTF_8))
+                    .send();
+        }
+        old.publish(topic, "x".repeat(3 << 20));
+
+        assertThat(payloadsUpTo(moved, "499")).isEqualTo(numbers(0, 500));
+        assertThat(moved.next().getPayloadAsBytes().length).isEqualTo(3 << 20);
+    }
+
+    @Test
+    void theOverviewNamesABridgeWhoseServerIsDown() throws Exception {
+        Mosquitto server = own(Mosquitto.start());
+        server.kill();
+
+        assertThat(bothWays(urlOf(server), "").get("lastFailure").getAsString()).startsWith("Connection refused");
+        assertThat(get("/overview").body().toString())
+                .contains("bridge " + first + ": not connected: Connection refused");
     }
 
     @Test

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** The receiver of a {@link Forward}. The session keeps the order and repeats. Safe for any thread; no method blocks. */
 public interface ForwardTarget extends AutoCloseable {
     /** This node has claimed the session of the forward. Not called before a {@link #test}. */
-    default void start(SessionStore.Claim claim) {}
+    default void start(SessionStore.Claim claim, Progress progress) {}
 
     /** False for a message of its filters that is skipped. */
     default boolean wants(Message message) {
@@ -55,6 +55,13 @@ public interface ForwardTarget extends AutoCloseable {
 
     @Override
     void close();
+
+    /** How far the session is. Any thread. */
+    @FunctionalInterface
+    interface Progress {
+        /** Whether no message waits that was stored until then, in Unix milliseconds. */
+        CompletionStage<Boolean> isDoneUpTo(long millis);
+    }
 
     /** @param position in the log of the broker, which identifies the message */
     record Item(Message message, String broker, long position, long storedAtMillis) {}

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.internal;
 
-import java.util.function.BiConsumer;
-import java.util.Objects;
-import org.apache.rocketmq.mqtt.common.internal.RequestLane.Keyed;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -11,13 +8,16 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
 import java.util.function.ToIntFunction;
 import org.apache.rocketmq.mqtt.common.internal.Answer.Kind;
+import org.apache.rocketmq.mqtt.common.internal.RequestLane.Keyed;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.jspecify.annotations.Nullable;
 
@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 public final class OrderedRequests<T> {
     private static final int REQUEST_BYTES = 512 << 10;
     private static final Backoff OUTAGE_PAUSES = new Backoff(100, 5_000);
-    
-private static final Duration WAIT_AT_STOP = Duration.ofSeconds(10);
+
+    private static final Duration WAIT_AT_STOP = Duration.ofSeconds(10);
     /** Single refusals are faults of their messages. */
     private static final int REFUSALS_FOR_PROBLEM = 3;
 
@@ -41,7 +41,7 @@ private static final Duration WAIT_AT_STOP = Duration.ofSeconds(10);
     private final Executor owner;
     private final Host host;
     private final RequestPace pace;
- private final Probes<T> probes = new Probes<>();
+    private final Probes<T> probes = new Probes<>();
     private final Map<Object, RequestLane<T>> lanes = new HashMap<>();
     /** The lanes that have neither a request nor a pause. */
     private final Deque<RequestLane<T>> ready = new ArrayDeque<>();
@@ -87,7 +87,11 @@ private static final Duration WAIT_AT_STOP = Duration.ofSeconds(10);
     private record Request<T>(RequestLane<T> lane, int size, long number, long startNanos, boolean isFirst) {}
 
     /** Of an accepted message, for {@link Probes}. No other request begins until it has ended. */
-    private enum Repetition { NONE, DUE, RUNNING }
+    private enum Repetition {
+        NONE,
+        DUE,
+        RUNNING
+    }
 
     private record Pause(long endNanos, Future<?> timer) {}
 
@@ -132,9 +136,16 @@ private static final Duration WAIT_AT_STOP = Duration.ofSeconds(10);
     public void flush() {
         if (stopped == null && pause == null && repetition == Repetition.DUE) {
             repetition = Repetition.RUNNING;
-            attempt(List.of(Objects.requireNonNull(probes.latest())), pace.timeLimit(0), (answers, fault) -> repeated(answers));
+            attempt(
+                    List.of(Objects.requireNonNull(probes.latest())),
+                    pace.timeLimit(0),
+                    (answers, fault) -> repeated(answers));
         }
-        while (stopped == null && pause == null && repetition == Repetition.NONE && running < pace.requests() && !ready.isEmpty()) {
+        while (stopped == null
+                && pause == null
+                && repetition == Repetition.NONE
+                && running < pace.requests()
+                && !ready.isEmpty()) {
             send(ready.remove());
         }
     }
@@ -142,7 +153,8 @@ private static final Duration WAIT_AT_STOP = Duration.ofSeconds(10);
     private void send(RequestLane<T> lane) {
         List<T> messages = new ArrayList<>();
         long bytes = 0;
-        for (Keyed<T> each : lane.upcoming(pace.size())) { bytes += limits.bytes.applyAsInt(each.message());
+        for (Keyed<T> each : lane.upcoming(pace.size())) {
+            bytes += limits.bytes.applyAsInt(each.message());
             if (bytes > REQUEST_BYTES && !messages.isEmpty()) {
                 break;
             }
@@ -154,7 +166,8 @@ private static final Duration WAIT_AT_STOP = Duration.ofSeconds(10);
         attempt(messages, limit, (answers, fault) -> ended(request, limit, answers, fault));
     }
 
-    private void attempt(List<T> messages, Duration limit, BiConsumer<@Nullable List<Answer>, @Nullable Throwable> onEnd) {
+    private void attempt(
+            List<T> messages, Duration limit, BiConsumer<@Nullable List<Answer>, @Nullable Throwable> onEnd) {
         running++;
         CompletableFuture<List<Answer>> attempt = receiver.send(messages, limit).toCompletableFuture();
         CompletionStage<?> unused = host.within(limit, attempt).whenComplete((answers, fault) -> {
@@ -193,9 +206,10 @@ private static final Duration WAIT_AT_STOP = Duration.ofSeconds(10);
         if (failingLanes == 0 && outagePauses == 0) {
             failure = null;
         }
-}
+    }
 
- private void finishRequest() { running--;
+    private void finishRequest() {
+        running--;
         if (stopped != null && running == 0) {
             stopped.complete(null);
         }
@@ -237,16 +251,19 @@ private static final Duration WAIT_AT_STOP = Duration.ofSeconds(10);
         if (request.lane.isProbing() && answers.get(0).kind() == Kind.ACCEPTED && receiver.hasDeadLetters()) {
             giveUpOvertaken(request.lane);
         }
-        List<Keyed<T>> sent = request.lane.upcoming(request.size); List<Keyed<T>> kept = new ArrayList<>(0);
+        List<Keyed<T>> sent = request.lane.upcoming(request.size);
+        List<Keyed<T>> kept = new ArrayList<>(0);
         List<Answer> open = new ArrayList<>(0);
         T accepted = null;
         for (int i = 0; i < request.size; i++) {
             Answer answer = answers.get(isForEach ? i : 0);
             if (answer.kind() == Kind.ACCEPTED) {
-                accepted = sent.get(i).message(); refusedInARow = 0; receiver.accepted(accepted);
+                accepted = sent.get(i).message();
+                refusedInARow = 0;
+                receiver.accepted(accepted);
             } else if (answer.kind() == Kind.REFUSED && isForEach) {
                 refusedInARow++;
-                receiver.givenUp(sent.get(i).message(),  answer.reason());
+                receiver.givenUp(sent.get(i).message(), answer.reason());
             } else {
                 kept.add(sent.get(i));
                 open.add(answer);
@@ -277,12 +294,16 @@ private static final Duration WAIT_AT_STOP = Duration.ofSeconds(10);
         }
     }
 
-    private void doubt() { probes.doubt(); works = false;
+    private void doubt() {
+        probes.doubt();
+        works = false;
         doubtedAt = started;
         pace.failed();
     }
 
-    private void failed(Request<T> request, int messages, String reason, boolean isTimeout) { RequestLane<T> lane = request.lane; lane.failure = reason;
+    private void failed(Request<T> request, int messages, String reason, boolean isTimeout) {
+        RequestLane<T> lane = request.lane;
+        lane.failure = reason;
         failure = reason;
         if (!lane.hasNextFailedBefore()) {
             doubt();

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.internal;
 
-import java.util.stream.IntStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * The messages of {@link OrderedRequests} that keep their order, and how the first of them has failed. A lane has at most
@@ -14,7 +14,7 @@ import java.util.List;
  */
 final class RequestLane<T> {
     private static final Backoff PAUSES = new Backoff(100, 5_000);
-    
+
     /** So many that a receiver which fails by chance gets its message in the end. */
     private static final int OWN_FAILURES = 9;
 
@@ -24,8 +24,8 @@ final class RequestLane<T> {
     final Object key;
     final List<Keyed<T>> messages = new ArrayList<>(2);
     /** Why its latest request has failed. */
- String failure = "";
-/** Index of the message that is sent next; above 0 only during a probe. */
+    String failure = "";
+    /** Index of the message that is sent next; above 0 only during a probe. */
     private int next;
 
     private int lastProbed;
@@ -112,7 +112,9 @@ final class RequestLane<T> {
     }
 
     private void beginNextMessage() {
-        failures = 0; failuresAlone = 0; pauses = 0;
+        failures = 0;
+        failuresAlone = 0;
+        pauses = 0;
         timeouts = 0;
     }
 
@@ -122,13 +124,15 @@ final class RequestLane<T> {
      * @return whether the first message is to be given up
      */
     boolean failed(boolean isAlone, boolean isTimeout, boolean acceptsOthers) {
-        if (isAlone && next <= failedMessages) { failedMessages = Math.max(failedMessages, next + 1);
+        if (isAlone && next <= failedMessages) {
+            failedMessages = Math.max(failedMessages, next + 1);
         }
         if (isProbing()) {
             next = next < lastProbed && next + 1 < messages.size() && !acceptsOthers ? next + 1 : 0;
             return false;
         }
-        failures++; failuresAlone += isAlone ? 1 : 0;
+        failures++;
+        failuresAlone += isAlone ? 1 : 0;
         timeouts += isTimeout ? 1 : 0;
         if (isAlone && acceptsOthers && ++ownFailures == 1) {
             pauses = 0;

@@ -82,9 +82,12 @@ final class OrderedRequestsTest {
 
     private void assertArrivedOnceInOrder(int count, int devices, Integer... missing) {
         assertThat(givenUp).containsExactly(missing);
-        assertThat(arrived).hasSize(count - missing.length).doesNotHaveDuplicates(); assertOrderOfDevices(devices); }
+        assertThat(arrived).hasSize(count - missing.length).doesNotHaveDuplicates();
+        assertOrderOfDevices(devices);
+    }
 
- private void assertOrderOfDevices(int devices) { for (int i = 0; i < devices; i++) {
+    private void assertOrderOfDevices(int devices) {
+        for (int i = 0; i < devices; i++) {
             int device = i;
             assertThat(arrived.stream().filter(number -> number % devices == device))
                     .isSorted();

@@ -41,6 +41,7 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private RemoteClient.@Nullable Connection connection;
 
+    private @Nullable MissedRetained missed;
     private boolean expectsSession;
     private boolean wasReady;
     private boolean wasEndedByMessage;
@@ -50,22 +51,26 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
             BridgeServices services,
             Bridge bridge,
             SessionStore.Claim claim,
-            EventExecutor loop,
+            RetainedWrites writes,
             OutboundMessages outbound,
             BridgeState state) {
         this.services = services;
         this.bridge = bridge;
-        this.loop = loop;
+        this.loop = writes.loop;
         this.outbound = outbound;
         this.state = state;
-        this.inbound = new InboundMessages(services, bridge, claim, this);
+        this.inbound = new InboundMessages(services, bridge, claim, writes, this);
     }
 
-    /** @return completes on the event loop when the next connection may begin */
-    CompletionStage<Void> open(URI url, boolean hadSession) {
+    /**
+     * @param afterOutage starts if the server has kept the session; a new subscription brings all retained messages anyway
+     * @return completes on the event loop when the next connection may begin
+     */
+    CompletionStage<Void> open(URI url, boolean hadSession, @Nullable MissedRetained afterOutage) {
+        missed = afterOutage;
         expectsSession = hadSession && !bridge.inbound().isEmpty();
         if (services.ports().nodes().isLeaseSure()) {
-            connection = services.remote().connect(url, bridge, this);
+            connection = services.remote().connect(url, bridge, RemoteClient.Purpose.MESSAGES, this);
         } else { // it would take the session at the server from the gateway that may have the bridge by now
             interrupt("the gateway has no contact with the metadata");
         }
@@ -90,6 +95,7 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
             if (isClosing) {
                 return;
             }
+            missed = hasSession ? missed : null;
             if (expectsSession && !hasSession) {
                 state.failed("the server has lost the session of the bridge, with the messages that waited in it");
             }
@@ -112,6 +118,9 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
         if (!isClosing) {
             wasReady = true;
             state.connected(refusals);
+            if (missed != null) {
+                missed.start();
+            }
             outbound.connected(open);
         }
     }
@@ -119,6 +128,11 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
     @Override
     public void received(Message message, @Nullable String fault, Runnable done) {
         onLoop(() -> inbound.received(message, fault, done));
+    }
+
+    @Override
+    public void dropped(String failure) {
+        onLoop(() -> inbound.dropped(failure));
     }
 
     @Override
@@ -133,9 +147,16 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
 
     private void finish(String reason, boolean blamesMessage) {
         if (!closed.isDone()) {
-            isClosing = true;
+            beginClosing();
             wasEndedByMessage = outbound.disconnected(reason, blamesMessage);
             closed.complete(null);
+        }
+    }
+
+    private void beginClosing() {
+        isClosing = true;
+        if (missed != null) {
+            missed.close();
         }
     }
 
@@ -144,7 +165,7 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
         if (isClosing) {
             return;
         }
-        isClosing = true;
+        beginClosing();
         outbound.pause();
         CompletionStage<Void> unused = inbound.stop().thenRun(() -> {
             Runnable giveUp = () -> finish("the bridge has closed its connection", false);

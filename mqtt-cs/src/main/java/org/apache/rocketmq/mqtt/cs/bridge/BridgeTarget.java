@@ -37,11 +37,15 @@ public final class BridgeTarget implements ForwardTarget {
     private final BridgeServices services;
     private final EventExecutor loop;
     private final BridgeState state;
+    private final RetainedWrites writes;
     private final OutboundMessages outbound;
     private CompletionStage<Void> ended = CompletableFuture.completedStage(null);
     private @Nullable BridgeConnection connection;
     private int failures;
     private boolean hadSession;
+    /** Otherwise a server that allows the bridge only one connection would end each. */
+    private boolean maySecondConnect = true;
+
     private boolean isStopped;
 
     public BridgeTarget(Forward forward, BridgeServices services, EventExecutor loop) {
@@ -50,29 +54,35 @@ public final class BridgeTarget implements ForwardTarget {
         this.services = services;
         this.loop = loop;
         this.state = new BridgeState(forward, services);
-        this.outbound = new OutboundMessages(services, bridge, loop);
+        this.writes = new RetainedWrites(services.ports().retained(), Forward.sessionOf(forward.name()), loop);
+        this.outbound = new OutboundMessages(services, bridge, writes, loop);
     }
 
     @Override
-    public void start(SessionStore.Claim claim) {
-        PortCall.execute(loop, () -> connect(claim));
+    public void start(SessionStore.Claim claim, Progress progress) {
+        PortCall.execute(loop, () -> connect(claim, progress));
     }
 
-    private void connect(SessionStore.Claim claim) {
+    private void connect(SessionStore.Claim claim, Progress progress) {
         if (isStopped) {
             return;
         }
         long begin = services.host().nanos();
-        BridgeConnection next = new BridgeConnection(services, bridge, claim, loop, outbound, state);
+        BridgeConnection next = new BridgeConnection(services, bridge, claim, writes, outbound, state);
         connection = next;
-        ended = next.open(forward.url(), hadSession).thenRun(() -> {
+        MissedRetained missed =
+                maySecondConnect && bridge.retain() && !bridge.inbound().isEmpty()
+                        ? new MissedRetained(services, forward, next.inbound, writes, progress)
+                        : null;
+        ended = next.open(forward.url(), hadSession, missed).thenRun(() -> {
+            maySecondConnect = missed == null ? next.wasReady() : missed.wasHarmless();
             hadSession |= next.wasReady();
             // Otherwise the bad messages of one device would keep the bridge disconnected.
             boolean wasSound = next.wasEndedByMessage() || services.host().nanos() - begin > STABLE.toNanos();
             failures = next.wasReady() && wasSound ? 0 : failures;
             if (!isStopped) {
-                Future<?> unused =
-                        loop.schedule(() -> connect(claim), PAUSES.pauseMillis(failures++), TimeUnit.MILLISECONDS);
+                Future<?> unused = loop.schedule(
+                        () -> connect(claim, progress), PAUSES.pauseMillis(failures++), TimeUnit.MILLISECONDS);
             }
         });
     }
@@ -132,6 +142,7 @@ public final class BridgeTarget implements ForwardTarget {
                 .connect(
                         forward.url(),
                         bridge.withClientId(new ClientId(bridge.clientId() + "-test")),
+                        RemoteClient.Purpose.MESSAGES,
                         new RemoteClient.Listener() {
                             @Override
                             public void connected(boolean hasSession) {

@@ -8,12 +8,12 @@ import org.apache.rocketmq.mqtt.common.internal.Host;
 /**
  * The real {@link RemoteClient}.
  *
- * @param maxPacketSize the other server does not send larger messages
+ * @param maxPacketSize larger messages are dropped
  */
 public record HiveMqClient(Host host, int maxPacketSize) implements RemoteClient {
     @Override
-    public Connection connect(URI url, Bridge bridge, Listener listener) {
-        HiveMqConnection connection = new HiveMqConnection(host, bridge, listener);
+    public Connection connect(URI url, Bridge bridge, Purpose purpose, Listener listener) {
+        HiveMqConnection connection = new HiveMqConnection(host, bridge, listener, purpose == Purpose.RETAINED);
         connection.open(url, maxPacketSize);
         return connection;
     }

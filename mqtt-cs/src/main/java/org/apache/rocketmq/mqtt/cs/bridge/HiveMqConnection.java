@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.bridge;
 
+import com.hivemq.client.internal.mqtt.MqttClientConnectionConfig;
 import com.hivemq.client.mqtt.MqttClientTransportConfig;
 import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
+import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.datatypes.MqttTopicFilter;
 import com.hivemq.client.mqtt.lifecycle.MqttDisconnectSource;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5RxClient;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubAckException;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5SubAckException;
+import com.hivemq.client.mqtt.mqtt5.lifecycle.Mqtt5ClientConnectedContext;
 import com.hivemq.client.mqtt.mqtt5.message.auth.Mqtt5SimpleAuth;
 import com.hivemq.client.mqtt.mqtt5.message.connect.Mqtt5Connect;
 import com.hivemq.client.mqtt.mqtt5.message.connect.connack.Mqtt5ConnAck;
@@ -22,6 +25,7 @@ import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscription;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAck;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAckReasonCode;
 import com.hivemq.client.mqtt.mqtt5.message.unsubscribe.Mqtt5Unsubscribe;
+import io.netty.channel.Channel;
 import io.reactivex.Flowable;
 import io.reactivex.Single;
 import io.reactivex.disposables.CompositeDisposable;
@@ -39,7 +43,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.http.Urls;
@@ -63,18 +66,21 @@ final class HiveMqConnection implements RemoteClient.Connection {
     private static final int CONNECT_SECONDS = 10;
     private static final int KEEP_ALIVE_SECONDS = 30;
     private static final Duration SESSION_EXPIRY = Duration.ofDays(7);
+    /** Not 0, because a server that takes the user name as the client id would end the session of the bridge. */
+    private static final Duration SHORT_EXPIRY = Duration.ofMinutes(1);
     /** mosquitto exceeds a smaller one with the backlog of a session, and the library then disconnects. */
     private static final int RECEIVE_MAXIMUM = 65_000;
-    /** The weight of the received messages that are not done. */
-    private static final int MOST_BYTES = 1 << 20;
-    /** As many as a client may have. More could pass their time limit while they wait for a slow store. */
-    private static final int MOST_MESSAGES = 64;
+    /** The weight of the received messages that are not done. A server drops a burst of QoS 0 that is not read. */
+    private static final int MOST_BYTES = 16 << 20;
+    /** The library keeps a message until it is acknowledged. This weight also keeps their number below the Receive Maximum. */
+    private static final int UNACKNOWLEDGED_BYTES = 400;
 
     private final Host host;
     private final Bridge bridge;
     private final RemoteClient.Listener listener;
     private final ExecutorService thread;
-    private final Semaphore room = new Semaphore(MOST_BYTES);
+    private final boolean isForRetained;
+    private final PacketScreen.Marks marks;
     /** The library keeps its thread for as long as one of these is open. */
     private final CompositeDisposable requests = new CompositeDisposable();
 
@@ -83,10 +89,16 @@ final class HiveMqConnection implements RemoteClient.Connection {
     private @Nullable Mqtt5ConnAckRestrictions server;
     private @Nullable Mqtt5Disconnect farewell;
     private @Nullable String failure;
+    private @Nullable Channel channel;
+    private long heldBytes;
+    private boolean hasSubscribed;
     private boolean hasEnded;
 
-    HiveMqConnection(Host host, Bridge bridge, RemoteClient.Listener listener) {
+    HiveMqConnection(Host host, Bridge bridge, RemoteClient.Listener listener, boolean isForRetained) {
         this.host = host;
+        this.isForRetained = isForRetained;
+        long secret = host.random().nextLong();
+        this.marks = new PacketScreen.Marks("invalid-" + secret, "large-" + secret);
         this.bridge = bridge;
         this.listener = listener;
         this.thread = host.newThread("mqtt-bridge");
@@ -95,7 +107,7 @@ final class HiveMqConnection implements RemoteClient.Connection {
     void open(URI url, int maxPacketSize) {
         thread.execute(() -> {
             try {
-                connect(newClient(url), connectPacket(maxPacketSize));
+                connect(newClient(url, maxPacketSize), connectPacket());
             } catch (GeneralSecurityException
                     | IOException
                     | RuntimeException
@@ -105,7 +117,7 @@ final class HiveMqConnection implements RemoteClient.Connection {
         });
     }
 
-    private Mqtt5RxClient newClient(URI url) throws GeneralSecurityException, IOException {
+    private Mqtt5RxClient newClient(URI url, int maxPacketSize) throws GeneralSecurityException, IOException {
         boolean hasTls = url.getScheme().equals("mqtts");
         int port = Urls.portOf(url);
         return Mqtt5Client.builder()
@@ -122,19 +134,21 @@ final class HiveMqConnection implements RemoteClient.Connection {
                 .nettyThreads(1)
                 .applicationScheduler(Schedulers.from(Runnable::run)) // keeps all events in one order
                 .applyExecutorConfig()
+                .addConnectedListener(begin -> connected((Mqtt5ClientConnectedContext) begin, maxPacketSize))
                 .addDisconnectedListener(end -> ended(end.getCause(), end.getSource() == MqttDisconnectSource.SERVER))
                 .buildRx();
     }
 
-    private Mqtt5Connect connectPacket(int maxPacketSize) {
+    /** Has no Maximum Packet Size, because the server would drop larger messages unnoticed [MQTT5-3.1.2-25]. */
+    private Mqtt5Connect connectPacket() {
+        Duration expiry = isForRetained ? SHORT_EXPIRY : SESSION_EXPIRY;
         return Mqtt5Connect.builder()
                 .cleanStart(false)
-                .sessionExpiryInterval(bridge.inbound().isEmpty() ? 0 : SESSION_EXPIRY.toSeconds())
+                .sessionExpiryInterval(bridge.inbound().isEmpty() ? 0 : expiry.toSeconds())
                 .keepAlive(KEEP_ALIVE_SECONDS)
                 .simpleAuth(login())
                 .restrictions()
                 .receiveMaximum(RECEIVE_MAXIMUM)
-                .maximumPacketSize(maxPacketSize)
                 .sendTopicAliasMaximum(0)
                 .applyRestrictions()
                 .build();
@@ -157,10 +171,23 @@ final class HiveMqConnection implements RemoteClient.Connection {
         client = created;
         // before CONNECT, because the messages of the session follow the CONNACK at once
         requests.add(created.publishes(MqttGlobalPublishFilter.ALL, true).subscribe(this::received, this::fail));
-        request(created.connect(packet), this::connected);
+        request(created.connect(packet), answer -> {});
     }
 
-    private synchronized void connected(Mqtt5ConnAck answer) {
+    /** The library has no public way to its channel. */
+    private synchronized void connected(Mqtt5ClientConnectedContext context, int maxPacketSize) {
+        try {
+            connected(context.getConnAck());
+            channel = ((MqttClientConnectionConfig)
+                            context.getClientConfig().getConnectionConfig().orElseThrow())
+                    .getChannel();
+            new PacketScreen(maxPacketSize, marks).insertInto(channel.pipeline());
+        } catch (RuntimeException e) { // the library would only log it
+            fail(e);
+        }
+    }
+
+    private void connected(Mqtt5ConnAck answer) {
         server = answer.getRestrictions();
         if (farewell != null) {
             disconnect(farewell);
@@ -172,24 +199,49 @@ final class HiveMqConnection implements RemoteClient.Connection {
         }
     }
 
-    /** Blocks the connection's thread while the store is behind, because the library cannot pause its reads. */
-    private void received(Mqtt5Publish packet) {
+    private synchronized void received(Mqtt5Publish packet) {
+        if (hasEnded || farewell != null || (isForRetained && !hasSubscribed)) {
+            return;
+        }
         try {
-            Message message = HiveMqMessages.messageOf(packet, host.millis());
-            int weight = Math.max(MOST_BYTES / MOST_MESSAGES, Math.min(message.weight(), MOST_BYTES));
-            room.acquireUninterruptibly(weight);
-            listener.received(message, HiveMqMessages.faultOf(packet), () -> {
-                acknowledge(packet);
-                room.release(weight);
-            });
+            String tooLarge = HiveMqMessages.valueOf(packet, marks.tooLarge());
+            if (isForRetained && (!packet.isRetain() || packet.getQos() != MqttQos.AT_MOST_ONCE)) {
+                packet.acknowledge();
+            } else if (tooLarge != null) {
+                listener.dropped("topic=" + LogText.of(packet.getTopic().toString()) + " was not stored: " + tooLarge);
+                packet.acknowledge();
+            } else {
+                pass(packet);
+            }
         } catch (RuntimeException e) { // the library would acknowledge all further messages by itself
             fail(e);
         }
     }
 
-    private synchronized void acknowledge(Mqtt5Publish packet) {
+    private void pass(Mqtt5Publish packet) {
+        Message message = HiveMqMessages.messageOf(packet, marks.invalid(), host.millis());
+        String invalid = HiveMqMessages.valueOf(packet, marks.invalid());
+        Mqtt5Publish open = packet.getQos() == MqttQos.AT_MOST_ONCE ? null : packet;
+        long weight = open == null ? message.weight() : 2L * message.weight() + UNACKNOWLEDGED_BYTES;
+        hold(weight);
+        listener.received(
+                message, invalid != null ? invalid : HiveMqMessages.faultOf(packet), () -> done(open, weight));
+    }
+
+    private synchronized void done(@Nullable Mqtt5Publish packet, long weight) {
         if (!hasEnded) {
-            packet.acknowledge();
+            if (packet != null) {
+                packet.acknowledge();
+            }
+            hold(-weight);
+        }
+    }
+
+    private void hold(long change) {
+        boolean wasFull = heldBytes >= MOST_BYTES;
+        heldBytes += change;
+        if (channel != null && wasFull != (heldBytes >= MOST_BYTES)) {
+            channel.config().setAutoRead(wasFull);
         }
     }
 
@@ -199,6 +251,7 @@ final class HiveMqConnection implements RemoteClient.Connection {
         if (client == null || hasEnded) {
             return problems;
         }
+        hasSubscribed = true;
         if (bridge.inbound().isEmpty()) {
             problems.complete(List.of());
         } else {
@@ -215,21 +268,21 @@ final class HiveMqConnection implements RemoteClient.Connection {
     }
 
     private Mqtt5Subscription subscriptionTo(TopicFilter filter) {
+        Mqtt5RetainHandling handling = bridge.retain()
+                ? Mqtt5RetainHandling.SEND_IF_SUBSCRIPTION_DOES_NOT_EXIST
+                : Mqtt5RetainHandling.DO_NOT_SEND;
         return Mqtt5Subscription.builder()
                 .topicFilter(filter.value())
                 .qos(HiveMqMessages.qosOf(bridge.qos()))
                 .noLocal(true) // [MQTT5-3.8.3-3]
-                .retainAsPublished(true)
-                .retainHandling(
-                        bridge.retain()
-                                ? Mqtt5RetainHandling.SEND_IF_SUBSCRIPTION_DOES_NOT_EXIST
-                                : Mqtt5RetainHandling.DO_NOT_SEND)
+                .retainAsPublished(!isForRetained)
+                .retainHandling(handling)
                 .build();
     }
 
     /** A filter that stays does no harm, because the bridge drops its messages. */
     private void leaveFormerFilters(Mqtt5RxClient connected) {
-        if (!bridge.former().isEmpty()) {
+        if (!isForRetained && !bridge.former().isEmpty()) {
             Mqtt5Unsubscribe packet = Mqtt5Unsubscribe.builder()
                     .addTopicFilters(bridge.former().stream().map(filter -> MqttTopicFilter.of(filter.value())))
                     .build();
@@ -304,7 +357,7 @@ final class HiveMqConnection implements RemoteClient.Connection {
 
     private synchronized void fail(Throwable fault) {
         if (failure == null) {
-            failure = HiveMqFailures.ofEnd(fault, false);
+            failure = HiveMqFailures.ofEnd(fault, false, server != null);
         }
         close(false);
     }
@@ -317,15 +370,10 @@ final class HiveMqConnection implements RemoteClient.Connection {
         farewell = endsSession
                 ? Mqtt5Disconnect.builder().sessionExpiryInterval(0).build()
                 : Mqtt5Disconnect.builder().build();
-        unblock();
+        hold(-heldBytes); // the library waits for the server to close
         if (server != null) { // the library cannot interrupt an attempt
             disconnect(farewell);
         }
-    }
-
-    /** The thread must go on, although its further messages will never be done. */
-    private void unblock() {
-        room.release(Integer.MAX_VALUE / 4);
     }
 
     private void disconnect(Mqtt5Disconnect packet) {
@@ -341,11 +389,10 @@ final class HiveMqConnection implements RemoteClient.Connection {
             return;
         }
         hasEnded = true;
-        unblock();
         requests.dispose();
         thread.shutdown();
         listener.ended(
-                failure != null ? failure : HiveMqFailures.ofEnd(cause, isOfServer),
+                failure != null ? failure : HiveMqFailures.ofEnd(cause, isOfServer, server != null),
                 HiveMqFailures.blamesMessage(cause, isOfServer));
     }
 }

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.cs.bridge;
 
 import com.hivemq.client.mqtt.datatypes.MqttUtf8String;
+import com.hivemq.client.mqtt.exceptions.ConnectionClosedException;
 import com.hivemq.client.mqtt.exceptions.MqttDecodeException;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5ConnAckException;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5DisconnectException;
@@ -9,10 +10,12 @@ import com.hivemq.client.mqtt.mqtt5.message.connect.connack.Mqtt5ConnAck;
 import com.hivemq.client.mqtt.mqtt5.message.connect.connack.Mqtt5ConnAckReasonCode;
 import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5Disconnect;
 import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
+import java.io.IOException;
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.LogText;
@@ -30,10 +33,13 @@ final class HiveMqFailures {
             Mqtt5DisconnectReasonCode.PAYLOAD_FORMAT_INVALID,
             Mqtt5DisconnectReasonCode.RETAIN_NOT_SUPPORTED);
 
+    /** Netty's native transport begins its texts so. */
+    private static final Pattern SYSTEM_CALL = Pattern.compile("^\\w+\\(\\.\\.\\) failed[^:]*: ");
+
     private HiveMqFailures() {}
 
     /** @param isOfServer false if the client has ended the connection */
-    static String ofEnd(Throwable cause, boolean isOfServer) {
+    static String ofEnd(Throwable cause, boolean isOfServer, boolean wasConnected) {
         if (cause instanceof Mqtt5ConnAckException refused) {
             Mqtt5ConnAck answer = refused.getMqttMessage();
             return answer.getReasonCode() == Mqtt5ConnAckReasonCode.UNSUPPORTED_PROTOCOL_VERSION
@@ -44,7 +50,11 @@ final class HiveMqFailures {
             Mqtt5Disconnect packet = closed.getMqttMessage();
             return "the server has closed the connection: " + textOf(packet.getReasonCode(), packet.getReasonString());
         }
-        return (has(cause, SSLException.class) ? "TLS: " : "") + LogText.of(GatewayException.plainText(cause));
+        if (!wasConnected && has(cause, ConnectionClosedException.class) && !has(cause, IOException.class)) {
+            return "the server has closed the connection without an answer (expected: MQTT 5.0, and mqtts:// for TLS)";
+        }
+        String text = SYSTEM_CALL.matcher(GatewayException.plainText(cause)).replaceFirst("");
+        return (has(cause, SSLException.class) ? "TLS: " : "") + LogText.of(text);
     }
 
     /** mosquitto refuses a message above its {@code message_size_limit} with a PUBACK that is not valid. */

@@ -57,7 +57,8 @@ final class HiveMqMessages {
         return packet.build();
     }
 
-    static Message messageOf(Mqtt5Publish packet, long nowMillis) {
+    /** @param omitted the name of a user property */
+    static Message messageOf(Mqtt5Publish packet, String omitted, long nowMillis) {
         OptionalLong expiry = packet.getMessageExpiryInterval();
         Optional<Mqtt5PayloadFormatIndicator> format = packet.getPayloadFormatIndicator();
         PublishProperties properties = new PublishProperties(
@@ -70,6 +71,7 @@ final class HiveMqMessages {
                 packet.getUserProperties().asList().stream()
                         .map(each -> new UserProperty(
                                 each.getName().toString(), each.getValue().toString()))
+                        .filter(each -> !each.name().equals(omitted))
                         .toList(),
                 format.isPresent());
         return new Message(
@@ -79,6 +81,15 @@ final class HiveMqMessages {
                         packet.isRetain(),
                         null)
                 .with(properties);
+    }
+
+    static @Nullable String valueOf(Mqtt5Publish packet, String userProperty) {
+        for (Mqtt5UserProperty each : packet.getUserProperties().asList()) {
+            if (each.getName().toString().equals(userProperty)) {
+                return each.getValue().toString();
+            }
+        }
+        return null;
     }
 
     /** Other servers accept control characters in topics. */

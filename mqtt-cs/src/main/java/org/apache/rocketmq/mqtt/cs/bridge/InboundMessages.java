@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.bridge;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.Answer;
@@ -30,15 +32,29 @@ import org.jspecify.annotations.Nullable;
  * order. Event loop only.
  */
 final class InboundMessages {
+    /** As many as a client may have. More could pass their time limit while they wait for a slow store. */
+    private static final int MOST_MESSAGES = 64;
+
+    private static final int MOST_BYTES = 1 << 20;
+
+    final Owner owner;
+
     private final BridgeServices services;
     private final Bridge bridge;
     private final ClientId session;
     private final Origin origin;
-    private final Owner owner;
+    private final RetainedWrites writes;
+    /** The connection limits their size. */
+    private final Deque<Inbound> waiting = new ArrayDeque<>();
+
     private final PublishHistory history = new PublishHistory();
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
     private int storing;
+    private long storingBytes;
     private boolean isStopped;
+
+    /** @param end completes when the message is stored or given up */
+    private record Inbound(Message message, @Nullable String invalid, Runnable done, CompletableFuture<Void> end) {}
 
     interface Owner extends SessionOwner {
         void stored();
@@ -51,7 +67,9 @@ final class InboundMessages {
     }
 
     /** @param claim of the forward's session. With it, a gateway that has lost the bridge replaces no retained message */
-    InboundMessages(BridgeServices services, Bridge bridge, SessionStore.Claim claim, Owner owner) {
+    InboundMessages(
+            BridgeServices services, Bridge bridge, SessionStore.Claim claim, RetainedWrites writes, Owner owner) {
+        this.writes = writes;
         this.services = services;
         this.bridge = bridge;
         this.session = claim.client();
@@ -63,24 +81,47 @@ final class InboundMessages {
         Message message = bridge.toLocal(remote, session);
         if (isStopped) {
             services.counters().notStored().add(remote.qos() == Qos.AT_MOST_ONCE ? 1 : 0);
+        } else if (message == null && invalid != null) {
+            dropped("topic=" + LogText.of(remote.topic().value()) + " was not stored: " + invalid);
+            done.run();
         } else if (message == null) {
             services.counters().unwanted().increment();
             done.run();
-        } else if (invalid != null) {
-            storing++;
-            notStored(message, new GatewayException(Category.REFUSED, invalid), done);
         } else {
-            storing++;
-            PortCall.call(
-                    owner,
-                    () -> store(message),
-                    stored -> {
-                        services.counters().stored().increment();
-                        owner.stored();
-                        finish(done);
-                    },
-                    fault -> notStored(message, GatewayException.of(fault), done));
+            CompletableFuture<Void> end = new CompletableFuture<>();
+            boolean isRetained = message.retain() && invalid == null;
+            waiting.add(new Inbound(isRetained ? writes.addInbound(message, end) : message, invalid, done, end));
+            proceed();
         }
+    }
+
+    private void proceed() {
+        while (!waiting.isEmpty()
+                && (storing == 0
+                        || (storing < MOST_MESSAGES
+                                && storingBytes + waiting.element().message.weight() <= MOST_BYTES))) {
+            Inbound next = waiting.remove();
+            storing++;
+            storingBytes += next.message.weight();
+            if (next.invalid != null) {
+                notStored(next, new GatewayException(Category.REFUSED, next.invalid));
+            } else {
+                PortCall.call(
+                        owner,
+                        () -> store(next.message),
+                        stored -> stored(next),
+                        fault -> notStored(next, GatewayException.of(fault)));
+            }
+        }
+        if (storing == 0 && isStopped) {
+            finished.complete(null);
+        }
+    }
+
+    private void stored(Inbound inbound) {
+        services.counters().stored().increment();
+        owner.stored();
+        finish(inbound, true);
     }
 
     /** For a dead letter that an operator sends again. */
@@ -126,7 +167,8 @@ final class InboundMessages {
         throw cause.isTooLarge() || cause.quota() != null ? cause : new GatewayException(Category.RETRY, textOf(cause));
     }
 
-    private @Nullable String faultOf(TopicName topic) {
+    @Nullable
+    String faultOf(TopicName topic) {
         String name = topic.value();
         ClientId addressee = topic.addressee();
         if (addressee != null && Forward.isSession(addressee)) {
@@ -142,10 +184,11 @@ final class InboundMessages {
         return limits != null ? "the topic is too long (expected: " + limits + ")" : SpecialTopics.faultOf(topic);
     }
 
-    private void notStored(Message message, GatewayException fault, Runnable done) {
+    private void notStored(Inbound inbound, GatewayException fault) {
+        Message message = inbound.message;
         String failure = "topic=" + LogText.of(message.topic().value()) + " was not stored: " + textOf(fault);
         if (fault.category() != Category.REFUSED) {
-            leave(message, failure, done);
+            leave(inbound, failure);
             return;
         }
         PortCall.call(
@@ -154,38 +197,56 @@ final class InboundMessages {
                 buried -> {
                     services.counters().deadLetters().increment();
                     owner.report(failure);
-                    finish(done);
+                    finish(inbound, true);
                 },
                 second -> {
                     if (GatewayException.of(second).isTooLarge()) {
-                        drop(failure, done);
+                        drop(inbound, failure);
                     } else {
-                        leave(message, failure, done);
+                        leave(inbound, failure);
                     }
                 });
     }
 
     /** Leaves a message to the server, which sends one of QoS 1 again on the next connection. */
-    private void leave(Message message, String failure, Runnable done) {
-        if (message.qos() == Qos.AT_MOST_ONCE) {
-            drop(failure, done);
+    private void leave(Inbound inbound, String failure) {
+        if (inbound.message.qos() == Qos.AT_MOST_ONCE) {
+            drop(inbound, failure);
         } else {
             history.withdraw();
             owner.interrupt(failure);
-            finish(() -> {});
+            finish(inbound, false);
+        }
+        if (isStopped) {
+            abandon(0);
         }
     }
 
-    private void drop(String failure, Runnable done) {
-        services.counters().notStored().increment();
-        owner.report(failure);
-        finish(done);
+    private void drop(Inbound inbound, String failure) {
+        dropped(failure);
+        finish(inbound, true);
     }
 
-    private void finish(Runnable done) {
-        done.run();
-        if (--storing == 0 && isStopped) {
-            finished.complete(null);
+    void dropped(String failure) {
+        services.counters().notStored().increment();
+        owner.report(failure);
+    }
+
+    private void finish(Inbound inbound, boolean isDone) {
+        if (isDone) {
+            inbound.done.run();
+        }
+        storing--;
+        storingBytes -= inbound.message.weight();
+        inbound.end.complete(null);
+        PortCall.execute(owner.executor(), () -> PortCall.run(this::proceed, owner)); // no recursion
+    }
+
+    private void abandon(long kept) {
+        while (waiting.size() > kept) {
+            Inbound left = waiting.removeLast();
+            services.counters().notStored().add(left.message.qos() == Qos.AT_MOST_ONCE ? 1 : 0);
+            left.end.complete(null);
         }
     }
 
@@ -193,12 +254,16 @@ final class InboundMessages {
         return LogText.of(GatewayException.plainText(fault));
     }
 
-    /** Takes no further message. Completes on the event loop when the store has finished the earlier ones. */
+    /**
+     * Takes no further message. Those of QoS 0 do not come again, so it goes on up to the first of QoS 1, or a failure.
+     * Completes on the event loop when the store has finished.
+     */
     CompletionStage<Void> stop() {
         isStopped = true;
-        if (storing == 0) {
-            finished.complete(null);
-        }
+        abandon(waiting.stream()
+                .takeWhile(each -> each.message.qos() == Qos.AT_MOST_ONCE)
+                .count());
+        proceed();
         return finished;
     }
 }

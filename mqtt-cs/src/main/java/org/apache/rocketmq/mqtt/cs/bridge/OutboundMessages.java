@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.Answer;
 import org.apache.rocketmq.mqtt.common.internal.Bridge;
 import org.apache.rocketmq.mqtt.common.internal.ForwardTarget.Item;
@@ -24,7 +25,11 @@ import org.jspecify.annotations.Nullable;
  * message, the unanswered ones go one by one on the next, until that message is found. Event loop only.
  */
 final class OutboundMessages {
+    /** The metadata is asked ahead about the retained ones among so many messages. */
+    private static final int DECIDED_AHEAD = 32;
+
     private final BridgeServices services;
+    private final RetainedWrites writes;
     private final Bridge bridge;
     private final Deque<Publication> waiting = new ArrayDeque<>();
     private final Set<Publication> inFlight = new LinkedHashSet<>();
@@ -38,9 +43,12 @@ final class OutboundMessages {
     /** Whether the last message had QoS 0, so that the server may still end the connection because of it. */
     private boolean followsUnanswered;
 
-    private record Publication(Message message, CompletableFuture<Answer> answer) {}
+    /** @param write null unless the server can send a retained message of the same topic */
+    private record Publication(
+            Message message, RetainedWrites.@Nullable Outbound write, CompletableFuture<Answer> answer) {}
 
-    OutboundMessages(BridgeServices services, Bridge bridge, EventExecutor loop) {
+    OutboundMessages(BridgeServices services, Bridge bridge, RetainedWrites writes, EventExecutor loop) {
+        this.writes = writes;
         this.services = services;
         this.bridge = bridge;
         this.loop = loop;
@@ -57,7 +65,12 @@ final class OutboundMessages {
             return CompletableFuture.completedFuture(
                     Answer.refused("the topic has no name at the server (expected: more than the localPrefix)"));
         }
-        Publication publication = new Publication(message, new CompletableFuture<>());
+        RetainedWrites.Outbound write =
+                message.retain() && bridge.fetches(message.topic()) ? writes.addOutbound(item.message()) : null;
+        Publication publication = new Publication(message, write, new CompletableFuture<>());
+        if (write != null) {
+            CompletionStage<Void> unused = publication.answer.thenRun(write::end);
+        }
         waiting.add(publication);
         proceed();
         return publication.answer;
@@ -84,7 +97,15 @@ final class OutboundMessages {
 
     private void proceed() {
         while (connection != null && !waiting.isEmpty() && (suspects == 0 || inFlight.isEmpty())) {
-            Publication next = waiting.remove();
+            Publication next = waiting.element();
+            if (next.write != null && !next.write.isDecided()) {
+                waiting.stream()
+                        .limit(DECIDED_AHEAD)
+                        .flatMap(each -> Stream.ofNullable(each.write))
+                        .forEach(write -> write.decide(this::proceed));
+                return;
+            }
+            waiting.remove();
             if (next.message.properties().isExpired(services.host().millis())) { // [MQTT5-3.3.2-5]
                 services.counters().expired().increment();
                 next.answer.complete(Answer.ACCEPTED);
@@ -92,7 +113,7 @@ final class OutboundMessages {
                 inFlight.add(next);
                 // in a later task, so that answers which are there at once cause no recursion
                 CompletionStage<Void> unused = connection
-                        .publish(next.message)
+                        .publish(next.write == null ? next.message : next.write.send(next.message))
                         .thenAccept(refusal -> PortCall.execute(loop, () -> answered(next, refusal)));
             }
         }

@@ -15,18 +15,30 @@ public interface RemoteClient {
      * Makes one attempt to connect, with the persistent session of the bridge's client id. The connection never
      * reconnects, and repeats nothing.
      */
-    Connection connect(URI url, Bridge bridge, Listener listener);
+    Connection connect(URI url, Bridge bridge, Purpose purpose, Listener listener);
+
+    enum Purpose {
+        MESSAGES,
+        /**
+         * The subscriptions bring only the retained messages that cross with QoS 0, and no new ones. Until it subscribes,
+         * the connection acknowledges nothing. Its session ends a minute after it.
+         */
+        RETAINED
+    }
 
     /** Gets the events of one connection in their order, on any thread. */
     interface Listener {
         void connected(boolean hasSession);
 
         /**
-         * @param fault null unless MQTT allows a topic that the gateway does not; the message then has a similar one
+         * @param fault null unless the packet or its topic is not valid; the message then is a similar one
          * @param done acknowledges the message, as soon as all earlier ones are done too. The connection reads only a
          *     limited amount that is not done, so a message of QoS 0 needs the call as well
          */
         void received(Message message, @Nullable String fault, Runnable done);
+
+        /** A message was acknowledged without being read, because it is too large. */
+        default void dropped(String failure) {}
 
         /**
          * The last event, also if the attempt fails or the connection is closed.

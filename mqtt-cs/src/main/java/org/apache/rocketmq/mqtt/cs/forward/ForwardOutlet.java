@@ -150,6 +150,12 @@ final class ForwardOutlet implements Outlet {
                 .plus(Count.exactly(progress.openCount()));
     }
 
+    boolean isDoneUpTo(long millis) {
+        return progress.openCount() > 0
+                ? progress.oldestAtMillis() > millis
+                : unread().known().equals(Count.ZERO);
+    }
+
     private void hold(long change) {
         bytes += change;
         budget().add(Use.SESSIONS, change);

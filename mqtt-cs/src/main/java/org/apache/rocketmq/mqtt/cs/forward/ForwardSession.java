@@ -90,7 +90,10 @@ final class ForwardSession implements SessionOwner {
     private void begin(GroupClaim.Acquired owned) {
         SessionWriter opened = loop.commits().open(owned.claimed().claim(), this, owned.unwritten(), this::failed);
         writer = opened;
-        target.start(owned.claimed().claim());
+        target.start(
+                owned.claimed().claim(),
+                millis -> CompletableFuture.supplyAsync(
+                        () -> outlet != null && !ended.isDone() && outlet.isDoneUpTo(millis), executor()));
         subscribe(0, owned.claimed().state().after(owned.unwritten()), opened);
     }
 

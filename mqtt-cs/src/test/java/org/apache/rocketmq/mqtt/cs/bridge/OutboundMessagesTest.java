@@ -25,6 +25,7 @@ final class OutboundMessagesTest {
             new BridgeServices(Host.system(), null, null, null, null, null, null),
             new Bridge(
                     List.of(), List.of(), "", "", Qos.AT_LEAST_ONCE, true, new ClientId("b"), Bridge.Credentials.NONE),
+            new RetainedWrites(null, new ClientId("session"), loop.eventLoop()),
             loop.eventLoop());
 
     /** Answers no message. One of QoS 0 is done when it is written. */

@@ -120,9 +120,13 @@ public final class Webhook implements ReadAheadHandler.Target, AutoCloseable {
             accepted(sent);
         }
 
-        @Override public boolean hasDeadLetters() { return false; }
+        @Override
+        public boolean hasDeadLetters() {
+            return false;
+        }
 
-@Override public void answered() {
+        @Override
+        public void answered() {
             problem = requests.problem();
         }
     }

@@ -22,6 +22,7 @@ final class ModelConnection implements RemoteClient.Connection {
     private static final Duration KEEP_ALIVE = Duration.ofSeconds(30);
 
     final Bridge bridge;
+    final boolean isForRetained;
 
     private final OtherServer server;
     private final SimProcess serverProcess;
@@ -34,7 +35,13 @@ final class ModelConnection implements RemoteClient.Connection {
     private boolean endsSession;
     private boolean hasEnded;
 
-    private ModelConnection(OtherServer server, SimProcess client, Bridge bridge, RemoteClient.Listener listener) {
+    private ModelConnection(
+            OtherServer server,
+            SimProcess client,
+            Bridge bridge,
+            RemoteClient.Listener listener,
+            boolean isForRetained) {
+        this.isForRetained = isForRetained;
         this.server = server;
         this.serverProcess = server.process();
         this.client = client;
@@ -42,8 +49,13 @@ final class ModelConnection implements RemoteClient.Connection {
         this.listener = listener;
     }
 
-    static ModelConnection open(OtherServer server, SimProcess client, Bridge bridge, RemoteClient.Listener listener) {
-        ModelConnection connection = new ModelConnection(server, client, bridge, listener);
+    static ModelConnection open(
+            OtherServer server,
+            SimProcess client,
+            Bridge bridge,
+            RemoteClient.Listener listener,
+            boolean isForRetained) {
+        ModelConnection connection = new ModelConnection(server, client, bridge, listener, isForRetained);
         if (!connection.serverProcess.isAlive()) {
             connection.reset();
         }

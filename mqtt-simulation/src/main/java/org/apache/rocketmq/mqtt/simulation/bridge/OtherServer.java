@@ -45,7 +45,8 @@ public final class OtherServer {
     }
 
     public RemoteClient clientIn(SimProcess gateway) {
-        return (url, bridge, listener) -> ModelConnection.open(this, gateway, bridge, listener);
+        return (url, bridge, purpose, listener) ->
+                ModelConnection.open(this, gateway, bridge, listener, purpose == RemoteClient.Purpose.RETAINED);
     }
 
     /** Reports the messages that clients publish, and those that they acknowledge. */
@@ -103,9 +104,12 @@ public final class OtherServer {
         Session session = sessionOf(connection);
         Bridge bridge = connection.bridge;
         for (TopicFilter filter : bridge.inbound()) {
-            if (session.subscriptions.put(filter, bridge.qos()) == null && bridge.retain()) {
+            if (connection.isForRetained
+                    || (session.subscriptions.put(filter, bridge.qos()) == null && bridge.retain())) {
                 retained.values().stream()
                         .filter(message -> filter.matches(message.topic()))
+                        .filter(message ->
+                                !connection.isForRetained || bridge.qos().min(message.qos()) == Qos.AT_MOST_ONCE)
                         .forEach(message -> send(session, message, bridge.qos()));
             }
         }

@@ -180,8 +180,8 @@ public final class Cluster {
                         counts,
                         counts::sum,
                         forward -> Objects.requireNonNull(receiver).apply(process),
-                        (url, bridge, listener) ->
-                                Objects.requireNonNull(remote).apply(process).connect(url, bridge, listener),
+                        (url, bridge, purpose, listener) ->
+                                Objects.requireNonNull(remote).apply(process).connect(url, bridge, purpose, listener),
                         mostRoutes));
         joined.forEach(group -> group.watch(process, gateway.metadata()));
         return gateway;

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.Bridge;
@@ -43,6 +44,7 @@ abstract class RemoteClientContract {
 
     final class Peer implements RemoteClient.Listener {
         final List<Message> messages = new CopyOnWriteArrayList<>();
+        final List<String> faults = new CopyOnWriteArrayList<>();
         final List<Runnable> acknowledgements = new CopyOnWriteArrayList<>();
         final CompletableFuture<Boolean> hasSession = new CompletableFuture<>();
         final CompletableFuture<String> end = new CompletableFuture<>();
@@ -53,7 +55,11 @@ abstract class RemoteClientContract {
         }
 
         Peer(Bridge bridge, URI url) {
-            connection = client().connect(url, bridge, this);
+            this(listener -> client().connect(url, bridge, RemoteClient.Purpose.MESSAGES, listener));
+        }
+
+        Peer(Function<RemoteClient.Listener, RemoteClient.Connection> connect) {
+            connection = connect.apply(this);
             peers.add(this);
         }
 
@@ -64,6 +70,7 @@ abstract class RemoteClientContract {
 
         @Override
         public void received(Message message, @Nullable String fault, Runnable done) {
+            Stream.ofNullable(fault).forEach(faults::add);
             acknowledgements.add(done);
             messages.add(message);
         }
@@ -97,7 +104,9 @@ abstract class RemoteClientContract {
 
     final <T> T result(CompletionStage<T> stage) {
         CompletableFuture<T> future = stage.toCompletableFuture();
-        await(future::isDone);
+        if (!future.isDone()) {
+            await(future::isDone);
+        }
         return future.join();
     }
 
@@ -211,6 +220,25 @@ abstract class RemoteClientContract {
         device.publish("a", "left");
         device.publish("b", "chosen");
         assertThat(third.payloadsUpTo("chosen")).containsExactly("chosen");
+    }
+
+    @Test
+    void aConnectionForRetainedMessagesBringsOnlyThoseOfQos0() {
+        Peer device = subscribed("device", "none");
+        assertThat(result(device.connection.publish(
+                        new Message(new TopicName("a/2"), Payload.ofUtf8("missed"), Qos.AT_MOST_ONCE, true, null))))
+                .isEmpty();
+        assertThat(result(device.connection.publish(message("a/1", "queued", true))))
+                .isEmpty();
+
+        Peer peer = new Peer(
+                listener -> client().connect(url(), bridge("copy", "a/#"), RemoteClient.Purpose.RETAINED, listener));
+        assertThat(result(peer.hasSession)).isFalse();
+        assertThat(result(peer.connection.subscribe())).isEmpty();
+        device.publish("a/3", "new");
+        peer.publish("after/all", "");
+
+        assertThat(peer.payloadsUpTo("missed")).containsExactly("missed");
     }
 
     @Test
