@@ -9,9 +9,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.apache.rocketmq.mqtt.common.internal.MessageRule.Verdict;
 import org.apache.rocketmq.mqtt.common.model.DottedFilters;
+import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 
 /** The bindings on the ways to one queue. They may form cycles. Immutable. */
 public final class BindingGraph {
@@ -26,8 +30,23 @@ public final class BindingGraph {
                 .collect(Collectors.groupingBy(each -> each.binding().source()));
     }
 
-    /** Whether any way led a message to the queue when it was stored. */
-    public boolean leads(RoutedMessage message, String broker, long logPosition) {
+    /**
+     * Whether any way led a message to the queue when it was stored. Of a message with several keys, the queue takes the
+     * first copy that it reads, so the verdict is {@code DOUBTFUL} if it may have read an earlier one.
+     */
+    public Verdict test(
+            Message message, RoutingNote note, String broker, long logPosition, Predicate<TopicName> mayHaveRead) {
+        if (!leads(new RoutedMessage(message, note), broker, logPosition)) {
+            return Verdict.OMITTED;
+        }
+        return note.copies().stream()
+                        .takeWhile(copy -> !copy.equals(message.topic()))
+                        .anyMatch(mayHaveRead)
+                ? Verdict.DOUBTFUL
+                : Verdict.TAKEN;
+    }
+
+    boolean leads(RoutedMessage message, String broker, long logPosition) {
         Set<String> reached = new HashSet<>(List.of(message.exchange()));
         Deque<String> open = new ArrayDeque<>(reached);
         while (!open.isEmpty()) {

@@ -41,17 +41,15 @@ public final class QueueBacklog {
         } else if (head == null) {
             return Verdict.OPEN;
         }
-        RoutingNote note = RoutingNote.of(head);
-        if (!ways.leads(new RoutedMessage(head, note), broker, run.firstPosition())) {
-            return Verdict.OMITTED;
-        }
-        // The queue takes only one copy of a message with several keys, and none of its own dead letters.
-        boolean mayHaveCopy = note.copies().stream()
-                .takeWhile(copy -> !copy.equals(head.topic()))
-                .anyMatch(earlier -> definition.filters().stream().anyMatch(filter -> filter.matches(earlier)));
+        // The queue takes none of its own dead letters.
         boolean mayBeOwn =
                 MessageRun.isDeadLetter(head) && definition.settings().policy().deadLetters() != null;
-        return mayHaveCopy || mayBeOwn ? Verdict.DOUBTFUL : Verdict.TAKEN;
+        return ways.test(head, RoutingNote.of(head), broker, run.firstPosition(), this::hasFilterFor)
+                .and(mayBeOwn ? Verdict.DOUBTFUL : Verdict.TAKEN);
+    }
+
+    private boolean hasFilterFor(TopicName topic) {
+        return definition.filters().stream().anyMatch(filter -> filter.matches(topic));
     }
 
     private static boolean namesQueue(TopicName topic) {

@@ -3,9 +3,9 @@ package org.apache.rocketmq.mqtt.cs.group;
 
 import java.util.Map;
 import org.apache.rocketmq.mqtt.common.internal.BindingGraph;
+import org.apache.rocketmq.mqtt.common.internal.MessageRule.Verdict;
 import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
 import org.apache.rocketmq.mqtt.common.internal.QueueIds;
-import org.apache.rocketmq.mqtt.common.internal.RoutedMessage;
 import org.apache.rocketmq.mqtt.common.internal.RoutingNote;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
@@ -53,16 +53,12 @@ record QueueContent(
         return definition.filters().stream().anyMatch(filter -> filter.matches(topic) && wasBound(filter, at));
     }
 
-    /** Of a message with several keys, the queue takes the first copy that it reads. */
     private boolean meetsCondition(Message message, Delivery.Queued at) {
         RoutingNote note = RoutingNote.of(message);
         if (isPlain && note.isEmpty() && !DottedFilters.apply(message.topic())) {
             return true;
         }
-        return ways.leads(new RoutedMessage(message, note), at.broker(), at.place())
-                && note.copies().stream()
-                        .takeWhile(copy -> !copy.equals(message.topic()))
-                        .noneMatch(earlier -> wasRead(earlier, at));
+        return ways.test(message, note, at.broker(), at.place(), copy -> wasRead(copy, at)) == Verdict.TAKEN;
     }
 
     private boolean wasBound(TopicFilter filter, Delivery.Queued at) {
