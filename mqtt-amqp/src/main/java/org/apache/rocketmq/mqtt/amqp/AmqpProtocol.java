@@ -26,7 +26,7 @@ public final class AmqpProtocol implements Protocol {
 
     public AmqpProtocol(Host host, AmqpSettings settings, Bookmarks bookmarks, ClientDirectory sessions, Ports ports) {
         this.services = new AmqpServices(
-                new Exchanges(host, bookmarks, ports.routes(), ports.nodes()),
+                new Exchanges(host, bookmarks, ports.routes(), ports.nodes(), ports.peers()),
                 new QueueDirectory(host, sessions, settings.maxQueues()),
                 new AmqpMeters(ports.meters()),
                 settings.consumerTimeout(),

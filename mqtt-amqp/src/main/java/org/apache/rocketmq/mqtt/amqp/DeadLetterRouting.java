@@ -20,7 +20,7 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.group.QueueProtocol;
 
-/** Gives queues the priorities of their messages, and routes their dead letters. Any thread. */
+/** Gives queues the priorities of their messages, routes their dead letters, and waits for their publishers. Any thread. */
 record DeadLetterRouting(Exchanges exchanges, Host host) implements QueueProtocol {
     @Override
     public int priorityOf(Message message) {
@@ -31,6 +31,7 @@ record DeadLetterRouting(Exchanges exchanges, Host host) implements QueueProtoco
     public CompletionStage<List<Message>> route(DeadLetter letter) {
         return PortCall.invoke(() -> routed(letter, host.millis())).handle((routed, fault) -> {
             if (fault == null && routed.exchange() != null) {
+                CompletionStage<Void> unused = letter.ended().thenRun(routed.onFinished());
                 for (TopicName each : routed.passedTo()) {
                     if (!letter.mayPublish().test(each)) {
                         throw refused("the user who declared the queue may not publish to " + each);
@@ -60,7 +61,13 @@ record DeadLetterRouting(Exchanges exchanges, Host host) implements QueueProtoco
                         letter.target(),
                         nowMillis),
                 QueueIds.sessionOf(letter.queue()),
-                nowMillis);
+                nowMillis,
+                false);
+    }
+
+    @Override
+    public CompletionStage<Void> awaitPublishers() {
+        return exchanges.awaitPublishers();
     }
 
     private static GatewayException refused(String why) {

@@ -43,7 +43,7 @@ record ExchangeFlow(Queues queues, AmqpServices services, ChannelOutput output) 
     CompletionStage<?> declare(AMQImpl.Exchange.Declare method) {
         String name = Names.ofExchange(method.getExchange());
         CompletionStage<?> declared = method.getPassive()
-                ? latest().thenApply(topology -> topology.require(name))
+                ? queues.topology.withDeclared(name).thenApply(topology -> topology.require(name))
                 : declare(name, wantedBy(method));
         return declared.thenRun(() -> output.answer(method.getNowait(), new AMQImpl.Exchange.DeclareOk()));
     }

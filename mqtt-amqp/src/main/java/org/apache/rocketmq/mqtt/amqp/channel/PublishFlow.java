@@ -73,7 +73,11 @@ final class PublishFlow {
     /** Refuses what {@link #publish} refuses, but stores nothing. */
     @Nullable
     CompletionStage<?> check(Basic.Publish method, Command.@Nullable Content content, @Nullable String replyQueue) {
-        return accept(method, content, replyQueue, (sent, routed) -> {});
+        return accept(
+                method,
+                content,
+                replyQueue,
+                (sent, routed) -> routed.onFinished().run());
     }
 
     private @Nullable CompletionStage<?> accept(
@@ -104,7 +108,7 @@ final class PublishFlow {
         }
         return connection
                 .queues()
-                .onLoop(exchanges.route(message, session.id(), now))
+                .onLoop(exchanges.route(message, session.id(), now, method.getMandatory()))
                 .handle((routed, fault) -> {
                     if (fault != null) {
                         throw Stages.causeOf(fault) instanceof IllegalArgumentException invalid
@@ -116,8 +120,18 @@ final class PublishFlow {
                 });
     }
 
-    /** The rules also apply in each exchange to which a message is passed on. */
     private Routed allowed(AmqpMessage sent, Routed routed) {
+        try {
+            checkAccess(sent, routed);
+            return routed;
+        } catch (RuntimeException refusal) {
+            routed.onFinished().run();
+            throw refusal;
+        }
+    }
+
+    /** The rules also apply in each exchange to which a message is passed on. */
+    private void checkAccess(AmqpMessage sent, Routed routed) {
         if (routed.messages().isEmpty()) {
             throw Topology.notFound(sent.exchange());
         } else if (routed.exchange() != null && routed.exchange().isInternal()) {
@@ -129,7 +143,6 @@ final class PublishFlow {
                     .forEach(topic ->
                             access.publish(topic, routed.messages().get(0).qos()));
         }
-        return routed;
     }
 
     private static boolean isDeniedReply(Routed routed) {
@@ -161,6 +174,7 @@ final class PublishFlow {
     private void store(AmqpMessage sent, Routed routed, boolean isMandatory) {
         long number = confirms ? ++lastNumber : 0;
         if (isDeniedReply(routed)) {
+            routed.onFinished().run();
             session.permissions()
                     .unsupported(
                             session.id(),
@@ -168,6 +182,7 @@ final class PublishFlow {
                             "this user may not publish to the reply address of the request");
             confirm(number); // many clients close the channel after a nack
         } else if (isMandatory && !routed.isRouted()) {
+            routed.onFinished().run();
             connection.services().meters().returned.increment();
             if (output.send(new Basic.Return(AMQP.NO_ROUTE, "NO_ROUTE", sent.exchange(), sent.routingKey()), sent)) {
                 confirm(number);
@@ -176,7 +191,7 @@ final class PublishFlow {
             }
         } else {
             storing++;
-            Copies copies = new Copies(number, routed.messages().size());
+            Copies copies = new Copies(number, routed.messages().size(), routed.onFinished());
             for (Message each : routed.messages()) {
                 session.publish(each, confirms || isTransactional, copies::ended, copies::failed);
             }
@@ -186,10 +201,12 @@ final class PublishFlow {
     /** Answers a message when the store has finished its copies, one for each routing key. */
     private final class Copies {
         private final long number;
+        private final Runnable onFinished;
         private int left;
         private @Nullable Throwable failure;
 
-        Copies(long number, int count) {
+        Copies(long number, int count, Runnable onFinished) {
+            this.onFinished = onFinished;
             this.number = number;
             this.left = count;
         }
@@ -203,6 +220,7 @@ final class PublishFlow {
             if (--left > 0) {
                 return;
             }
+            onFinished.run();
             if (failure == null) {
                 confirm(number);
             } else if (number == 0 && GatewayException.of(failure).quota() != null) {

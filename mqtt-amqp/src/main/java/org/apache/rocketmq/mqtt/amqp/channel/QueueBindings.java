@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Changes the bindings of queues for one connection. A queue also stores the links of the exchanges before it. A change of
  * the queue reads the topology after its write, and a change of the topology reads the queues after its own, so at least
- * one of the two sees the other. Event loop only; stages complete there.
+ * one of the two sees the other. Publishers count on a new binding only after that, with a second write. Event loop only;
+ * stages complete there.
  */
 record QueueBindings(Queues queues, Exchanges exchanges) {
 
@@ -42,11 +43,16 @@ record QueueBindings(Queues queues, Exchanges exchanges) {
     }
 
     /** An MQTT filter does not replace the key with the same words, which matches more topics. */
-    private static List<Binding> with(Binding added, List<Binding> ways) {
-        return added.condition() instanceof Binding.Topics && ways.stream().anyMatch(added::isSameAs)
-                ? ways
-                : Stream.concat(without(added, ways).stream(), Stream.of(added.widenedBy(ways)))
-                        .toList();
+    private List<Binding> with(Binding added, List<Binding> ways) {
+        boolean isPresent = ways.stream().anyMatch(added::isSameAs);
+        if (isPresent && added.condition() instanceof Binding.Topics) {
+            return ways;
+        }
+        boolean isFirstWrite = !isPresent && added.mattersToPublishers() && exchanges.hasConditions();
+        return Stream.concat(
+                        without(added, ways).stream(),
+                        Stream.of(added.widenedBy(ways).changing(isFirstWrite)))
+                .toList();
     }
 
     private static List<Binding> without(Binding removed, List<Binding> ways) {
@@ -54,38 +60,28 @@ record QueueBindings(Queues queues, Exchanges exchanges) {
     }
 
     /** Returns whether there was such a binding. */
-    CompletionStage<Boolean> unbind(Topology topology, String name, Binding binding) {
+    CompletionStage<Boolean> unbind(String name, Binding binding) {
         queues.access.read(binding.filter());
         queues.access.use(name, QueueAction.DELETE);
         return queues.find(name).thenCompose(found -> {
             if (found.isEmpty() || found.get().definition().ways().stream().noneMatch(binding::isSameAs)) {
                 return CompletableFuture.completedStage(false);
-            } else if (topology.require(binding.source()).alternate() == null) {
-                return change(name, found.get(), ways -> without(binding, ways));
             }
-            // Publishers choose the alternate exchange before the queue stops, so that no message misses both.
-            return change(
-                            name,
-                            found.get(),
-                            ways -> ways.stream()
-                                    .map(each -> each.isSameAs(binding) ? each.ending() : each)
-                                    .toList())
-                    .thenCompose(exists -> change(name, ways -> without(binding, ways)));
+            return change(name, found.get(), ways -> without(binding, ways));
         });
     }
 
     /** Lets a queue follow the latest topology. Checks no rights. */
     CompletionStage<?> update(String name) {
-        return change(name, ways -> ways);
-    }
-
-    private CompletionStage<Boolean> change(String name, UnaryOperator<List<Binding>> edit) {
         return queues.member(name)
                 .ask(new QueueRequest.Inspect())
-                .thenCompose(answer -> change(name, answer.status(), edit));
+                .thenCompose(answer -> change(name, answer.status(), ways -> ways));
     }
 
-    /** Returns whether the queue exists. The topology is read after the queue, so it is at least as new. */
+    /**
+     * Repeats an edit until it changes nothing. Returns whether the queue exists. The topology is read after the queue, so
+     * it is at least as new.
+     */
     private CompletionStage<Boolean> change(String name, @Nullable Status seen, UnaryOperator<List<Binding>> edit) {
         return change(name, seen, edit, false);
     }
@@ -111,9 +107,7 @@ record QueueBindings(Queues queues, Exchanges exchanges) {
                             throw ReplyCode.PRECONDITION_FAILED.because("too many bindings of queue '" + name
                                     + "' (expected: wildcards, or a higher maxSubscriptionsPerClient)");
                         }
-                        return answer.result() == Result.CHANGED || !hasConditions
-                                ? change(name, answer.status(), edit, isCheck)
-                                : change(name, answer.status(), same -> same, true);
+                        return change(name, answer.status(), edit, answer.result() != Result.CHANGED);
                     });
         });
     }

@@ -85,7 +85,7 @@ final class QueueFlow {
                     }
                     Binding binding = BindingArguments.bindingOf(topology, source, null, key, method.getArguments());
                     return queues.bindings
-                            .unbind(topology, name, binding)
+                            .unbind(name, binding)
                             .thenCompose(wasBound ->
                                     queues.topology.deleteUnusedSources(wasBound ? List.of(binding) : List.of()));
                 })

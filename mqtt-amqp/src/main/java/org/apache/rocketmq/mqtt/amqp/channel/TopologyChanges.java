@@ -57,6 +57,14 @@ record TopologyChanges(Queues queues, AmqpServices services) {
         });
     }
 
+    /** The latest topology, after the declaration of an exchange has finished. */
+    CompletionStage<Topology> withDeclared(String exchange) {
+        return queues.onLoop(services.exchanges().latest())
+                .thenCompose(seen -> seen.find(exchange) == null || seen.isOpen(exchange)
+                        ? CompletableFuture.completedStage(seen)
+                        : queues.onLoop(services.exchanges().inOrder(this::settled, queues.loop())));
+    }
+
     CompletionStage<List<String>> queuesWith(Predicate<List<Binding>> ways) {
         return queues.onLoop(services.queues().find(queue -> ways.test(queue.ways())));
     }
@@ -64,7 +72,7 @@ record TopologyChanges(Queues queues, AmqpServices services) {
     /** Lets publishers rely on the listed bindings of {@code amq.direct}, unless a queue has one of an earlier release. */
     CompletionStage<Topology> beforeBindingTo(String source) {
         Exchanges exchanges = services.exchanges();
-        return queues.onLoop(exchanges.latest()).thenCompose(seen -> {
+        return withDeclared(source).thenCompose(seen -> {
             if (!source.equals(Topology.DIRECT) || seen.isListed(source) || !exchanges.beginListingOfDirect()) {
                 return CompletableFuture.completedStage(seen);
             }

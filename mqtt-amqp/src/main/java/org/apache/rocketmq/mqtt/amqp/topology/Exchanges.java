@@ -21,12 +21,17 @@ import org.apache.rocketmq.mqtt.amqp.mapping.AmqpMessage;
 import org.apache.rocketmq.mqtt.amqp.mapping.MessageMapping;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.RouteLookup;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
+import org.apache.rocketmq.mqtt.common.port.Peers;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,11 +48,16 @@ public final class Exchanges {
     /** Gateways of earlier releases add no such route, and one without a lease can miss it. */
     private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /** The other requests to a queue wait as long as it waits for publishers. */
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
+
     private final Host host;
     private final Bookmarks bookmarks;
     private final RouteTable routes;
     private final Nodes nodes;
+    private final Peers peers;
     private final Router router;
+    private final RoutedSends sends = new RoutedSends();
 
     private final AtomicLong notices = new AtomicLong();
     private final AtomicLong reads = new AtomicLong();
@@ -64,11 +74,12 @@ public final class Exchanges {
      */
     private record Copy(Topology topology, long read, long notices, boolean isVersioned) {}
 
-    public Exchanges(Host host, Bookmarks bookmarks, RouteTable routes, Nodes nodes) {
+    public Exchanges(Host host, Bookmarks bookmarks, RouteTable routes, Nodes nodes, Peers peers) {
         this.host = host;
         this.bookmarks = bookmarks;
         this.routes = routes;
         this.nodes = nodes;
+        this.peers = peers;
         this.router = new Router(routes, nodes, new ListedBindings());
         this.refreshedAt = new AtomicLong(host.nanos());
         routes.listen(new RouteTable.RouteListener() {
@@ -86,6 +97,7 @@ public final class Exchanges {
                 router.listed().count(filter, -1);
             }
         });
+        peers.serve(Peers.Service.ROUTED_SENDS, (node, request) -> finishSends());
         refresh();
     }
 
@@ -146,31 +158,57 @@ public final class Exchanges {
         if (now - before > FRESH_NANOS && refreshedAt.compareAndSet(before, now)) {
             refresh();
         }
+        return routeByCopy(sent, publisher, nowMillis, isMandatory, false);
+    }
+
+    /** @param isJustRead whether the copy was read after the message arrived */
+    private @Nullable Routed routeByCopy(
+            AmqpMessage sent, ClientId publisher, long nowMillis, boolean isMandatory, boolean isJustRead) {
+        RoutedSends.Batch batch = sends.current();
         Copy known = Objects.requireNonNull(copy.get());
-        boolean isCurrent = known.notices == notices.get();
+        boolean isCurrent = isJustRead || known.notices == notices.get();
         // These two have no alternate exchange, and must work without metadata.
         boolean isFixed = sent.exchange().isEmpty() || sent.exchange().equals(Addresses.TOPIC_EXCHANGE);
-        return isFixed || (isCurrent && known.topology.find(sent.exchange()) != null)
-                ? router.route(
-                        known.topology,
-                        isCurrent,
-                        sent,
-                        MessageMapping.toMessage(sent, publisher, nowMillis),
-                        isMandatory)
-                : null;
+        if (!isFixed && !(isCurrent && known.topology.isOpen(sent.exchange()))) {
+            return null;
+        }
+        Message message = MessageMapping.toMessage(sent, publisher, nowMillis);
+        Routed routed = router.route(known.topology, isCurrent, sent, message, isMandatory, batch);
+        return routed != null ? routed : routeByCopy(sent, publisher, nowMillis, isMandatory, isJustRead);
     }
 
     /** Checks no rights. Fails with an {@link IllegalArgumentException} if a key or a property is not valid. */
-    public CompletionStage<Routed> route(AmqpMessage sent, ClientId publisher, long nowMillis) {
+    public CompletionStage<Routed> route(AmqpMessage sent, ClientId publisher, long nowMillis, boolean isMandatory) {
         return CompletableFuture.completedStage(sent).thenCompose(same -> {
-            Routed known = routeNow(sent, publisher, nowMillis, true);
+            Routed known = routeNow(sent, publisher, nowMillis, isMandatory);
             return known != null
                     ? CompletableFuture.completedStage(known)
-                    : latest().thenApply(topology -> topology.find(sent.exchange()) == null
-                            ? new Routed(null, List.of(), false, List.of())
-                            : router.route(
-                                    topology, true, sent, MessageMapping.toMessage(sent, publisher, nowMillis), true));
+                    : latest().thenApply(read -> Objects.requireNonNullElse(
+                            routeByCopy(sent, publisher, nowMillis, isMandatory, true),
+                            new Routed(null, List.of(), false, List.of())));
         });
+    }
+
+    /** See {@link org.apache.rocketmq.mqtt.cs.group.QueueProtocol#awaitPublishers}. */
+    public CompletionStage<Void> awaitPublishers() {
+        CompletableFuture<Void> over = RouteLookup.of(routes)
+                .knownToAll()
+                .thenCompose(known -> Stages.all(nodes.living().stream()
+                        .map(node -> node.name().equals(nodes.self())
+                                ? finishSends()
+                                : peers.ask(node.name(), Peers.Service.ROUTED_SENDS, Payload.EMPTY))
+                        .toList()))
+                .toCompletableFuture();
+        Future<?> timer = host.after(
+                PATIENCE,
+                () -> over.completeExceptionally(new GatewayException(
+                        GatewayException.Category.RETRY,
+                        "earlier messages are not stored after " + PATIENCE.toSeconds() + " s")));
+        return over.whenComplete((done, fault) -> timer.cancel(false));
+    }
+
+    private CompletionStage<Payload> finishSends() {
+        return latest().thenCompose(read -> sends.finished()).thenApply(done -> Payload.EMPTY);
     }
 
     /** Whether a pending topology can differ from what queues follow. To be asked after {@link #announce}. */

@@ -27,17 +27,19 @@ final class ListedBindings {
         BindingPeriod period = QueueDefinition.periodIn(route);
         if (period == null
                 || period.until() != null
-                || period.binding().isEnding()
+                || !period.binding().isOfQueue()
                 || !period.binding().mattersToPublishers()) {
             return;
         }
         Binding binding = period.binding();
         OfExchange all = byExchange.computeIfAbsent(
                 binding.source(), name -> new OfExchange(new ConcurrentHashMap<>(), new ConcurrentHashMap<>()));
-        if (binding.condition() instanceof Binding.Key key && TopicName.fault("/" + key.pattern()) == null) {
+        if (!binding.isChanging()
+                && binding.condition() instanceof Binding.Key key
+                && TopicName.fault("/" + key.pattern()) == null) {
             add(all.plainKeys, key.pattern(), more);
         } else {
-            add(all.others, new Binding(binding.source(), null, binding.condition()), more);
+            add(all.others, new Binding(binding.source(), null, binding.condition(), "", binding.isChanging()), more);
         }
         if (all.plainKeys.isEmpty() && all.others.isEmpty()) {
             byExchange.remove(binding.source());
@@ -61,6 +63,6 @@ final class ListedBindings {
         OfExchange all = byExchange.get(exchange);
         return all != null
                 && (message.keys().stream().anyMatch(all.plainKeys::containsKey)
-                        || all.others.keySet().stream().anyMatch(each -> each.matches(message)));
+                        || all.others.keySet().stream().anyMatch(each -> !each.isChanging() && each.matches(message)));
     }
 }

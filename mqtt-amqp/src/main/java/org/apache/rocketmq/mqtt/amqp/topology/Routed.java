@@ -13,5 +13,16 @@ import org.jspecify.annotations.Nullable;
  * @param messages to be stored in this order: one for each routing key, and none without an exchange
  * @param isRouted false if it is certain that no queue takes the message
  * @param passedTo the topics that its keys have in the further exchanges which it reaches
+ * @param onFinished must run once, when the messages are stored or given up: the removal of a binding may wait for it
  */
-public record Routed(@Nullable Exchange exchange, List<Message> messages, boolean isRouted, List<TopicName> passedTo) {}
+public record Routed(
+        @Nullable Exchange exchange,
+        List<Message> messages,
+        boolean isRouted,
+        List<TopicName> passedTo,
+        Runnable onFinished) {
+    /** For a result that relies on no binding. */
+    public Routed(@Nullable Exchange exchange, List<Message> messages, boolean isRouted, List<TopicName> passedTo) {
+        this(exchange, messages, isRouted, passedTo, () -> {});
+    }
+}

@@ -22,6 +22,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Follows a published message through the exchanges. Queues find their messages themselves, so this decides only what they
@@ -32,8 +33,17 @@ record Router(RouteTable routes, Nodes nodes, ListedBindings listed) {
     /**
      * @param isCurrent false if the topology may lack links
      * @param isMandatory whether the caller needs {@link Routed#isRouted}
+     * @param batch was current before the topology was read
+     * @return null if the bindings have changed meanwhile
      */
-    Routed route(Topology topology, boolean isCurrent, AmqpMessage sent, Message message, boolean isMandatory) {
+    @Nullable
+    Routed route(
+            Topology topology,
+            boolean isCurrent,
+            AmqpMessage sent,
+            Message message,
+            boolean isMandatory,
+            RoutedSends.Batch batch) {
         Exchange exchange = topology.require(sent.exchange());
         String origin = ExchangeTopics.exchangeOf(message.topic().value());
         RoutingKeys keys = RoutingKeys.of(sent, message.topic());
@@ -56,11 +66,14 @@ record Router(RouteTable routes, Nodes nodes, ListedBindings listed) {
         }
         Walk walk = new Walk(topology, new RoutedMessage(message, note));
         walk.run(needsAnswer);
-        return new Routed(
-                exchange,
-                copiesOf(message, new RoutingNote(note.keys(), note.copies(), walk.unrouted, note.headers())),
-                walk.hasQueue || !needsAnswer,
-                walk.passedTo);
+        List<Message> copies =
+                copiesOf(message, new RoutingNote(note.keys(), note.copies(), walk.unrouted, note.headers()));
+        boolean isRouted = walk.hasQueue || !needsAnswer;
+        // A queue keeps its binding to the default exchange as long as it exists.
+        if (!walk.hasAlternate && (!needsAnswer || origin.isEmpty())) {
+            return new Routed(exchange, copies, isRouted, walk.passedTo);
+        }
+        return batch.add() ? new Routed(exchange, copies, isRouted, walk.passedTo, batch::remove) : null;
     }
 
     private static List<Message> copiesOf(Message message, RoutingNote note) {
@@ -84,6 +97,7 @@ record Router(RouteTable routes, Nodes nodes, ListedBindings listed) {
         final List<String> unrouted = new ArrayList<>(0);
         final List<TopicName> passedTo = new ArrayList<>(0);
         boolean hasQueue;
+        boolean hasAlternate;
 
         private final Topology topology;
         private final RoutedMessage message;
@@ -103,6 +117,7 @@ record Router(RouteTable routes, Nodes nodes, ListedBindings listed) {
                 for (Binding link : topology.followedFrom(name)) {
                     if (link.isAlternate()) {
                         alternate = link;
+                        hasAlternate = true;
                     } else if (link.matches(message)) {
                         isPassedOn = true;
                         follow(link);

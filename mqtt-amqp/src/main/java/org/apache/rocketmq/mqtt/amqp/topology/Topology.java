@@ -152,6 +152,13 @@ public final class Topology {
         return exchanges.get(name);
     }
 
+    /** Whether an exchange exists for publishers. It does not before the queues behind its alternate follow it. */
+    public boolean isOpen(String name) {
+        Exchange found = exchanges.get(name);
+        return found != null
+                && (found.alternate() == null || followedFrom(name).stream().anyMatch(Binding::isAlternate));
+    }
+
     /** @throws AmqpException if there is no such exchange */
     public Exchange require(String name) {
         Exchange found = exchanges.get(name);

@@ -39,6 +39,16 @@ class TopologyTest {
     }
 
     @Test
+    void publishersFindAnExchangeOnlyAfterTheQueuesOfItsAlternate() {
+        Exchange exchange = new Exchange(Exchange.Type.DIRECT, true, false, false, "amq.fanout");
+        Topology pending = empty.with(empty.declare("orders", exchange, true));
+
+        assertThat(pending.isOpen("orders")).isFalse();
+        assertThat(pending.with(pending.settle()).isOpen("orders")).isTrue();
+        assertThat(pending.isOpen("amq.fanout")).isTrue();
+    }
+
+    @Test
     void limitsTheSizeOfAllLinks() {
         Topology full = empty.with(empty.link(LINK.with(new Binding.Key("a".repeat(150_000)))));
 

@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param destination an exchange; null for the queue that has the binding
  * @param label tells bindings with the same condition apart, such as those of a fanout exchange with different keys
- * @param isEnding whether publishers no longer count on the binding, although its queue still follows it
+ * @param isChanging whether it is being added or removed: its queue follows it, but publishers do not count on it
  */
 public record Binding(
-        String source, @Nullable String destination, Condition condition, String label, boolean isEnding) {
+        String source, @Nullable String destination, Condition condition, String label, boolean isChanging) {
 
     private static final Codec<TopicFilter> FILTER = Codec.TEXT.as(TopicFilter::new, TopicFilter::value);
 
@@ -128,11 +128,11 @@ public record Binding(
 
     /** Whether the gateways of publishers must know it, for returns and for alternate exchanges. */
     public boolean mattersToPublishers() {
-        return isOfQueue() && !source.isEmpty() && !source.equals(ExchangeTopics.OF_DEVICES);
+        return !source.isEmpty() && !source.equals(ExchangeTopics.OF_DEVICES);
     }
 
     public Binding with(Condition other) {
-        return new Binding(source, destination, other, label, isEnding);
+        return new Binding(source, destination, other, label, isChanging);
     }
 
     /** Binding again takes no topics away from an equal binding: that needs the right to unbind. */
@@ -145,8 +145,8 @@ public record Binding(
         return this;
     }
 
-    public Binding ending() {
-        return new Binding(source, destination, condition, label, true);
+    public Binding changing(boolean changes) {
+        return new Binding(source, destination, condition, label, changes);
     }
 
     /** Whether a client would name both with the same exchanges, key and arguments. */

@@ -235,8 +235,14 @@ public record QueueDefinition(
         Set<Binding> added = new LinkedHashSet<>(ways);
         Set<BindingPeriod> next = new LinkedHashSet<>();
         for (BindingPeriod each : allPeriods()) {
-            boolean ends = each.until() == null && !added.remove(each.binding());
-            next.add(ends ? new BindingPeriod(each.binding(), each.from(), from) : each);
+            Binding nextStep = each.binding().changing(!each.binding().isChanging());
+            if (each.until() != null || added.remove(each.binding())) {
+                next.add(each);
+            } else if (added.remove(nextStep)) {
+                next.add(new BindingPeriod(nextStep, each.from(), null));
+            } else {
+                next.add(new BindingPeriod(each.binding(), each.from(), from));
+            }
         }
         added.forEach(binding -> next.add(new BindingPeriod(binding, from, null)));
         return reading(BindingGraph.filtersOf(ways), List.copyOf(next), from);

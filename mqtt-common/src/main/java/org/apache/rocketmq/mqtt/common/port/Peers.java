@@ -71,7 +71,9 @@ public interface Peers {
         /** Asks whether a client has connected while a front held its earlier CONNECT. Older gateways do not know it. */
         LATER_CONNECTION(25),
         /** Tells a takeover that the session has ended, before its answer. Older gateways do not know it. */
-        SESSION_END(26);
+        SESSION_END(26),
+        /** Waits for the AMQP messages that count on bindings. Older gateways do not know it. */
+        ROUTED_SENDS(27);
 
         private final int number;
 

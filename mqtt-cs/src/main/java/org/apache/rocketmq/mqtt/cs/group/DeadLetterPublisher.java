@@ -156,14 +156,18 @@ final class DeadLetterPublisher {
 
     private void send(List<Letter> batch) {
         long begunAt = loop.ports().pauses().now();
+        CompletableFuture<Void> ended = new CompletableFuture<>();
         List<CompletableFuture<List<Message>>> routed = batch.stream()
-                .map(letter -> PortCall.invoke(() -> route(letter)).toCompletableFuture())
+                .map(letter -> PortCall.invoke(() -> route(letter, ended)).toCompletableFuture())
                 .toList();
         afterAll(routed, () -> {
             List<CompletableFuture<Void>> stored = IntStream.range(0, batch.size())
                     .mapToObj(i -> routed.get(i).thenCompose(messages -> store(batch.get(i), messages, begunAt)))
                     .toList();
-            afterAll(stored, () -> endBatch(batch, stored));
+            afterAll(stored, () -> {
+                ended.complete(null);
+                endBatch(batch, stored);
+            });
         });
     }
 
@@ -173,11 +177,11 @@ final class DeadLetterPublisher {
                 Stages.all(stages).whenComplete((done, fault) -> PortCall.execute(loop.executor(), task));
     }
 
-    private CompletionStage<List<Message>> route(Letter letter) {
+    private CompletionStage<List<Message>> route(Letter letter, CompletionStage<Void> ended) {
         Message whole = letter.content == null ? null : letter.content.get();
         letter.release();
         if (whole != null) {
-            return route(letter, whole);
+            return route(letter, whole, ended);
         }
         return loop.delivery()
                 .cache()
@@ -186,10 +190,11 @@ final class DeadLetterPublisher {
                         letter,
                         found.orElseThrow(() ->
                                         new GatewayException(Category.REFUSED, "the broker has deleted the message"))
-                                .message()));
+                                .message(),
+                        ended));
     }
 
-    private CompletionStage<List<Message>> route(Letter letter, Message message) {
+    private CompletionStage<List<Message>> route(Letter letter, Message message, CompletionStage<Void> ended) {
         Person author = Objects.requireNonNull(letter.target.author());
         if (!loop.ofQueues().permissions().mayRead(author, message.topic(), Qos.AT_LEAST_ONCE)) {
             throw new GatewayException(
@@ -205,7 +210,8 @@ final class DeadLetterPublisher {
                         message,
                         letter.source,
                         letter.death,
-                        topic -> loop.ofQueues().permissions().publish(author, topic, message.qos(), false) == null))
+                        topic -> loop.ofQueues().permissions().publish(author, topic, message.qos(), false) == null,
+                        ended))
                 .thenApply(routed -> routed.stream()
                         .map(each -> DeadLetterTrail.extend(each, message, direct, letter.death))
                         .toList());

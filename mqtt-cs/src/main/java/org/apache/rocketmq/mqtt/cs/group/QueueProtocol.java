@@ -36,12 +36,24 @@ public interface QueueProtocol {
      */
     CompletionStage<List<Message>> route(DeadLetter letter);
 
-    /** @param mayPublish the rights of the user who declared the queue; any thread */
+    /**
+     * Completes when all gateways know the stored bindings, and have stored the messages that rely on former ones. Fails
+     * with RETRY.
+     */
+    default CompletionStage<Void> awaitPublishers() {
+        return CompletableFuture.completedStage(null);
+    }
+
+    /**
+     * @param mayPublish the rights of the user who declared the queue; any thread
+     * @param ended completes when this attempt to store the letter has ended
+     */
     record DeadLetter(
             String queue,
             QueuePolicy.Target target,
             Message message,
             Delivery.Queued source,
             Death death,
-            Predicate<TopicName> mayPublish) {}
+            Predicate<TopicName> mayPublish,
+            CompletionStage<Void> ended) {}
 }

@@ -13,13 +13,13 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.Binding;
 import org.apache.rocketmq.mqtt.common.internal.NamedQueues;
 import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
 import org.apache.rocketmq.mqtt.common.internal.RouteLookup;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryReport;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
@@ -223,8 +223,48 @@ final class QueueRequests implements GroupRules {
         } else if (ownIn(ways) > ownIn(queue.ways()) && isFull(queue, ownIn(queue.ways()))) {
             return uncounted(Result.OVER_LIMIT);
         }
-        boolean isAwaited = Stream.concat(request.added().stream(), request.removed().stream())
-                .anyMatch(Binding::mattersToPublishers);
+        List<Binding> leaving = request.removed().stream()
+                .filter(each -> each.mattersToPublishers() && ways.stream().noneMatch(each::isSameAs))
+                .toList();
+        boolean isAwaited = request.added().stream()
+                .anyMatch(each -> each.isOfQueue() && each.mattersToPublishers() && !each.isChanging());
+        return leaving.isEmpty()
+                ? follow(ways, isAwaited)
+                : withdraw(queue.ways(), leaving)
+                        .thenCompose(isDone -> isDone && !isClosed ? follow(ways, isAwaited) : QueueAnswer.again());
+    }
+
+    /**
+     * A publisher that counts on a binding neither returns its message nor sends it to an alternate exchange. So the queue
+     * follows the binding until all such messages are stored. Returns whether they are.
+     */
+    private CompletionStage<Boolean> withdraw(List<Binding> ways, List<Binding> leaving) {
+        List<Binding> meanwhile = ways.stream()
+                .map(each -> each.isOfQueue() && leaving.contains(each) ? each.changing(true) : each)
+                .toList();
+        CompletionStage<Void> stored = meanwhile.equals(ways)
+                ? CompletableFuture.completedStage(null)
+                : paused(() -> session.follow(meanwhile));
+        return stored.thenCompose(done -> session.loop
+                .ofQueues()
+                .protocol()
+                .awaitPublishers()
+                .handleAsync(
+                        (over, fault) -> {
+                            if (fault != null) {
+                                session.loop
+                                        .delays()
+                                        .accept(
+                                                session.name,
+                                                "a binding is not removed yet: " + GatewayException.plainText(fault));
+                            }
+                            return fault == null;
+                        },
+                        session.executor()));
+    }
+
+    /** @param isAwaited whether the answer waits until all gateways know the ways */
+    private CompletionStage<QueueAnswer> follow(List<Binding> ways, boolean isAwaited) {
         return paused(() -> session.follow(ways))
                 .thenCompose(stored -> isAwaited
                         ? RouteLookup.of(session.loop.ports().routes()).knownToAll()

@@ -385,7 +385,16 @@ final class QueueSession extends GroupSession {
 
     /** Changes the definition at the present end of the logs, for a filter that is bound from then on or until then. */
     CompletionStage<Void> change(TopicFilter filter, Function<StartPoint, QueueDefinition> changed) {
-        return addRoute(filter).thenCompose(added -> now(filter)).thenCompose(now -> store(changed.apply(now), now));
+        CompletionStage<StartPoint> point =
+                content == null ? start(filter) : addRoute(filter).thenCompose(added -> now(filter));
+        return point.thenCompose(now -> store(changed.apply(now), now));
+    }
+
+    /** Publishers take the route of a new queue for the queue, so it starts before they see the route. */
+    private CompletionStage<StartPoint> start(TopicFilter filter) {
+        return whileReading(queues.startPointBeforeRoute(filter))
+                .thenCompose(from -> whileReading(addRoute(filter).thenCompose(added -> queues.routeAdded(filter)))
+                        .thenApply(done -> from));
     }
 
     /** Follows other bindings from the present end of the logs on. */
@@ -401,16 +410,20 @@ final class QueueSession extends GroupSession {
                 .thenCompose(now -> store(before.following(ways, now), now));
     }
 
+    /** A start point may lie before a message that this gateway is storing, and so before confirmed ones of others. */
     private CompletionStage<StartPoint> now(TopicFilter filter) {
-        return queues.startPoint(filter)
-                .thenApplyAsync(
-                        now -> {
-                            if (!isReading()) {
-                                throw new GatewayException(Category.RETRY, "the queue's session has ended");
-                            }
-                            return now;
-                        },
-                        executor());
+        return whileReading(queues.startPoint(filter)).thenApply(point -> later(point, queues.recentPoint()));
+    }
+
+    private <T> CompletionStage<T> whileReading(CompletionStage<T> stage) {
+        return stage.thenApplyAsync(
+                result -> {
+                    if (!isReading()) {
+                        throw new GatewayException(Category.RETRY, "the queue's session has ended");
+                    }
+                    return result;
+                },
+                executor());
     }
 
     /**
@@ -489,8 +502,12 @@ final class QueueSession extends GroupSession {
 
     /** The point is old for a broker that did not answer. */
     private static StartPoint notBefore(QueueSubscription subscription, StartPoint point) {
-        Map<String, Long> latest = new LinkedHashMap<>(point.marks());
-        subscription.position().next().marks().forEach((broker, at) -> latest.merge(broker, at, Math::max));
+        return later(point, subscription.position().next());
+    }
+
+    private static StartPoint later(StartPoint one, StartPoint other) {
+        Map<String, Long> latest = new LinkedHashMap<>(one.marks());
+        other.marks().forEach((broker, at) -> latest.merge(broker, at, Math::max));
         return new StartPoint(latest);
     }
 

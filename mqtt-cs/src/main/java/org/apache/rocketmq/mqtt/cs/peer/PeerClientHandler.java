@@ -32,9 +32,9 @@ final class PeerClientHandler extends PeerHandler {
     /** Number of checks in the time after which a connection counts as silent. */
     private static final int CHECKS = 3;
 
-    /** These requests decide which gateway has a session, so a gateway that is only slow must not make them fail. */
+    /** These decide which gateway has a session, or wait for a broker, so a slow gateway must not make them fail. */
     private static final Set<Service> UNTIMED =
-            EnumSet.of(Service.TAKEOVER, Service.GROUPS, Service.QUEUES, Service.LEASE);
+            EnumSet.of(Service.TAKEOVER, Service.GROUPS, Service.QUEUES, Service.LEASE, Service.ROUTED_SENDS);
 
     private final PeerLink link;
     private final AtomicInteger pendingBytes = new AtomicInteger();
