@@ -37,6 +37,7 @@ public final class Checks {
         new PacketOrderCheck(history, excuses, verdict).run();
         new DeadLetterCheck(history, excuses, verdict).run();
         new JobCheck(history, excuses, verdict).run();
+        new ParcelCheck(history, excuses, verdict).run();
         new SubscriptionCheck(history, excuses, verdict).run();
         new RetainedCheck(history, excuses, verdict).run();
         new GroupCheck(history, excuses, verdict).run();

@@ -67,6 +67,9 @@ record ConnectionExcuses(History history, Limits limits, Disturbances faults, Ca
 
     /** The holder of an AMQP queue answers its requests (docs/adr/030), and asks RocketMQ for counts and start points. */
     private Optional<Excuse> holderWaits(Connection connection, long sent, long to) {
+        if (!history.parcels.isEmpty()) { // a removal waits for the messages of all gateways, and other changes for it
+            return causes.brokerAway(ANY, sent, to);
+        }
         return Objects.requireNonNull(connection.session).subscriptions.stream()
                 .flatMap(each -> history.holdersOf(each.filter.split("/", 3)[1], sent, to).stream())
                 .flatMap(holder -> causes.brokerAway(holder, sent, to).stream())

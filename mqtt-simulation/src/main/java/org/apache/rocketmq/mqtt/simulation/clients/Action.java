@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
+import org.apache.rocketmq.mqtt.simulation.history.Parcel;
 import org.apache.rocketmq.mqtt.simulation.history.Profile;
 
 /** What a client does. Each action is valid alone: a client connects for its first one, and catches up after an absence. */
@@ -96,6 +97,21 @@ public sealed interface Action {
         @Override
         public String toString() {
             return client + " publishes jobs with the rejections " + rejections;
+        }
+    }
+
+    /** @param commits false to roll them back, if the service uses transactions */
+    record PublishParcels(Profile client, Parcel.Way way, int count, boolean commits) implements Action {
+        @Override
+        public String toString() {
+            return client + " publishes " + count + " parcels " + way + (commits ? "" : " and rolls back");
+        }
+    }
+
+    record Rebind(Profile client, Parcel.Part part, boolean adds) implements Action {
+        @Override
+        public String toString() {
+            return client + (adds ? " adds " : " removes ") + part;
         }
     }
 

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.function.BiConsumer;
@@ -27,7 +28,7 @@ import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.Profile;
 import org.apache.rocketmq.mqtt.simulation.history.Request;
 
-/** One AMQP connection with one channel in confirm mode. It uses the codec of RabbitMQ's client. */
+/** One AMQP connection with one channel in confirm mode or with transactions. It uses the codec of RabbitMQ's client. */
 final class AmqpLink extends Link<ByteBuf> {
     private static final int FRAME_BYTES = 1 << 17;
     private static final int CHANNEL = 1;
@@ -39,6 +40,9 @@ final class AmqpLink extends Link<ByteBuf> {
     private final Queue<Call> calls = new ArrayDeque<>();
     private AMQCommand incoming = new AMQCommand();
     private long lastFrame;
+
+    /** To be set before the channel opens. */
+    boolean hasTransactions;
 
     AmqpLink(
             Environment environment,
@@ -94,9 +98,20 @@ final class AmqpLink extends Link<ByteBuf> {
                         .build());
     }
 
-    void call(Method method, boolean needsMetadata, Runnable then) {
-        calls.add(new Call(connection.ask(method.protocolMethodName(), needsMetadata, environment.now()), then));
+    Request call(Method method, boolean needsMetadata, Runnable then) {
+        Request request = connection.ask(method.protocolMethodName(), needsMetadata, environment.now());
+        calls.add(new Call(request, then));
         send(CHANNEL, method);
+        return request;
+    }
+
+    /** Sends each method after the answer to the one before. */
+    void callAll(List<Method> methods, Runnable then) {
+        if (methods.isEmpty()) {
+            then.run();
+        } else {
+            call(methods.get(0), true, () -> callAll(methods.subList(1, methods.size()), then));
+        }
     }
 
     void acknowledge(long tag) {
@@ -113,15 +128,16 @@ final class AmqpLink extends Link<ByteBuf> {
     }
 
     void publish(String exchange, String key, byte[] body) {
-        publish(exchange, key, new AMQP.BasicProperties(), body);
+        publish(exchange, key, false, new AMQP.BasicProperties(), body);
     }
 
-    void publish(String exchange, String key, AMQP.BasicProperties properties, byte[] body) {
+    void publish(String exchange, String key, boolean isMandatory, AMQP.BasicProperties properties, byte[] body) {
         send(
                 CHANNEL,
                 new AMQP.Basic.Publish.Builder()
                         .exchange(exchange)
                         .routingKey(key)
+                        .mandatory(isMandatory)
                         .build());
         send(() -> properties.toFrame(CHANNEL, body.length));
         send(() -> new Frame(AMQP.FRAME_BODY, CHANNEL, ByteBuffer.wrap(body)));
@@ -166,11 +182,13 @@ final class AmqpLink extends Link<ByteBuf> {
             case "connection.open-ok" -> send(CHANNEL, new AMQP.Channel.Open.Builder().build());
             case "channel.open-ok" ->
                 call(
-                        new AMQP.Confirm.Select.Builder().build(),
+                        hasTransactions
+                                ? new AMQP.Tx.Select.Builder().build()
+                                : new AMQP.Confirm.Select.Builder().build(),
                         false,
                         () -> call(prefetch(), false, () -> onOpen.accept(this)));
             case "connection.close", "channel.close", "basic.cancel" -> lose(method.toString());
-            case "basic.deliver", "basic.ack", "basic.nack" -> onCommand.accept(this, command);
+            case "basic.deliver", "basic.ack", "basic.nack", "basic.return" -> onCommand.accept(this, command);
             default -> {
                 Call call = calls.remove();
                 call.request().answer(environment.now());

@@ -140,7 +140,7 @@ final class AmqpService extends Client<AmqpLink> {
                     .routingKey(key)
                     .build());
         }
-        callAll(link, calls, then);
+        link.callAll(calls, then);
     }
 
     private static Method exchangeBind(String source, String destination, String key) {
@@ -149,14 +149,6 @@ final class AmqpService extends Client<AmqpLink> {
                 .destination(destination)
                 .routingKey(key)
                 .build();
-    }
-
-    private static void callAll(AmqpLink link, List<Method> calls, Runnable then) {
-        if (calls.isEmpty()) {
-            then.run();
-        } else {
-            link.call(calls.get(0), true, () -> callAll(link, calls.subList(1, calls.size()), then));
-        }
     }
 
     private void receive(AmqpLink link, AMQCommand command) {

@@ -61,6 +61,10 @@ public final class Clients {
             client(publish.client()).publish(publish.content());
         } else if (action instanceof Action.PublishJobs jobs) {
             jobs.rejections().forEach(((JobService) client(jobs.client()))::publishJob);
+        } else if (action instanceof Action.PublishParcels parcels) {
+            ((ParcelService) client(parcels.client())).publishParcels(parcels);
+        } else if (action instanceof Action.Rebind rebind) {
+            ((ParcelService) client(rebind.client())).change(rebind);
         } else if (action instanceof Action.Stall stall) {
             client(stall.client()).stall(stall);
         } else if (action instanceof Action.Send send) {
@@ -70,13 +74,20 @@ public final class Clients {
         }
     }
 
+    private Client<?> newClient(Profile profile) {
+        if (profile.protocol() != Profile.Protocol.AMQP) {
+            return new Device(environment, profile);
+        } else if (profile.name().startsWith(ParcelService.NAME)) {
+            return new ParcelService(environment, profile);
+        }
+        return profile.name().startsWith(JobService.NAME)
+                ? new JobService(environment, profile)
+                : new AmqpService(environment, profile);
+    }
+
     private Client<?> client(Profile profile) {
         return clients.computeIfAbsent(profile.name(), name -> {
-            Client<?> client = profile.protocol() != Profile.Protocol.AMQP
-                    ? new Device(environment, profile)
-                    : name.startsWith(JobService.NAME)
-                            ? new JobService(environment, profile)
-                            : new AmqpService(environment, profile);
+            Client<?> client = newClient(profile);
             client.connect();
             return client;
         });

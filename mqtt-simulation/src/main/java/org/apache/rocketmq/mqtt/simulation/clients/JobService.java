@@ -6,7 +6,6 @@ import com.rabbitmq.client.Method;
 import com.rabbitmq.client.impl.AMQCommand;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -46,34 +45,27 @@ final class JobService extends Client<AmqpLink> {
         link.connection.accepted = environment.now();
         session = environment.history().newSession(profile);
         session.attach(link.connection);
-        call(
-                link,
-                List.<Method>of(
-                                new AMQP.Exchange.Declare.Builder()
-                                        .exchange(EXCHANGE)
-                                        .type("direct")
-                                        .durable()
-                                        .build(),
-                                queue(Job.WORK, Map.of(DEAD_EXCHANGE, EXCHANGE, DEAD_KEY, Job.RETRY)),
-                                queue(
-                                        Job.RETRY,
-                                        Map.of(
-                                                DEAD_EXCHANGE,
-                                                "",
-                                                DEAD_KEY,
-                                                Job.WORK,
-                                                "x-message-ttl",
-                                                Job.WAIT_MILLIS)),
-                                queue(Job.UNREAD, Map.of(DEAD_EXCHANGE, EXCHANGE)),
-                                queue(Job.EXPIRED, Map.of()),
-                                binding(Job.RETRY, Job.RETRY),
-                                binding(Job.EXPIRED, Job.UNREAD),
-                                consumer(Job.WORK),
-                                consumer(Job.EXPIRED))
-                        .iterator());
+        link.callAll(
+                List.of(
+                        new AMQP.Exchange.Declare.Builder()
+                                .exchange(EXCHANGE)
+                                .type("direct")
+                                .durable()
+                                .build(),
+                        queue(Job.WORK, Map.of(DEAD_EXCHANGE, EXCHANGE, DEAD_KEY, Job.RETRY)),
+                        queue(
+                                Job.RETRY,
+                                Map.of(DEAD_EXCHANGE, "", DEAD_KEY, Job.WORK, "x-message-ttl", Job.WAIT_MILLIS)),
+                        queue(Job.UNREAD, Map.of(DEAD_EXCHANGE, EXCHANGE)),
+                        queue(Job.EXPIRED, Map.of()),
+                        binding(Job.RETRY, Job.RETRY),
+                        binding(Job.EXPIRED, Job.UNREAD),
+                        consumer(Job.WORK),
+                        consumer(Job.EXPIRED)),
+                () -> declared(link));
     }
 
-    private static Method queue(String name, Map<String, Object> arguments) {
+    static Method queue(String name, Map<String, Object> arguments) {
         return new AMQP.Queue.Declare.Builder()
                 .queue(name)
                 .durable()
@@ -89,19 +81,15 @@ final class JobService extends Client<AmqpLink> {
                 .build();
     }
 
-    private static Method consumer(String queue) {
+    static Method consumer(String queue) {
         return new AMQP.Basic.Consume.Builder().queue(queue).consumerTag(queue).build();
     }
 
-    private void call(AmqpLink link, Iterator<Method> methods) {
-        if (methods.hasNext()) {
-            link.call(methods.next(), true, () -> call(link, methods));
-        } else {
-            isDeclared = true;
-            environment.history().jobConsumers.put(link.connection, environment.now());
-            publishWaiting(link);
-            proceed();
-        }
+    private void declared(AmqpLink link) {
+        isDeclared = true;
+        environment.history().jobConsumers.put(link.connection, environment.now());
+        publishWaiting(link);
+        proceed();
     }
 
     void publishJob(int rejections) {
@@ -118,6 +106,7 @@ final class JobService extends Client<AmqpLink> {
             link.publish(
                     "",
                     expires ? Job.UNREAD : Job.WORK,
+                    false,
                     new AMQP.BasicProperties.Builder()
                             .expiration(expires ? Integer.toString(Job.WAIT_MILLIS) : null)
                             .build(),

@@ -17,8 +17,11 @@ import java.util.regex.Pattern;
 /** All messages, connections and sessions of a run, in the order of their creation. */
 public final class History {
     private static final Pattern NUMBER = Pattern.compile("m(\\d{1,6});");
+    private static final Pattern PARCEL = Pattern.compile("p(\\d{1,6});");
     public final List<Message> messages = new ArrayList<>();
     public final List<Job> jobs = new ArrayList<>();
+    public final List<Parcel> parcels = new ArrayList<>();
+    public final List<Parcel.Change> bindingChanges = new ArrayList<>();
     public final List<Connection> connections = new ArrayList<>();
     public final List<Session> sessions = new ArrayList<>();
     public final List<LeaseEnd> leaseEnds = new ArrayList<>();
@@ -63,6 +66,16 @@ public final class History {
                 .findFirst();
     }
 
+    public Parcel newParcel(Parcel.Way way, Connection connection) {
+        Parcel parcel = new Parcel(parcels.size(), way, connection);
+        parcels.add(parcel);
+        return parcel;
+    }
+
+    public Optional<Parcel> findParcel(byte[] payload) {
+        return find(payload, PARCEL, parcels);
+    }
+
     public Connection newConnection(Profile client, int gateway) {
         Connection connection = new Connection(client, gateway, now());
         for (Connection earlier : connections) {
@@ -81,11 +94,15 @@ public final class History {
     }
     /** The message whose number is at the start of a payload. */
     public Optional<Message> find(byte[] payload) {
-        Matcher number = NUMBER.matcher(new String(payload, 0, Math.min(8, payload.length), StandardCharsets.US_ASCII));
+        return find(payload, NUMBER, messages);
+    }
+
+    private static <T> Optional<T> find(byte[] payload, Pattern start, List<T> all) {
+        Matcher number = start.matcher(new String(payload, 0, Math.min(8, payload.length), StandardCharsets.US_ASCII));
         return number.lookingAt()
                 ? Optional.of(Integer.parseInt(number.group(1)))
-                        .filter(index -> index < messages.size())
-                        .map(messages::get)
+                        .filter(index -> index < all.size())
+                        .map(all::get)
                 : Optional.empty();
     }
 
@@ -133,6 +150,7 @@ public final class History {
 
     public void destroyed(byte[] body) {
         findJob(body).ifPresent(job -> job.destroyed = true);
+        findParcel(body).ifPresent(parcel -> parcel.destroyed = true);
         find(body).ifPresent(message -> {
             message.destroyed = true;
             message.storedUntilLoss = message.stored.size();
@@ -141,6 +159,7 @@ public final class History {
 
     public void entryDestroyed(byte[] body, boolean isElsewhere) {
         findJob(body).ifPresent(job -> job.destroyed = true);
+        findParcel(body).ifPresent(parcel -> parcel.destroyed = true);
         find(body).ifPresent(message -> {
             message.entryDestroyed = Math.min(message.entryDestroyed, now());
             message.lastEntryDestroyed = now();

@@ -10,6 +10,7 @@ import java.util.random.RandomGenerator;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.simulation.clients.ClientStep;
 import org.apache.rocketmq.mqtt.simulation.clients.JobLoad;
+import org.apache.rocketmq.mqtt.simulation.clients.ParcelLoad;
 import org.apache.rocketmq.mqtt.simulation.clients.Scenes;
 import org.apache.rocketmq.mqtt.simulation.clients.Workload;
 import org.apache.rocketmq.mqtt.simulation.cluster.Variant;
@@ -94,6 +95,10 @@ public final class Plans {
         RandomGenerator jobs = new SeededRandom(seed, "jobs");
         if (jobs.nextInt(3) == 0 && variant.features().contains(Feature.FLEETS)) {
             load.addAll(new JobLoad(jobs).steps(millis, begins));
+        }
+        RandomGenerator parcels = new SeededRandom(seed, "parcels");
+        if (parcels.nextInt(3) == 0 && variant.features().contains(Feature.FLEETS)) {
+            load.addAll(new ParcelLoad(parcels).steps(millis, begins));
         }
         List<Step> steps = new ArrayList<>(faults);
         load.forEach(step -> steps.add(new ClientStep(BEGIN.plus(step.at()), step.action())));
