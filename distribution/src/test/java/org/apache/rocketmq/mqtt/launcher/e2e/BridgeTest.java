@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5PayloadFormatIndicator;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import java.net.Socket;
@@ -269,6 +271,32 @@ final class BridgeTest extends DeviceFixture {
                 "same=before");
         assertThat(retainedAt(here())).isEqualTo(expected);
         assertThat(retainedAt(there(server))).isEqualTo(expected);
+    }
+
+    @Test
+    void keepsItsSessionAtAServerThatTakesTheUserNameAsTheClientId() throws Exception {
+        Mosquitto server = own(Mosquitto.start("use_username_as_clientid true"));
+        CuttableLink link = own(new CuttableLink(server.address()));
+        bothWays("mqtt://127.0.0.1:" + link.port(), ",'username':'bridge'");
+        Device moved = here().subscribe(all);
+        Mqtt5BlockingClient old = Mqtt5Client.builder()
+                .identifier("old")
+                .serverAddress(server.address())
+                .buildBlocking();
+        old.connectWith().simpleAuth().username("old").applySimpleAuth().send();
+        open.push(old::disconnect);
+
+        link.heal();
+        for (String number : numbers(0, 20)) { // each waits for the one before, so they outlast the reconnects
+            old.publishWith()
+                    .topic(topic)
+                    .qos(MqttQos.AT_LEAST_ONCE)
+                    .payload(number.getBytes(UTF_8))
+                    .send();
+            assertThat(payloadsUpTo(moved, number)).endsWith(number);
+        }
+
+        assertThat(get(path).body().toString()).doesNotContain("lost the session");
     }
 
     @Test
