@@ -17,7 +17,9 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.bench.load.Options.UsageException;
+import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.Retry;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.meta.MetaSettings.Timing;
@@ -42,7 +44,7 @@ public final class MetadataLoadTest implements Scenario {
     public void run(Options options, Report report) throws Exception {
         check(options);
         try (ThreadScheduler scheduler = new ThreadScheduler("bench-scheduler");
-                Load load = new Load(options)) {
+                Load load = new Load(options, new Retry(new Backoff(100, 1_000), scheduler::after))) {
             load.join(scheduler);
             for (String step : options.list("steps")) {
                 load.measure(step, report);
@@ -74,6 +76,7 @@ public final class MetadataLoadTest implements Scenario {
     /** The gateways and devices of one run. Belongs to the thread of the scenario. */
     private static final class Load implements AutoCloseable {
         private final Options options;
+        private final Retry retry;
         private final CountingMeters meters = new CountingMeters();
         private final List<Metadata> gateways = new ArrayList<>();
         private final MetadataDevice[] connected;
@@ -81,7 +84,8 @@ public final class MetadataLoadTest implements Scenario {
         private final List<MemberTimes> leaders = new ArrayList<>();
         private long taken;
 
-        Load(Options options) {
+        Load(Options options, Retry retry) {
+            this.retry = retry;
             this.options = options;
             this.connected = new MetadataDevice[options.number("connected")];
             this.order =
@@ -162,12 +166,12 @@ public final class MetadataLoadTest implements Scenario {
 
         private CompletionStage<?> create(int index) {
             String name = options.get("fleet");
-            return name.isEmpty()
-                    ? nextDevice().create()
-                    : MetadataDevice.create(
-                            new Devices("bench/" + name, order.size(), true, false, 0),
-                            index,
-                            gateways.get(index % gateways.size()));
+            if (name.isEmpty()) {
+                return nextDevice().create();
+            }
+            Devices fleet = new Devices("bench/" + name, order.size(), true, false, 0);
+            return retry.until(System.nanoTime() + PATIENCE.toNanos(), System::nanoTime)
+                    .run(failures -> MetadataDevice.create(fleet, index, gateways.get(index % gateways.size())));
         }
 
         /** Connects another device, because the member has cached the session that has just ended. */
