@@ -11,9 +11,10 @@ COPY conf/ /opt/rocketmq-mqtt/conf/
 COPY lib/ /opt/rocketmq-mqtt/lib/
 COPY lib-example/ /opt/rocketmq-mqtt/lib-example/
 COPY LICENSE NOTICE THIRD-PARTY.txt sbom.json /opt/rocketmq-mqtt/
-# A new image replaces conf/, and an upgrade must not change the effect of the rules. To choose these two values, set
-# MQTT_ACL_COVERS_READING and MQTT_DROP_DENIED_MESSAGES.
-RUN sed -i -e 's/^aclCoversReading=/#&/' -e 's/^dropDeniedMessages=/#&/' /opt/rocketmq-mqtt/conf/service.conf
+# A new image replaces conf/, and an upgrade must not change the effect of the rules, or put a fleet into buckets. To choose
+# these values, set MQTT_ACL_COVERS_READING, MQTT_DROP_DENIED_MESSAGES and MQTT_MAX_ROCKS_DB_LIGHT_QUEUES.
+RUN sed -i -e 's/^aclCoversReading=/#&/' -e 's/^dropDeniedMessages=/#&/' -e 's/^maxRocksDbLightQueues=/#&/' \
+    /opt/rocketmq-mqtt/conf/service.conf
 RUN install -d -o 10001 -g 10001 /home/mqtt /home/mqtt/data /home/mqtt/logs
 
 USER 10001:10001

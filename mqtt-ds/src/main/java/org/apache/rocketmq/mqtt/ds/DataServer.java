@@ -59,6 +59,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
+import org.apache.rocketmq.mqtt.ds.bucket.Boundaries;
 import org.apache.rocketmq.mqtt.ds.bucket.BucketUse;
 import org.apache.rocketmq.mqtt.ds.bucket.QueuePlacement;
 import org.apache.rocketmq.mqtt.ds.capability.Finding;
@@ -113,6 +114,7 @@ public final class DataServer implements AutoCloseable {
     private final TopicDirectory topics;
     private final BrokerHealth health;
     private final BucketUse buckets;
+    private final @Nullable Boundaries boundaries;
     private final QueueInspector inspector;
     private final LightQueueDispatcher dispatcher;
     private final BackendReader backend;
@@ -231,6 +233,20 @@ public final class DataServer implements AutoCloseable {
                 gateways.nodes()::allSupport,
                 scheduler,
                 host::nanos);
+        boundaries = routes instanceof RouteCopy runs
+                ? new Boundaries(
+                        cluster,
+                        bookmarks,
+                        gateways.nodes().self(),
+                        runs,
+                        settings.maxRocksDbLightQueues(),
+                        this::mayAnnounceBoundary,
+                        scheduler)
+                : null;
+        if (boundaries != null) {
+            buckets.shareWith(boundaries);
+            cluster.calls().confirmBoundariesWith(boundaries::confirm);
+        }
         inspector = new QueueInspector(cluster, buckets, new QueueScanner(cluster, buckets));
         QueuePlacement placement = new QueuePlacement(
                 cluster::lightQueueRoom,
@@ -337,6 +353,15 @@ public final class DataServer implements AutoCloseable {
         return store.storeNotices(node, broker, notices);
     }
 
+    /** Messages would wait for the lease of a gateway that has just died. */
+    private boolean mayAnnounceBoundary() {
+        Nodes nodes = gateways.nodes();
+        return nodes.allSupport(Feature.FLEETS)
+                && nodes.living().stream()
+                        .allMatch(each -> each.name().equals(nodes.self())
+                                || gateways.peers().isLinked(each.name()));
+    }
+
     /** A service that names a light queue creates it, too. */
     private void onArrivalFromService(
             QueueName queue, Broker broker, long position, @Nullable Content content, Source source) {
@@ -368,6 +393,9 @@ public final class DataServer implements AutoCloseable {
             host.await(layout.start(), START_TIMEOUT);
             startProblem = "the metadata does not return the number of light queues";
             host.await(cluster.watchLightQueues(routes, settings.dispatchTopic()), START_TIMEOUT);
+            if (boundaries != null) {
+                host.await(boundaries.load(), START_TIMEOUT);
+            }
             buckets.beginWhen(() -> cluster.lightQueueRoom() != LightQueueRoom.AMPLE);
             startProblem = "the metadata does not return the positions up to which backend messages were read";
             host.await(

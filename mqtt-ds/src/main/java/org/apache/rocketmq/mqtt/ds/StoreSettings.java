@@ -39,6 +39,7 @@ import org.apache.rocketmq.mqtt.ds.send.SendSettings;
  * @param maxFileLightQueues budget of a broker that keeps each light queue in a file
  * @param hasPrivateP2p whether a message that addresses one client is kept from subscribers
  * @param maxNumberedTopics limit of the created topics in one series of names with digits
+ * @param maxRocksDbLightQueues budget of a broker that keeps the name of each light queue in its heap; 0 for no limit
  */
 public record StoreSettings(
         List<String> nameServers,
@@ -65,7 +66,8 @@ public record StoreSettings(
         boolean hasPrivateP2p,
         int maxNumberedTopics,
         TopicAccess topicAccess,
-        ClientIdUse clientIdUse) {
+        ClientIdUse clientIdUse,
+        int maxRocksDbLightQueues) {
 
     /** Bytes of a message that brokers can take. */
     public static final int LARGEST_MESSAGE = SendSettings.LARGEST_MESSAGE;
@@ -80,6 +82,7 @@ public record StoreSettings(
         atLeast("topicQueues", topicQueues, 1);
         atLeast("maxNumberedTopics", maxNumberedTopics, 0);
         atLeast("maxFileLightQueues", maxFileLightQueues, 1);
+        atLeast("maxRocksDbLightQueues", maxRocksDbLightQueues, 0);
         atLeast("sendTimeout in ms", sendTimeout.toMillis(), 1);
         atLeast("storeTimeout in ms", storeTimeout.toMillis(), 0);
         atLeast("pullHold in ms", pullHold.toMillis(), 1);
@@ -138,7 +141,8 @@ public record StoreSettings(
                 hasPrivateP2p,
                 TopicRules.DEFAULT_MAX_NUMBERED,
                 TopicAccess.ALL,
-                ClientIdUse.NONE);
+                ClientIdUse.NONE,
+                0);
     }
 
     /** With the default budget of light queues, and without private messages. */

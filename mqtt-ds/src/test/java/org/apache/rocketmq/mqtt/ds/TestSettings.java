@@ -122,6 +122,7 @@ public final class TestSettings {
                 false,
                 MAX_NUMBERED_TOPICS,
                 topicAccess,
-                clientIdUse);
+                clientIdUse,
+                0);
     }
 }

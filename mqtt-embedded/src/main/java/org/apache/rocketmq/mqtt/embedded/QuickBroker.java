@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.embedded;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -33,6 +34,11 @@ final class QuickBroker extends BrokerController {
         super(settings.broker, settings.brokerServer, settings.brokerClient, settings.store, settings.auth);
         this.alsoStop = alsoStop;
         this.lightQueuesInRocksDb = settings.lightQueuesInRocksDb;
+        if (lightQueuesInRocksDb) {
+            Properties reported = new Properties();
+            reported.setProperty("mqttLightQueueIndex", "true"); // gateways then give the broker no budget of names
+            getConfiguration().registerConfig(reported);
+        }
     }
 
     @Override

@@ -364,7 +364,8 @@ public record Settings(
                 checked.get(AclKeys.PRIVATE_P2P),
                 checked.get(RocketMqKeys.MAX_NUMBERED_TOPICS),
                 topicAccess(checked),
-                clientIdUse(checked));
+                clientIdUse(checked),
+                checked.get(RocketMqKeys.MAX_ROCKSDB_LIGHT_QUEUES));
     }
 
     private static ClientIdUse clientIdUse(Validation checked) {

@@ -31,6 +31,8 @@ final class GeneratedConfigurationTest {
             "true",
             RocketMqKeys.MAX_NUMBERED_TOPICS,
             "20",
+            RocketMqKeys.MAX_ROCKSDB_LIGHT_QUEUES,
+            "1000000",
             AclKeys.OTHER_TOPICS,
             "closedIfNew");
 

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.common.internal;
 
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -28,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The direct queue of a client is {@code %LMQ%%p2p%{clientId}%}, its retry queue {@code %LMQ%%retry%{clientId}%},
  * its dead-letter queue {@code %LMQ%~d%{clientId}%}. The queue of a gateway node is {@code %LMQ%~n%{node}%}. Ids are
- * escaped or hashed as above where necessary. A bucket is {@code %LMQ%~s%} and its number in hex.
+ * escaped or hashed as above where necessary. A bucket is {@code %LMQ%~s%} and its number in hex,
+ * and a wide bucket has a {@code w} before the number.
  */
 public final class LmqNames {
 
@@ -43,6 +45,15 @@ public final class LmqNames {
 
     /** Begins the name of each bucket. */
     public static final String BUCKET = PREFIX + "~s%";
+
+    /** Begins the name of each bucket behind the boundary of a broker. */
+    public static final String WIDE_BUCKET = BUCKET + "w";
+
+    /** Wide buckets are divided in so many equal shares. */
+    public static final int FEWEST_WIDE_BUCKETS = 16;
+
+    /** A wildcard in the first two levels, or one before a fixed level. */
+    private static final Pattern INNER_WILDCARD = Pattern.compile("^(?:[^/]*/)?[+#]|\\+/[^+#]");
 
     // Part of the stored format. Clients have buckets of their own, which stay empty in a fleet without direct
     // messages.
@@ -92,12 +103,38 @@ public final class LmqNames {
 
     /** The queue that a light queue shares with others where brokers have no room for all. */
     public static String bucketOf(String queue) {
+        long hash = checksumOf(queue);
+        long number = isOfClient(queue) ? BUCKETS_OF_FILTERS + hash % BUCKETS_OF_CLIENTS : hash % BUCKETS_OF_FILTERS;
+        return BUCKET + Long.toHexString(number);
+    }
+
+    /**
+     * The bucket behind the boundary of a broker. Filters that span devices have one share of these, clients five, and other
+     * filters ten. So a device rarely has to pass the messages of a whole fleet. This is part of the stored format.
+     *
+     * @param buckets at least {@link #FEWEST_WIDE_BUCKETS}
+     */
+    public static String wideBucketOf(String queue, int buckets) {
+        long share = buckets / FEWEST_WIDE_BUCKETS;
+        long hash = checksumOf(queue);
+        long number = isOfClient(queue)
+                ? share + hash % (5 * share)
+                : spansDevices(queue) ? hash % share : 6 * share + hash % (10 * share);
+        return WIDE_BUCKET + Long.toHexString(number);
+    }
+
+    /** A guess: such a filter has too few digits to name one device of a fleet. */
+    private static boolean spansDevices(String queue) {
+        String filter = queue.indexOf('+') < 0 && queue.indexOf('#') < 0 ? null : textOf(queue);
+        return filter != null
+                && filter.chars().filter(c -> c >= '0' && c <= '9').count() < 3
+                && INNER_WILDCARD.matcher(filter).find();
+    }
+
+    private static long checksumOf(String queue) {
         CRC32C checksum = new CRC32C();
         checksum.update(queue.getBytes(StandardCharsets.US_ASCII));
-        long number = isOfClient(queue)
-                ? BUCKETS_OF_FILTERS + checksum.getValue() % BUCKETS_OF_CLIENTS
-                : checksum.getValue() % BUCKETS_OF_FILTERS;
-        return BUCKET + Long.toHexString(number);
+        return checksum.getValue();
     }
 
     private static QueueName ofOwner(String kind, String owner) {

@@ -170,7 +170,7 @@ final class Cursor {
     long backlog() {
         locateIfNew();
         MessageWindow window = queue.window();
-        long entries = hasOffset ? Math.max(0, window.end() - offset) : 0;
+        long entries = hasOffset && generation == window.generation() ? Math.max(0, window.end() - offset) : 0;
         long known = Math.min(entries, window.size());
         long messages = 0;
         for (long at = window.end() - known; at < window.end(); at++) {
@@ -410,6 +410,7 @@ final class Cursor {
         LOG.debug("queue={} broker={} offset={} the broker has lost messages", queue.name(), queue.broker(), offset);
         context.meters.cursorResets.increment();
         startPosition = Math.max(lowestPosition(), from);
+        hasOffset = false;
         seenNext = -1;
         dropSlice();
         locate();

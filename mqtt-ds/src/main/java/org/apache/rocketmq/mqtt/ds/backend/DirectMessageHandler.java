@@ -54,7 +54,8 @@ record DirectMessageHandler(
                 || mayAddressClient(stored)
                 || MessageCodec.isRetained(stored)
                 || stored.getProperty(ReceiptRequest.PROPERTY) != null
-                || topics.isRoutedOutsideItsParent(stored);
+                || topics.isRoutedOutsideItsParent(stored)
+                || topics.namesForeignQueue(stored);
     }
 
     @Override
@@ -91,9 +92,16 @@ record DirectMessageHandler(
 
     private CompletionStage<Void> deliver(MessageExt stored, boolean again, QueueDispatcher queue) {
         QueueName addressed = addressedByTopic(stored);
-        Set<QueueName> lacking =
-                dispatcher.lacking(stored, queue.broker(), true, addressed == null ? Set.of() : Set.of(addressed));
-        boolean matters = !lacking.isEmpty() || (again && mayAddressClient(stored));
+        Set<QueueName> lacking = dispatcher.lacking(
+                stored,
+                queue.broker(),
+                true,
+                addressed == null ? Set.of() : Set.of(addressed),
+                name -> topics.isForeign(stored, name));
+        boolean matters = !lacking.isEmpty()
+                || (again
+                        && (mayAddressClient(stored)
+                                || (!queue.broker().countsEntriesOf(stored) && topics.namesForeignQueue(stored))));
         Message message = matters ? MessageCodec.decode(stored) : null;
         return message == null // it addresses no client, or RoutedMessageHandler counts it as undecodable
                 ? CompletableFuture.completedStage(null)

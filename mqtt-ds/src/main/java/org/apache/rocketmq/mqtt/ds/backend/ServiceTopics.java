@@ -6,7 +6,11 @@ import org.apache.rocketmq.common.attribute.TopicMessageType;
 import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.sysflag.MessageSysFlag;
+import org.apache.rocketmq.mqtt.common.internal.LmqNames;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
+import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 
 /**
@@ -30,6 +34,24 @@ record ServiceTopics(ParentTopics parents, Set<String> feedTopics) {
         return topic != null
                 && !parents.mayStore(stored.getTopic(), topic.split("/", 2)[0])
                 && (feedTopics.isEmpty() ? needsOwnTopic(stored) : feedTopics.contains(stored.getTopic()));
+    }
+
+    /**
+     * Whether a message names the queue of a filter whose subscribers may not cause its topic to be read. If the broker's entry
+     * does not count, the reader of all topics adds the message there.
+     */
+    boolean isForeign(MessageExt stored, String name) {
+        QueueName queue =
+                LmqNames.isOfClient(name) || !isFeedTopic(stored.getTopic()) ? null : MessageCodec.queueName(name);
+        if (queue == null) {
+            return false;
+        }
+        TopicFilter filter = LmqNames.filterOf(queue);
+        return filter == null || !filter.value().split("/", 2)[0].equals(stored.getTopic());
+    }
+
+    boolean namesForeignQueue(MessageExt stored) {
+        return MessageCodec.queueNames(stored).stream().anyMatch(name -> isForeign(stored, name));
     }
 
     /** A message that a consumer has received and sent again keeps the type of the original. */

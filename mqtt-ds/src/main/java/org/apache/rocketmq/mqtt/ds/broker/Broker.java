@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.ds.broker;
 import java.util.List;
 import java.util.Map;
 import org.apache.rocketmq.common.MixAll;
+import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.runtime.AtomicValue;
@@ -15,11 +16,14 @@ import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogState;
 import org.apache.rocketmq.mqtt.ds.broker.log.LogDoubts;
 import org.apache.rocketmq.mqtt.ds.broker.log.LogEndRequest;
 import org.apache.rocketmq.mqtt.ds.broker.log.MasterTerm;
+import org.apache.rocketmq.mqtt.ds.broker.queue.Boundary;
+import org.apache.rocketmq.mqtt.ds.broker.queue.BoundaryState;
 import org.apache.rocketmq.mqtt.ds.broker.queue.IndexLag;
 import org.apache.rocketmq.mqtt.ds.broker.queue.LightQueueUse;
 import org.apache.rocketmq.mqtt.ds.broker.topology.BrokerServers;
 import org.apache.rocketmq.mqtt.ds.broker.topology.Replica;
 import org.apache.rocketmq.mqtt.ds.broker.topology.ReplicaChoice;
+import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
 import org.apache.rocketmq.mqtt.ds.internal.LightQueueBudget;
 import org.jspecify.annotations.Nullable;
@@ -73,6 +77,7 @@ public final class Broker {
     private final String name;
     private final long lastRunMark;
     private final InterruptedSends interruptedSends;
+    private final BoundaryState boundaryState = new BoundaryState();
     private final RequestQueue offsetSearches = new RequestQueue(MAX_OFFSET_SEARCHES);
     private final RequestQueue queuePulls = new RequestQueue(MAX_QUEUE_PULLS);
     private final RequestQueue backlogReads = new RequestQueue(MAX_QUEUE_PULLS);
@@ -306,6 +311,41 @@ public final class Broker {
     public boolean opensFilesForLightQueues() {
         LightQueueBudget budget = lightQueues.budget();
         return budget != null && budget.isInFiles() && isRocketMq;
+    }
+
+    public BoundaryState boundaryState() {
+        return boundaryState;
+    }
+
+    /** Null while none is known. */
+    public @Nullable Boundary boundary() {
+        return boundaryState.boundary();
+    }
+
+    /** Whether the broker remembers each name of a light queue, and has no known boundary. */
+    public boolean mayGetBoundary() {
+        LightQueueBudget budget = lightQueues.budget();
+        return budget != null && budget.keepsNames() && boundary() == null;
+    }
+
+    /** False if the known boundary hides a message from the readers of the light queues that it names. */
+    public boolean countsEntriesOf(MessageExt stored) {
+        Boundary boundary = boundary();
+        return boundary == null
+                || boundary.counts(
+                        positionOf(stored.getCommitLogOffset()), stored.getProperty(MessageProperties.DISPATCH_LIST));
+    }
+
+    /**
+     * Readers of light queues keep their offsets while this number stays the same. It changes with the log generation, and is
+     * negative with a boundary.
+     */
+    public long offsetGeneration() {
+        return offsetGeneration(logGeneration(), boundary());
+    }
+
+    public static long offsetGeneration(long logGeneration, @Nullable Boundary boundary) {
+        return boundary == null ? logGeneration : ~logGeneration;
     }
 
     /** Whether the master answers, as far as is known. It may refuse to store messages. */

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.Host;
@@ -14,6 +15,7 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.health.BrokerFactsCalls;
 import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogState;
+import org.apache.rocketmq.mqtt.ds.broker.queue.Boundary;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.EncodedMessages;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.RequestHeaders;
@@ -42,6 +44,7 @@ public final class BrokerCalls {
     private final ReplyCalls replies;
     private final SendCalls sends;
     private final Markers markers;
+    private final Markers boundaryMarkers;
     final SharedPulls sharedPulls = new SharedPulls();
     final CapabilityPoller capabilities;
     final QueueRebuildCheck rebuilds;
@@ -55,12 +58,40 @@ public final class BrokerCalls {
         this.replies = new ReplyCalls(connections);
         this.sends = new SendCalls(connections);
         this.capabilities = new CapabilityPoller(new BrokerFactsCalls(connections.pulls));
-        this.markers = new Markers(connections);
+        this.markers = new Markers(connections, Markers.QUEUE);
+        this.boundaryMarkers = new Markers(connections, Boundary.MARKERS);
         this.rebuilds = new QueueRebuildCheck(markers);
     }
 
     public Markers markers() {
         return markers;
+    }
+
+    public Markers boundaryMarkers() {
+        return boundaryMarkers;
+    }
+
+    /** To be called before the first request. */
+    public void confirmBoundariesWith(Function<Broker, CompletionStage<Void>> check) {
+        connections.boundaryCheck = check;
+    }
+
+    /**
+     * Completes with an answer of a broker when {@link Broker#boundary} tells which of the messages count that the broker had
+     * then. Fails with RETRY.
+     */
+    public <T> CompletionStage<T> withKnownBoundary(Broker broker, CompletionStage<T> answer) {
+        return broker.mayGetBoundary()
+                ? answer.thenCompose(
+                        value -> connections.boundaryCheck.apply(broker).thenApply(known -> value))
+                : answer;
+    }
+
+    /** The same for a pull of which only the messages matter. */
+    public CompletionStage<PullResponse> messagesWithKnownBoundary(Broker broker, CompletionStage<PullResponse> pull) {
+        return broker.mayGetBoundary()
+                ? pull.thenCompose(pulled -> pulled.messages().isEmpty() ? pull : withKnownBoundary(broker, pull))
+                : pull;
     }
 
     public Host host() {

@@ -281,6 +281,21 @@ public final class Cluster implements AutoCloseable {
         budgets.onUse(queue);
     }
 
+    /** A request names this light queue at a broker that remembers it. Cheap, and harmless if it is repeated. */
+    public void onLightQueueRequest(String queue) {
+        budgets.onRequest(queue);
+    }
+
+    /** See {@link LightQueueBudget#wideBucketsDue}. */
+    public int wideBucketsDue(Broker broker, int mostNames) {
+        return budgets.wideBucketsDue(broker, mostNames);
+    }
+
+    /** Also those that are not listed. */
+    public Collection<Broker> allBrokers() {
+        return brokers.all();
+    }
+
     /** Empty while the broker has enough room for light queues. */
     public Optional<BrokerProblem> lightQueueProblem(Broker broker) {
         return budgets.problemOf(broker);

@@ -132,6 +132,18 @@ final class LightQueueBudgets {
         }
     }
 
+    void onRequest(String queue) {
+        if (census.addAsked(queue)) {
+            hasNews = true;
+        }
+    }
+
+    /** See {@link LightQueueBudget#wideBucketsDue}. */
+    int wideBucketsDue(Broker broker, int mostNames) {
+        LightQueueBudget budget = broker.lightQueues.budget();
+        return budget == null ? 0 : budget.wideBucketsDue(mostNames, Math.max(census.ownOrAsked(), usedAt(broker)));
+    }
+
     LightQueueRoom room() {
         Broker broker = tightest();
         return broker == null ? LightQueueRoom.AMPLE : LightQueueRoom.of(freeAt(broker));
@@ -153,7 +165,9 @@ final class LightQueueBudgets {
         return broker.hasFirstMark()
                 && !broker.isRemoved()
                 && (broker.lightQueues.hasReachedQuota()
-                        || (broker.capabilities().hasLightQueues() && capacityOf(broker) != UNLIMITED));
+                        || (broker.capabilities().hasLightQueues()
+                                && broker.boundary() == null
+                                && capacityOf(broker) != UNLIMITED));
     }
 
     private long freeAt(Broker broker) {

@@ -35,9 +35,11 @@ public final class Markers {
     private static final Backoff PAUSES = new Backoff(2, 100);
 
     private final BrokerConnections connections;
+    private final String queue;
     private final Map<Broker, OfBroker> brokers = new HashMap<>();
 
-    Markers(BrokerConnections connections) {
+    Markers(BrokerConnections connections, String queue) {
+        this.queue = queue;
         this.connections = connections;
     }
 
@@ -54,7 +56,7 @@ public final class Markers {
         return connections.sends.call(
                 master,
                 RequestCode.SEND_MESSAGE_V2,
-                RequestHeaders.send(QUEUE, 0, 1, properties, connections.host.millis()),
+                RequestHeaders.send(queue, 0, 1, properties, connections.host.millis()),
                 BODY,
                 BrokerCalls.HELD_PULL_GRACE_MILLIS); // a master may wait five seconds for its slaves
     }
@@ -89,7 +91,7 @@ public final class Markers {
         return connections.pulls.call(
                 master,
                 RequestCode.PULL_MESSAGE,
-                RequestHeaders.pull(QUEUE, 0, queueOffset, most, holdMillis),
+                RequestHeaders.pull(queue, 0, queueOffset, most, holdMillis),
                 null,
                 holdMillis == 0 ? AsyncRemotingClient.TIMEOUT_MILLIS : holdMillis + BrokerCalls.HELD_PULL_GRACE_MILLIS);
     }

@@ -11,6 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -19,6 +21,7 @@ import org.apache.rocketmq.mqtt.ds.broker.SendResult.Again;
 import org.apache.rocketmq.mqtt.ds.broker.SendResult.IsStored;
 import org.apache.rocketmq.mqtt.ds.broker.health.Failure;
 import org.apache.rocketmq.mqtt.ds.broker.log.LogEndRequest;
+import org.apache.rocketmq.mqtt.ds.broker.queue.Boundary;
 import org.apache.rocketmq.mqtt.ds.broker.queue.IndexLag;
 import org.apache.rocketmq.mqtt.ds.broker.queue.OwnOffsets;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;
@@ -121,14 +124,34 @@ public final class SendCalls {
             return CompletableFuture.failedStage(AsyncRemotingClient.notSent(
                     queue.broker() + " has an index that stands still, but the message has subscribers"));
         }
-        return tallies.count(
-                        queue.broker(),
-                        message,
-                        properties -> sendOne(queue, properties, message.body(), timeoutMillis))
-                .thenCompose(response -> lightQueues == null || !response.isStored()
+        Broker broker = queue.broker();
+        Supplier<CompletionStage<SendResponse>> send = () ->
+                tallies.count(broker, message, properties -> sendOne(queue, properties, message.body(), timeoutMillis));
+        if (lightQueues == null) {
+            return send.get();
+        }
+        if (!broker.boundaryState().beginSend(lightQueues)) {
+            return CompletableFuture.failedStage(
+                    AsyncRemotingClient.notSent(broker + " is just getting the boundary of its light queues"));
+        }
+        return Stages.start(send, Runnable::run)
+                .thenCompose(response -> !response.isStored()
                         ? CompletableFuture.completedStage(response)
-                        : mayBeDelivered(queue.broker(), lightQueues, response.position())
-                                .thenApply(may -> may ? response : SendResponse.NOT_INDEXED));
+                        : mayBeDelivered(broker, lightQueues, response.position())
+                                .thenCombine(
+                                        counts(broker, lightQueues, response.position()),
+                                        (may, counts) -> may && counts ? response : SendResponse.NOT_INDEXED))
+                .whenComplete((response, fault) -> broker.boundaryState().endSend());
+    }
+
+    /** The send of a gateway without a lease can arrive behind a boundary of which it has not known. */
+    private CompletionStage<Boolean> counts(Broker broker, String lightQueues, long position) {
+        return connections.boundaryCheck.apply(broker).handle((known, fault) -> {
+            Boundary boundary = broker.boundary();
+            return boundary == null
+                    ? fault == null
+                    : boundary.counts(position == UNKNOWN_POSITION ? boundary.position() : position, lightQueues);
+        });
     }
 
     private CompletionStage<SendResponse> sendOne(

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.bucket;
 
+import com.google.common.cache.CacheBuilder;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -19,8 +19,14 @@ final class BucketFeeds {
     /** As long as an idle queue keeps its reader by default. */
     static final long KEPT_NANOS = TimeUnit.MINUTES.toNanos(5);
 
+    /** Wide buckets are too many to keep all. */
+    private static final int MOST_BUCKETS = 32_768;
+
     /** When each feed was last needed. Each inner map is guarded by itself. */
-    private final Map<String, Map<String, Long>> byBucket = new ConcurrentHashMap<>();
+    private final Map<String, Map<String, Long>> byBucket = CacheBuilder.newBuilder()
+            .maximumSize(MOST_BUCKETS)
+            .<String, Map<String, Long>>build()
+            .asMap();
 
     /** @param needed the feeds of the gateways with subscribers of the message */
     Set<String> of(Iterable<String> buckets, Set<String> needed, long nowNanos) {

@@ -9,22 +9,26 @@ import org.apache.rocketmq.mqtt.common.internal.RouteCopy;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 
 /**
- * The gateways that do not read buckets. Each has a bookmark with its run, which it can only set while buckets are unused.
+ * The gateways that do not read buckets, or not the wide ones of a broker. Each has a bookmark with its run, which it can
+ * only set while these are unused.
  * Thread-safe.
  */
 final class BucketReaders {
 
-    private static final String PREFIX = BucketUse.BOOKMARK + "/not-by/";
-
     private final Bookmarks bookmarks;
+    private final String use;
+    private final String prefix;
     private final String own;
     private final RouteCopy runs;
 
     private volatile long listedRun = RouteCopy.NO_RUN;
 
-    BucketReaders(Bookmarks bookmarks, String node, RouteCopy runs) {
+    /** @param use the bookmark that announces the use of the buckets */
+    BucketReaders(Bookmarks bookmarks, String use, String node, RouteCopy runs) {
         this.bookmarks = bookmarks;
-        this.own = PREFIX + node;
+        this.use = use;
+        this.prefix = use + "/not-by/";
+        this.own = prefix + node;
         this.runs = runs;
     }
 
@@ -39,12 +43,10 @@ final class BucketReaders {
         if (run == listedRun || run == RouteCopy.NO_RUN) {
             return CompletableFuture.completedStage(null);
         }
-        return bookmarks
-                .saveIf(Map.of(BucketUse.BOOKMARK, BucketUse.NONE), Map.of(own, run))
-                .thenCompose(isUnused -> {
-                    listedRun = isUnused ? run : RouteCopy.NO_RUN;
-                    return removeEnded(loaded);
-                });
+        return bookmarks.saveIf(Map.of(use, BucketUse.NONE), Map.of(own, run)).thenCompose(isUnused -> {
+            listedRun = isUnused ? run : RouteCopy.NO_RUN;
+            return removeEnded(loaded);
+        });
     }
 
     /** For a gateway that reads buckets. Returns whether all others do, or have lost their lease. */
@@ -57,8 +59,8 @@ final class BucketReaders {
         CompletionStage<Boolean> all = CompletableFuture.completedStage(true);
         for (Map.Entry<String, Long> listed : new TreeMap<>(loaded).entrySet()) {
             String name = listed.getKey();
-            if (name.startsWith(PREFIX) && !name.equals(own)) {
-                all = runs.hasEnded(name.substring(PREFIX.length()), listed.getValue())
+            if (name.startsWith(prefix) && !name.equals(own)) {
+                all = runs.hasEnded(name.substring(prefix.length()), listed.getValue())
                         .thenCompose(hasEnded ->
                                 hasEnded ? remove(name, listed.getValue()) : CompletableFuture.completedStage(false))
                         .thenCombine(all, Boolean::logicalAnd);

@@ -35,6 +35,7 @@ public final class BucketUse implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(BucketUse.class);
     private static final long POLL_MILLIS = 1_000;
+    private static final long URGENT_POLL_MILLIS = 100;
     private static final long WAIT_MILLIS = 3_000;
 
     // Values of the bookmark.
@@ -49,6 +50,7 @@ public final class BucketUse implements AutoCloseable {
     private final LongSupplier nanoClock;
     private final AtomicBoolean isAsking = new AtomicBoolean();
     private final AtomicBoolean isAnnouncing = new AtomicBoolean();
+    private final AtomicBoolean isPollPlanned = new AtomicBoolean();
     private volatile long unusedUntilNanos;
     private volatile boolean isTimed = true;
     private volatile boolean hasWaited;
@@ -56,6 +58,20 @@ public final class BucketUse implements AutoCloseable {
     private volatile boolean hasBegun;
     private volatile boolean mayWrite;
     private volatile @Nullable RepeatingTask polling;
+    private volatile @Nullable Follower follower;
+    private volatile boolean closed;
+
+    /** A further agreement, whose bookmarks begin like that of this one. */
+    public interface Follower {
+
+        /** A request has named a queue at a broker that will remember it. */
+        void onAsked(String queue);
+
+        boolean needsPolls();
+
+        /** Gets a poll that has just started. The result tells whether the next one is urgent. */
+        CompletionStage<Boolean> follow(CompletionStage<Map<String, Long>> loading);
+    }
 
     /** @param runs null if the store does not tell which runs of gateways have ended */
     public BucketUse(
@@ -67,10 +83,22 @@ public final class BucketUse implements AutoCloseable {
             LongSupplier nanoClock) {
         this.bookmarks = bookmarks;
         this.allSupport = allSupport;
-        this.readers = runs == null ? null : new BucketReaders(bookmarks, node, runs);
+        this.readers = runs == null ? null : new BucketReaders(bookmarks, BOOKMARK, node, runs);
         this.scheduler = scheduler;
         this.nanoClock = nanoClock;
         this.unusedUntilNanos = nanoClock.getAsLong();
+    }
+
+    /** To be called before {@link #start}. */
+    public void shareWith(Follower other) {
+        follower = other;
+    }
+
+    void onAsked(String queue) {
+        Follower other = follower;
+        if (other != null) {
+            other.onAsked(queue);
+        }
     }
 
     public void start() {
@@ -102,22 +130,32 @@ public final class BucketUse implements AutoCloseable {
 
     /** Asks the metadata. */
     public void poll() {
-        if (mayWrite || isAsking.getAndSet(true)) {
+        Follower other = follower;
+        if (closed || (mayWrite && (other == null || !other.needsPolls())) || isAsking.getAndSet(true)) {
             return;
         }
-        if (isNeeded.getAsBoolean()) {
+        if (!mayWrite && isNeeded.getAsBoolean()) {
             begin();
         }
         long asked = nanoClock.getAsLong();
         boolean needsTime = readers == null || !allSupport.test(Feature.FLEETS);
         CompletionStage<Map<String, Long>> loading = Stages.start(() -> bookmarks.load(BOOKMARK), Runnable::run);
+        CompletionStage<Boolean> followed =
+                other == null ? CompletableFuture.completedStage(false) : other.follow(loading);
         loading.thenCompose(loaded ->
                         loaded.containsKey(BOOKMARK) ? onUsed(loaded, needsTime) : onUnused(loaded, needsTime, asked))
-                .whenComplete((done, fault) -> {
+                .thenCombine(followed, (done, isUrgent) -> isUrgent)
+                .whenComplete((isUrgent, fault) -> {
                     if (fault != null) {
                         LOG.debug("the use of buckets is not known: {}", fault.toString());
                     }
                     isAsking.set(false);
+                    if (fault == null && isUrgent && !isPollPlanned.getAndSet(true)) {
+                        scheduler.after(URGENT_POLL_MILLIS, () -> {
+                            isPollPlanned.set(false);
+                            poll();
+                        });
+                    }
                 });
     }
 
@@ -181,6 +219,7 @@ public final class BucketUse implements AutoCloseable {
 
     @Override
     public void close() {
+        closed = true;
         RepeatingTask task = polling;
         if (task != null) {
             task.stop();

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.bucket;
 
+import com.google.common.cache.CacheBuilder;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.Map;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
+import org.apache.rocketmq.mqtt.ds.broker.queue.Boundary;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.jspecify.annotations.Nullable;
 
@@ -18,8 +19,16 @@ public final class FedBuckets {
     /** In one bucket. Then its run begins again. */
     static final int MOST_QUEUES = 512;
 
-    private final long logGeneration;
-    private final Map<String, Run> runs = new HashMap<>();
+    /** Wide buckets are too many to keep all. */
+    private static final int MOST_BUCKETS = 32_768;
+
+    private final long offsetGeneration;
+    private final @Nullable Boundary boundary;
+    private final Map<String, Run> runs = CacheBuilder.newBuilder()
+            .concurrencyLevel(1)
+            .maximumSize(MOST_BUCKETS)
+            .<String, Run>build()
+            .asMap();
 
     /** Where an entry of the feed is for one light queue. */
     public static final class Sighting {
@@ -42,7 +51,7 @@ public final class FedBuckets {
             this.run = run;
         }
 
-        /** The offset in the merged queue, if the own queue has no earlier entry. */
+        /** The offset in the merged queue, if the own queue has no earlier entry; or that in a wide bucket. */
         public long offsetIfFirst() {
             return bucketOffset;
         }
@@ -53,22 +62,28 @@ public final class FedBuckets {
         }
     }
 
-    public FedBuckets(long logGeneration) {
-        this.logGeneration = logGeneration;
+    public FedBuckets(long offsetGeneration, @Nullable Boundary boundary) {
+        this.offsetGeneration = offsetGeneration;
+        this.boundary = boundary;
     }
 
-    public long logGeneration() {
-        return logGeneration;
+    public long offsetGeneration() {
+        return offsetGeneration;
     }
 
     /**
-     * To be called in the order of the feed, for each queue that an entry names. Null if the entry lacks its offset.
+     * To be called in the order of the feed, for each queue that an entry names. Null if the entry lacks its offset,
+     * or is before the boundary.
      *
      * @param ownOffset -1 if the entry is not in the queue itself
      */
     public @Nullable Sighting add(MessageExt entry, long position, String queue, long ownOffset) {
-        String bucket = LmqNames.bucketOf(queue);
-        Run run = runs.computeIfAbsent(bucket, first -> new Run());
+        long start = boundary == null ? 0 : boundary.position();
+        if (position < start) {
+            return null;
+        }
+        String bucket = boundary == null ? LmqNames.bucketOf(queue) : boundary.bucketOf(queue);
+        Run run = runs.computeIfAbsent(bucket, first -> new Run(start));
         if (ownOffset >= 0) {
             return run.beside(queue.hashCode(), ownOffset);
         }
@@ -90,6 +105,11 @@ public final class FedBuckets {
         private long[] ends = {};
 
         private int size;
+
+        /** @param start the log position from which on the bucket counts */
+        Run(long start) {
+            firstPosition = start;
+        }
 
         synchronized Sighting beside(int queue, long ownOffset) {
             return sighting(indexOf(queue), ownOffset, end);

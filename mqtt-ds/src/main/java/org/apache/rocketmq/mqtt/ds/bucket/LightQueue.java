@@ -9,6 +9,7 @@ import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
@@ -23,6 +24,7 @@ import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.ReadSource;
 import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch;
 import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch.Found;
+import org.apache.rocketmq.mqtt.ds.broker.queue.Boundary;
 import org.apache.rocketmq.mqtt.ds.bucket.Splits.Split;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
@@ -31,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads the messages of a filter or a client at one broker: from its own queue, and once gateways use buckets, merged
  * with its bucket. Offsets then also count entries of other queues: see {@link #has}. They do not change when the use of
- * buckets begins. Thread-safe.
+ * buckets begins. They do when the broker gets a {@link Boundary}: see {@link JoinedQueue}. Thread-safe.
  */
 public final class LightQueue {
 
@@ -43,6 +45,7 @@ public final class LightQueue {
     private final PullListener listener;
     private final @Nullable BucketIndex index;
     private volatile @Nullable View view;
+    private volatile @Nullable Joined joined;
 
     /** The end of the own queue when it last answered alone: see {@link Broker#counted}. 0 once a view knows it. */
     private volatile long endAlone;
@@ -55,6 +58,8 @@ public final class LightQueue {
 
     /** What a merged queue remembers holds only for one log. */
     private record View(ReadSource source, MergedQueue merged) {}
+
+    private record Joined(ReadSource source, JoinedQueue queue) {}
 
     public LightQueue(BrokerCalls calls, BucketUse buckets, Broker broker, QueueName name, PullListener listener) {
         this(calls, buckets, broker, name, listener, null);
@@ -85,7 +90,26 @@ public final class LightQueue {
 
     /** The queues of the broker that may have its messages. */
     public List<QueueAddress> parts() {
-        return buckets.isUnused() ? List.of(own) : List.of(own, bucket());
+        List<QueueAddress> earlier = buckets.isUnused() ? List.of(own) : List.of(own, bucket());
+        Boundary boundary = broker().boundary();
+        if (boundary == null) {
+            countName();
+            return earlier;
+        }
+        return broker().boundaryState().areEarlierMessagesDeleted()
+                ? List.of(wideBucket(boundary))
+                : Stream.concat(earlier.stream(), Stream.of(wideBucket(boundary)))
+                        .toList();
+    }
+
+    private QueueAddress wideBucket(Boundary boundary) {
+        return QueueAddress.ofLightQueue(broker(), boundary.bucketOf(name()));
+    }
+
+    /** No entry from a log position on has a lower offset. A request for a lower one can cost the broker a name. */
+    public long lowestOffsetFrom(long position) {
+        Boundary boundary = broker().boundary();
+        return boundary != null && position >= boundary.position() ? JoinedQueue.JOINT : 0;
     }
 
     private QueueAddress bucket() {
@@ -94,12 +118,13 @@ public final class LightQueue {
 
     /** False for an entry that is in the bucket for other queues. */
     public boolean has(MessageExt entry) {
-        return !MessageCodec.isInBucket(entry) || MessageCodec.isFor(entry, name());
+        return (!MessageCodec.isInBucket(entry) || MessageCodec.isFor(entry, name()))
+                && broker().countsEntriesOf(entry);
     }
 
     /** Whether differences of offsets may count entries of other queues. */
     public boolean mayHaveEntriesOfOthers() {
-        return buckets.hasBegun();
+        return buckets.hasBegun() || broker().boundary() != null;
     }
 
     /** See {@link BrokerCalls#pull}. */
@@ -109,6 +134,11 @@ public final class LightQueue {
 
     /** @param ofBacklog another way to read many entries of the bucket; it finds none if only a pull can tell */
     public CompletionStage<PullResponse> pull(
+            long offset, int max, @Nullable BiFunction<QueueAddress, Long, CompletionStage<PullResponse>> ofBacklog) {
+        return askEither(() -> pullEarlier(offset, max, ofBacklog), joint -> joint.pull(offset, max));
+    }
+
+    private CompletionStage<PullResponse> pullEarlier(
             long offset, int max, @Nullable BiFunction<QueueAddress, Long, CompletionStage<PullResponse>> ofBacklog) {
         return ask(
                 () -> report(own, offset, calls.pull(own, PullFilter.ALL, offset, max, 0)),
@@ -137,11 +167,14 @@ public final class LightQueue {
     /** Like {@link #pull}, in another way that knows no buckets. Finds no messages once a bucket may have entries. */
     public CompletionStage<PullResponse> pullWith(
             Function<QueueAddress, CompletionStage<PullResponse>> way, long offset) {
-        return ask(
-                () -> report(own, offset, way.apply(own)),
-                response -> Math.max(offset, response.max()),
-                merged -> CompletableFuture.completedStage(
-                        new PullResponse(PullResponse.Outcome.NOTHING_MATCHED, List.of(), offset, offset, offset)));
+        CompletionStage<PullResponse> none = CompletableFuture.completedStage(
+                new PullResponse(PullResponse.Outcome.NOTHING_MATCHED, List.of(), offset, offset, offset));
+        return askEither(
+                () -> ask(
+                        () -> report(own, offset, way.apply(own)),
+                        response -> Math.max(offset, response.max()),
+                        merged -> none),
+                joint -> none);
     }
 
     /**
@@ -149,6 +182,10 @@ public final class LightQueue {
      * of a slave, so readers skip entries before the position.
      */
     public CompletionStage<Found> locate(long position) {
+        return askEither(() -> locateEarlier(position), joint -> joint.locate(position));
+    }
+
+    private CompletionStage<Found> locateEarlier(long position) {
         return ask(
                 () -> calls.readableEnd(own).thenCompose(new QueueOffsetSearch(calls, own, position)::runBefore),
                 Found::end,
@@ -157,6 +194,13 @@ public final class LightQueue {
 
     /** The offset behind the last entry. Only the master is asked: a slave could name one that is too low. */
     public CompletionStage<Long> end() {
+        Boundary boundary = broker().boundary();
+        return boundary == null
+                ? askWithoutBoundary(this::endOfEarlier)
+                : calls.endAtMaster(wideBucket(boundary)).thenApply(end -> JoinedQueue.JOINT + end);
+    }
+
+    private CompletionStage<Long> endOfEarlier() {
         return ask(
                 () -> endAtMaster(own),
                 Long::longValue,
@@ -165,6 +209,10 @@ public final class LightQueue {
 
     /** Begins to collect the feed's entries from an offset on. */
     public UnconfirmedEntries unconfirmedFrom(long offset) {
+        if (broker().boundary() != null) {
+            long earlier = Math.min(offset, JoinedQueue.JOINT);
+            return new UnconfirmedEntries(this, new Split(earlier, offset - earlier));
+        }
         Split split = splitAt(offset);
         // Most queues that were not pulled yet do not exist. For the others, the confirmation fails.
         return new UnconfirmedEntries(this, split == null ? new Split(0, offset) : split);
@@ -178,18 +226,27 @@ public final class LightQueue {
 
     /** Takes over what another reader of this log generation has {@linkplain #ownEntriesBefore known}. */
     public void rememberOwnEntries(long offset, long ownEntries) {
-        if (ownEntries >= 0) {
+        if (ownEntries >= 0 && broker().boundary() == null) {
             viewOf(broker().readSource()).remember(new Split(ownEntries, offset - ownEntries));
         }
     }
 
     private @Nullable Split splitAt(long offset) {
         View known = view;
-        return known != null && known.source.equals(broker().readSource()) ? known.merged.splitAt(offset) : null;
+        return known != null && broker().boundary() == null && known.source.equals(broker().readSource())
+                ? known.merged.splitAt(offset)
+                : null;
     }
 
     /** Whether the ends of the two parts pass their tests. A part without a test is not asked. */
     CompletionStage<Boolean> confirm(Split split, @Nullable LongPredicate ofOwn, @Nullable LongPredicate ofBucket) {
+        return askEither(
+                () -> confirmEarlier(split, ofOwn, ofBucket),
+                joint -> CompletableFuture.completedStage(split.own() == JoinedQueue.JOINT && ofBucket == null));
+    }
+
+    private CompletionStage<Boolean> confirmEarlier(
+            Split split, @Nullable LongPredicate ofOwn, @Nullable LongPredicate ofBucket) {
         return askBoth(merged -> test(own, ofOwn).thenCombine(test(bucket(), ofBucket), (inOwn, inBucket) -> {
             if (inOwn && inBucket) {
                 merged.remember(split);
@@ -207,6 +264,71 @@ public final class LightQueue {
 
     private CompletionStage<Long> endAtMaster(QueueAddress queue) {
         return calls.maxOffsetIfExists(queue).thenApply(end -> end.orElse(0L));
+    }
+
+    private <T> CompletionStage<T> askEither(
+            Supplier<CompletionStage<T>> withoutBoundary, Function<JoinedQueue, CompletionStage<T>> withBoundary) {
+        Boundary boundary = broker().boundary();
+        if (boundary == null) {
+            return askWithoutBoundary(withoutBoundary);
+        }
+        ReadSource source = broker().readSource();
+        Joined known = joined;
+        if (known == null || !known.source.equals(source)) {
+            known = new Joined(
+                    source,
+                    new JoinedQueue(
+                            new Earlier(),
+                            new Stored(wideBucket(boundary)),
+                            boundary.position(),
+                            () -> hasEarlier(boundary, source)));
+            joined = known;
+        }
+        return withBoundary.apply(known.queue).thenApply(answer -> {
+            if (!broker().readSource().equals(source)) {
+                joined = null;
+                throw new GatewayException(Category.RETRY, this + ": another server or log answers now");
+            }
+            return answer;
+        });
+    }
+
+    /** The answer counts if the broker had no boundary when it arrived. */
+    private <T> CompletionStage<T> askWithoutBoundary(Supplier<CompletionStage<T>> request) {
+        countName();
+        return calls.withKnownBoundary(broker(), request.get()).thenApply(answer -> {
+            if (broker().boundary() != null) {
+                throw new GatewayException(
+                        Category.RETRY, this + ": the broker has got a boundary, offsets have changed");
+            }
+            return answer;
+        });
+    }
+
+    private void countName() {
+        if (broker().mayGetBoundary()) {
+            buckets.onAsked(name());
+        }
+    }
+
+    /** A slave has all messages before the boundary if it shows a marker behind it, or has deleted its markers. */
+    private CompletionStage<Boolean> hasEarlier(Boundary boundary, ReadSource source) {
+        boolean areDeleted = broker().boundaryState().areEarlierMessagesDeleted();
+        if (areDeleted || source.serverId() == MixAll.MASTER_ID) {
+            return CompletableFuture.completedStage(!areDeleted);
+        }
+        QueueAddress markers = QueueAddress.ofLightQueue(broker(), Boundary.MARKERS);
+        return calls.latestEnd(markers)
+                .thenCompose(end -> calls.pullLatest(markers, Math.max(0, end - 1), 1, 0))
+                .thenApply(last -> {
+                    if (last.max() == 0
+                            || last.messages().stream()
+                                    .anyMatch(marker ->
+                                            broker().positionOf(marker.getCommitLogOffset()) <= boundary.position())) {
+                        throw new GatewayException(Category.RETRY, this + ": the slave has not reached the boundary");
+                    }
+                    return true;
+                });
     }
 
     /** An answer of the own queue alone counts if the buckets were still unused when it arrived. */
@@ -268,6 +390,25 @@ public final class LightQueue {
         return own.toString();
     }
 
+    /** The queue as it is without a boundary. */
+    private final class Earlier implements OffsetQueue {
+
+        @Override
+        public CompletionStage<PullResponse> pull(long offset, int max) {
+            return pullEarlier(offset, max, null);
+        }
+
+        @Override
+        public CompletionStage<Found> locate(long position) {
+            return locateEarlier(position);
+        }
+
+        @Override
+        public CompletionStage<Long> end() {
+            return endOfEarlier();
+        }
+    }
+
     /** A queue as the {@linkplain Broker#readSource source} has it. */
     private final class Stored implements OffsetQueue {
         private final QueueAddress queue;
@@ -283,7 +424,7 @@ public final class LightQueue {
 
         @Override
         public CompletionStage<Found> locate(long position) {
-            return index == null || queue.equals(own)
+            return index == null || !queue.equals(bucket())
                     ? locateAtBroker(position)
                     : index.locate(queue, position, () -> locateAtBroker(position));
         }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,6 +23,8 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.apache.rocketmq.mqtt.ds.broker.queue.Boundary;
+import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.internal.LightQueueRoom;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +34,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides for each light queue of a message whether its entry goes to the queue itself or to its bucket. Readers merge
  * the two, so each gateway decides alone, and may decide otherwise for the next message.
+ *
+ * <p>At a broker with a {@link Boundary}, all entries go to wide buckets.
  *
  * <p>No bucket is created for a queue that exists: a broker that was filled without buckets may have no room for both.
  * Thread-safe.
@@ -81,7 +86,11 @@ public final class QueuePlacement {
     }
 
     /** Whether messages with light queues must wait until all gateways read buckets. At a low rate, they use the reserve. */
-    public boolean mustWait() {
+    public boolean mustWait(Broker broker) {
+        return broker.boundaryState().holdsSends() || (broker.boundary() == null && mustWait());
+    }
+
+    boolean mustWait() {
         LightQueueRoom now = room.get();
         return now != LightQueueRoom.AMPLE
                 && !buckets.mayWrite()
@@ -104,7 +113,7 @@ public final class QueuePlacement {
     }
 
     private List<QueueAddress> undecided(Broker broker, Map<String, String> properties) {
-        String named = buckets.mayWrite() ? unplaced(properties) : null;
+        String named = buckets.mayWrite() && broker.boundary() == null ? unplaced(properties) : null;
         if (named == null || room.get() == LightQueueRoom.AMPLE) {
             return List.of();
         }
@@ -129,8 +138,15 @@ public final class QueuePlacement {
         return QueueAddress.ofLightQueue(queue.broker(), LmqNames.bucketOf(queue.topic()));
     }
 
-    /** The light queues of a message; null if it has none, or an earlier attempt has chosen buckets. */
+    private static boolean isWide(Map<String, String> properties) {
+        return properties.getOrDefault(MessageProperties.DISPATCH_LIST, "").startsWith(LmqNames.WIDE_BUCKET);
+    }
+
+    /** The light queues of a message; null if it has none, or an earlier attempt has chosen buckets that any broker takes. */
     private static @Nullable String unplaced(Map<String, String> properties) {
+        if (isWide(properties)) {
+            return properties.get(MessageProperties.IN_BUCKETS);
+        }
         return properties.containsKey(MessageProperties.IN_BUCKETS)
                 ? null
                 : properties.get(MessageProperties.DISPATCH_LIST);
@@ -138,6 +154,16 @@ public final class QueuePlacement {
 
     /** Replaces light queues by their buckets in the properties of a {@linkplain #isPrepared prepared} message. */
     public void place(Broker broker, Map<String, String> properties) {
+        Boundary boundary = broker.boundary();
+        if (boundary != null) {
+            useWideBuckets(boundary, properties);
+            return;
+        }
+        if (isWide(properties)) { // for another broker
+            properties.put(
+                    MessageProperties.DISPATCH_LIST,
+                    Objects.requireNonNull(properties.remove(MessageProperties.IN_BUCKETS)));
+        }
         String named = unplaced(properties);
         if (named == null) {
             return;
@@ -150,6 +176,19 @@ public final class QueuePlacement {
         for (String indexed : now == LightQueueRoom.AMPLE ? queues : useBuckets(broker, queues, now, properties)) {
             onUse.accept(indexed);
         }
+    }
+
+    private void useWideBuckets(Boundary boundary, Map<String, String> properties) {
+        String named = properties.get(MessageProperties.DISPATCH_LIST);
+        if (named == null || LmqNames.isOfNode(named)) {
+            return;
+        }
+        Set<String> queues = MessageCodec.queueNames(named, properties.get(MessageProperties.IN_BUCKETS));
+        properties.put(
+                MessageProperties.DISPATCH_LIST,
+                queues.stream().map(boundary::bucketOf).distinct().collect(Collectors.joining(",")));
+        properties.put(MessageProperties.IN_BUCKETS, String.join(",", queues));
+        entries.add(queues.size());
     }
 
     /** The feeds that a {@linkplain #place placed} message names: those that it needs, and the {@link BucketFeeds}. */

@@ -114,7 +114,8 @@ public final class ClusterCheck {
             rows.add(row(requirement, known));
         }
         if (known.hasConfiguration()) {
-            rows.add(LightQueueAdvice.row(known, lightQueueCount(known), settings.maxFileLightQueues()));
+            rows.add(LightQueueAdvice.row(
+                    known, lightQueueCount(known), settings.maxFileLightQueues(), settings.maxRocksDbLightQueues()));
         }
         if (findings.stream().anyMatch(finding -> Finding.ACCESS.equals(finding.key()))) {
             denied.putIfAbsent(known.server().cluster(), new Denial(known, known.refusal()));

@@ -19,12 +19,16 @@ final class LightQueueAdvice {
     private LightQueueAdvice() {}
 
     /** @param count of the broker's light queues; empty if it does not tell */
-    static Row row(BrokerFacts facts, Optional<Long> count, int maxInFiles) {
+    static Row row(BrokerFacts facts, Optional<Long> count, int maxInFiles, int maxInRocksDb) {
         LightQueueBudget budget = LightQueueBudget.of(facts);
         String limit = budget.describe(maxInFiles);
         long queues = budget.queues(maxInFiles);
         if (queues == LightQueueBudget.UNLIMITED) {
-            return Row.passed(ROOM, limit);
+            return Row.passed(
+                    ROOM,
+                    budget.keepsNames() && maxInRocksDb > 0
+                            ? "in RocksDB, at most maxRocksDbLightQueues=" + maxInRocksDb
+                            : limit);
         }
         if (budget.isExceeded()) {
             return Row.advice(ROOM, "none: the quota is exceeded");

@@ -72,7 +72,7 @@ public final class LateCopies {
         }
         Range range = known == null ? new Range(first, positionOf(queue, entries.get(0))) : known;
         End end = End.at(queue, first + entries.size());
-        return readBack(queue, range, since, Math.max(0, first - MOST_MESSAGES), 1)
+        return readBack(queue, range, since, Math.max(queue.lowestOffsetFrom(since), first - MOST_MESSAGES), 1)
                 .thenApply(read -> {
                     Set<Long> copies = new HashSet<>();
                     entries.forEach(entry -> range.add(queue, entry, copies));

@@ -19,6 +19,7 @@ import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.Unwanted;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch.Found;
@@ -73,7 +74,7 @@ public record QueueReader(
 
     /** @param max messages, including those that references name; the first entry may name more */
     public CompletionStage<ReadResult> read(long offset, int max) {
-        long generation = logGeneration();
+        long generation = offsetGeneration();
         return pull(offset, max).thenCompose(response -> decode(response, generation, offset, max, Map::of));
     }
 
@@ -103,7 +104,7 @@ public record QueueReader(
     /**
      * The second step of {@link #read}. It reads the messages of references, and may leave out the last entries.
      *
-     * @param generation the log generation of the entries. Throws RETRY if another one has begun
+     * @param generation the {@link #offsetGeneration} of the entries. Throws RETRY if another one has begun
      * @param announced messages that need not be read, by their log positions
      */
     public CompletionStage<ReadResult> decode(
@@ -118,7 +119,7 @@ public record QueueReader(
             long at = first + messages.size();
             long position = queue.broker().positionOf(Reference.lastOffsetOf(stored));
             // A lost entry would raise the mark beyond the end of the new log, which then looks like a further loss.
-            if (logGeneration() != generation) {
+            if (offsetGeneration() != generation) {
                 throw new GatewayException(Category.RETRY, queue + ": the entries may be from a former log");
             }
             queue.broker().sawMessageAt(position);
@@ -341,8 +342,8 @@ public record QueueReader(
         });
     }
 
-    /** Offsets are valid within one log generation of the broker. */
-    public long logGeneration() {
-        return queue.broker().logGeneration();
+    /** See {@link Broker#offsetGeneration}. */
+    public long offsetGeneration() {
+        return queue.broker().offsetGeneration();
     }
 }

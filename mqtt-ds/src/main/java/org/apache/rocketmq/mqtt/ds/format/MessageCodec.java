@@ -274,11 +274,16 @@ public final class MessageCodec {
 
     /** The light queues that the producer named, with those in buckets, and without buckets and feeds. */
     public static Set<String> queueNames(MessageExt stored) {
+        return queueNames(
+                stored.getProperty(MessageProperties.DISPATCH_LIST),
+                isInBucket(stored) ? stored.getProperty(MessageProperties.IN_BUCKETS) : null);
+    }
+
+    /** The same from the values of the two properties. */
+    public static Set<String> queueNames(@Nullable String dispatchList, @Nullable String inBuckets) {
         Set<String> names = new LinkedHashSet<>();
-        addQueues(stored.getProperty(MessageProperties.DISPATCH_LIST), names);
-        if (isInBucket(stored)) {
-            addQueues(stored.getProperty(MessageProperties.IN_BUCKETS), names);
-        }
+        addQueues(dispatchList, names);
+        addQueues(inBuckets, names);
         return names;
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.internal;
 
+import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.ds.capability.BrokerFacts;
 import org.apache.rocketmq.mqtt.ds.capability.LightQueuePull;
 
@@ -12,9 +13,10 @@ import org.apache.rocketmq.mqtt.ds.capability.LightQueuePull;
  * @param stopsReads above its quota the broker stores all messages, and reads no light queue: RocketMQ 4.9
  * @param isExceeded it has stopped to read them
  * @param tellsCount the broker can be asked how many it has
+ * @param keepsNames its heap keeps each name that a message or a request has had, until it restarts
  */
 public record LightQueueBudget(
-        boolean isInFiles, long quota, boolean stopsReads, boolean isExceeded, boolean tellsCount) {
+        boolean isInFiles, long quota, boolean stopsReads, boolean isExceeded, boolean tellsCount, boolean keepsNames) {
 
     public static final long UNLIMITED = Integer.MAX_VALUE;
 
@@ -24,18 +26,36 @@ public record LightQueueBudget(
     /** Leaves a broker with 20,000 open files a quarter of them for its other queues, its log and its connections. */
     public static final int DEFAULT_IN_FILES = 15_000;
 
+    /** The embedded broker reports this setting: its own index needs no heap. */
+    private static final String OWN_INDEX = "mqttLightQueueIndex";
+
     public static LightQueueBudget of(BrokerFacts facts) {
         return new LightQueueBudget(
                 facts.keepsLightQueuesInFiles(),
                 facts.lightQueueQuota().orElse(UNLIMITED),
                 facts.release().filter(release -> release.isBefore(5, 0, 0)).isPresent(),
                 facts.pull() == LightQueuePull.TOO_MANY_QUEUES,
-                facts.setting("enableLmqQuota").isPresent()); // the request came with this setting
+                facts.setting("enableLmqQuota").isPresent(), // the request came with this setting
+                !facts.keepsLightQueuesInFiles()
+                        && !facts.isOn(OWN_INDEX)
+                        && facts.release().isPresent());
     }
 
     /** The most light queues that gateways plan with. A tenth of the quota is left for errors of the count. */
     public long queues(int maxInFiles) {
         return Math.min(isInFiles ? maxInFiles : UNLIMITED, quota == UNLIMITED ? UNLIMITED : quota - quota / 10);
+    }
+
+    /**
+     * The number of wide buckets that the broker should get now; 0 if none. They take one half of the names, when the other
+     * half is used.
+     *
+     * @param mostNames the gateway's setting
+     */
+    public int wideBucketsDue(int mostNames, long usedNames) {
+        long half = Math.min(mostNames, queues(mostNames)) / 2;
+        long buckets = Math.max(LmqNames.FEWEST_WIDE_BUCKETS, half);
+        return usedNames >= half && usedNames + buckets <= quota ? (int) buckets : 0;
     }
 
     /** The budget and the setting that it comes from. */

@@ -53,13 +53,13 @@ final class FedEntries {
     }
 
     /** Appends the entries that follow the window without a gap, pulls the others, and ends the turn. */
-    void take(List<FeedEntry> entries, long logGeneration) {
+    void take(List<FeedEntry> entries, long offsetGeneration) {
         if (view.mayHaveEntriesOfOthers()) {
-            takeWithBucket(entries, logGeneration);
+            takeWithBucket(entries, offsetGeneration);
             return;
         }
         demand.add(entries.get(entries.size() - 1).position());
-        Start known = window.start() == null ? knownStart(entries.get(0), logGeneration) : null;
+        Start known = window.start() == null ? knownStart(entries.get(0), offsetGeneration) : null;
         if (known != null) {
             puller.begin(known);
             puller.caughtUp();
@@ -68,12 +68,12 @@ final class FedEntries {
         if (window.end() == 0 && broker.opensFilesForLightQueues()) {
             puller.step();
         } else {
-            appendFed(entries, logGeneration, false);
+            appendFed(entries, offsetGeneration, false);
         }
     }
 
     /** @param isConfirmed whether the offsets in between are those of other queues */
-    private void appendFed(List<FeedEntry> entries, long logGeneration, boolean isConfirmed) {
+    private void appendFed(List<FeedEntry> entries, long offsetGeneration, boolean isConfirmed) {
         List<MessageExt> next = new ArrayList<>(entries.size());
         for (FeedEntry each : entries) {
             if (isConfirmed && next.isEmpty() && each.offset() > window.end()) {
@@ -83,7 +83,7 @@ final class FedEntries {
                 next.add(each.stored());
             }
         }
-        if (next.isEmpty() || logGeneration != reader.logGeneration() || !view.isStartValid()) {
+        if (next.isEmpty() || offsetGeneration != reader.offsetGeneration() || !view.isStartValid()) {
             puller.step();
             return;
         }
@@ -94,7 +94,7 @@ final class FedEntries {
             context.meters().confirmed.add(result.messages().size());
             puller.append(result.messages(), false);
             if (window.end() < (isConfirmed ? entries.get(entries.size() - 1).offset() + 1 : end)) {
-                appendFed(entries, logGeneration, isConfirmed);
+                appendFed(entries, offsetGeneration, isConfirmed);
             } else {
                 puller.endTurn(false);
             }
@@ -102,10 +102,10 @@ final class FedEntries {
     }
 
     /** Confirms the entries at once only if subscribers wait for them. */
-    private void takeWithBucket(List<FeedEntry> entries, long logGeneration) {
+    private void takeWithBucket(List<FeedEntry> entries, long offsetGeneration) {
         long last = entries.get(entries.size() - 1).position();
-        Start start = window.start() == null ? presumedStart(entries.get(0), logGeneration) : window.start();
-        if (start == null || start.logGeneration() != logGeneration || !view.queue.allTakeEarlyMessages()) {
+        Start start = window.start() == null ? presumedStart(entries.get(0), offsetGeneration) : window.start();
+        if (start == null || start.offsetGeneration() != offsetGeneration || !view.queue.allTakeEarlyMessages()) {
             pullTo(last);
             return;
         }
@@ -145,7 +145,7 @@ final class FedEntries {
     }
 
     /** Where a new reader starts if the entry is confirmed; null if it has to search. */
-    private @Nullable Start presumedStart(FeedEntry first, long logGeneration) {
+    private @Nullable Start presumedStart(FeedEntry first, long offsetGeneration) {
         Start rest = view.knownStart();
         Sighting sighting = first.sighting();
         return rest != null
@@ -153,7 +153,10 @@ final class FedEntries {
                         || sighting.clearSince() > view.earliest
                         || view.queue.hasResumedSubscriber()
                 ? rest
-                : new Start(sighting.offsetIfFirst(), sighting.clearSince(), logGeneration);
+                : new Start(
+                        reader.queue().lowestOffsetFrom(sighting.clearSince()) + sighting.offsetIfFirst(),
+                        sighting.clearSince(),
+                        offsetGeneration);
     }
 
     /** Whether subscribers can get all messages of the entries from memory, and probably take them at once. */
@@ -212,14 +215,14 @@ final class FedEntries {
             if (hasEarly) {
                 passTo(unread.get(0).offset(), startOf(unread.get(0)) - 1);
             }
-            appendFed(unread, start.logGeneration(), true);
+            appendFed(unread, start.offsetGeneration(), true);
         };
         broker.queuePulls().run(entries::confirm).whenComplete((isConfirmed, fault) -> {
             boolean isValid = fault == null
                     && isConfirmed
                     && !window.isClosed()
                     && view.queue.allTakeEarlyMessages()
-                    && start.logGeneration() == reader.logGeneration();
+                    && start.offsetGeneration() == reader.offsetGeneration();
             puller.onStepDone(isValid ? ifConfirmed : puller::step, null);
         });
     }
@@ -254,13 +257,13 @@ final class FedEntries {
     }
 
     /** The start of the reader, if it is at this entry and all later messages are announced; otherwise null. */
-    private @Nullable Start knownStart(FeedEntry first, long logGeneration) {
+    private @Nullable Start knownStart(FeedEntry first, long offsetGeneration) {
         Start rest = view.knownStart();
         if (rest != null) {
-            return rest.offset() == first.offset() && rest.logGeneration() == logGeneration ? rest : null;
+            return rest.offset() == first.offset() && rest.offsetGeneration() == offsetGeneration ? rest : null;
         }
         return first.offset() == 0 && first.position() >= view.earliest && !view.queue.hasResumedSubscriber()
-                ? new Start(0, 0, logGeneration)
+                ? new Start(0, 0, offsetGeneration)
                 : null;
     }
 }

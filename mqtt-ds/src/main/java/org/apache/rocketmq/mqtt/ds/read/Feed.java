@@ -245,11 +245,12 @@ final class Feed {
     /** A held pull joins the one that was given up at its offset, so that these do not pile up at the broker. */
     private CompletionStage<PullResponse> request(long from, int most, boolean isHeld) {
         context.meters().feedPulls.increment();
-        return Stages.start(
+        CompletionStage<PullResponse> pull = Stages.start(
                 () -> isHeld
                         ? calls.pullTogether(queue, PullFilter.ALL, from, most, context.holdMillis())
                         : calls.pullLatest(queue, from, most, 0),
                 Runnable::run);
+        return calls.messagesWithKnownBoundary(broker, pull);
     }
 
     /** @param perPull as many entries as the broker has returned last. If it returns fewer, the later pulls are wasted */

@@ -15,6 +15,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.apache.rocketmq.mqtt.ds.broker.queue.Boundary;
 import org.apache.rocketmq.mqtt.ds.bucket.BucketUse;
 import org.apache.rocketmq.mqtt.ds.bucket.FedBuckets;
 import org.apache.rocketmq.mqtt.ds.bucket.FedBuckets.Sighting;
@@ -116,7 +117,10 @@ final class Feeds implements Feed.Listener {
     public void onEntries(QueueAddress feed, long first, PullResponse entries, long logGeneration) {
         fillers.onPulled(feed, first, entries);
         Map<SharedQueueReader, List<FeedEntry>> byReader = new LinkedHashMap<>();
-        FedBuckets shown = buckets.hasBegun() ? bucketsAt(feed.broker(), logGeneration) : null;
+        Boundary boundary = feed.broker().boundary();
+        long generation = Broker.offsetGeneration(logGeneration, boundary);
+        FedBuckets shown =
+                buckets.hasBegun() || boundary != null ? bucketsAt(feed.broker(), generation, boundary) : null;
         for (MessageExt stored : entries.messages()) {
             if (MessageCodec.isCopy(
                     stored)) { // its offsets are those of the original, and a broker may have dropped it
@@ -126,19 +130,19 @@ final class Feeds implements Feed.Listener {
                 if (notices != null) {
                     onNotices.accept(notices.payload());
                 }
-            } else {
+            } else if (feed.broker().countsEntriesOf(stored)) {
                 announce(stored, feed.broker(), shown, byReader);
             }
         }
-        byReader.forEach((reader, own) -> reader.onFed(own, logGeneration));
+        byReader.forEach((reader, own) -> reader.onFed(own, generation));
     }
 
-    private FedBuckets bucketsAt(Broker broker, long logGeneration) {
+    private FedBuckets bucketsAt(Broker broker, long generation, @Nullable Boundary boundary) {
         return fedBuckets.compute(
                 broker,
-                (same, known) -> known != null && known.logGeneration() == logGeneration
+                (same, known) -> known != null && known.offsetGeneration() == generation
                         ? known
-                        : new FedBuckets(logGeneration));
+                        : new FedBuckets(generation, boundary));
     }
 
     private void announce(

@@ -14,6 +14,7 @@ import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler.RepeatingTask;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
+import org.apache.rocketmq.mqtt.ds.bucket.LightQueue;
 import org.apache.rocketmq.mqtt.ds.read.QueueWindow.Start;
 import org.apache.rocketmq.mqtt.ds.read.SweepPlan.Check;
 import org.jspecify.annotations.Nullable;
@@ -145,13 +146,13 @@ public final class MissedMessageSweep implements AutoCloseable {
     private CompletionStage<Void> check(Check check) {
         checks.increment();
         SubscribedQueue queue = check.queue();
-        return queues.reader(queue.name(), check.broker())
-                .queue()
-                .end()
+        LightQueue atBroker = queues.reader(queue.name(), check.broker()).queue();
+        return atBroker.end()
                 .thenAccept(end -> {
                     SharedQueueReader reader = queue.readers().get(check.broker());
                     boolean hasUnread = reader == null
-                            ? end > 0 && !endsAt(queue.restAt(check.broker()), check.broker(), end)
+                            ? !queue.isEmptyAt(end, atBroker)
+                                    && !endsAt(queue.restAt(check.broker()), check.broker(), end)
                             : reader.window.start() != null && reader.window.end() < end;
                     if (hasUnread) {
                         long before = reader == null ? -1 : reader.latestUnannounced();
@@ -170,7 +171,7 @@ public final class MissedMessageSweep implements AutoCloseable {
 
     /** A queue that has not grown since its last search needs neither a reader nor a second search. */
     private static boolean endsAt(@Nullable Start rest, Broker broker, long end) {
-        return rest != null && rest.offset() == end && rest.logGeneration() == broker.logGeneration();
+        return rest != null && rest.offset() == end && rest.offsetGeneration() == broker.offsetGeneration();
     }
 
     /** Counts a check if it made the reader find messages that are still not announced. */

@@ -115,12 +115,12 @@ final class QueuePuller {
 
     /** Finds the first offset to read; after a commit-log loss, the one behind the last message read. */
     private void findStart() {
-        long generation = reader.logGeneration();
+        long generation = reader.offsetGeneration();
         long position = Math.max(view.earliest, demand.readTo() + 1);
         isChecking |= demand.takeCheck();
         reader.locate(position)
                 .thenAccept(found -> {
-                    if (reader.logGeneration() == generation) {
+                    if (reader.offsetGeneration() == generation) {
                         startAt(found, generation);
                     } else {
                         step();
@@ -226,7 +226,7 @@ final class QueuePuller {
 
     /** @param then is not called if the offsets have changed their meaning meanwhile */
     void decode(CompletionStage<PullResponse> pull, long offset, int max, Consumer<ReadResult> then) {
-        long generation = Objects.requireNonNull(window.start()).logGeneration();
+        long generation = Objects.requireNonNull(window.start()).offsetGeneration();
         pull.thenCompose(response -> reader.decode(response, generation, offset, max, window::announced))
                 .whenComplete((result, fault) -> {
                     if (!window.isClosed()) {

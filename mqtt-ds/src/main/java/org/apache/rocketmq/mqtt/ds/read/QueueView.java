@@ -116,7 +116,7 @@ final class QueueView implements SharedQueue {
     @Nullable
     Start knownStart() {
         Start rest = queue.restAt(reader.queue().broker());
-        if (rest == null || rest.logGeneration() != reader.logGeneration()) {
+        if (rest == null || rest.offsetGeneration() != reader.offsetGeneration()) {
             return null;
         }
         reader.queue().rememberOwnEntries(rest.offset(), rest.ownEntries());
@@ -156,13 +156,13 @@ final class QueueView implements SharedQueue {
 
     private <T> CompletionStage<T> inOneGeneration(Supplier<CompletionStage<T>> request) {
         Start start = window.start();
-        long generation = reader.logGeneration();
-        if (start != null && start.logGeneration() != generation) {
+        long generation = reader.offsetGeneration();
+        if (start != null && start.offsetGeneration() != generation) {
             onNewGeneration.run();
             return CompletableFuture.failedStage(generationChanged());
         }
         return request.get().thenApply(response -> {
-            if (reader.logGeneration() != generation) {
+            if (reader.offsetGeneration() != generation) {
                 throw generationChanged();
             }
             return response;
@@ -213,6 +213,6 @@ final class QueueView implements SharedQueue {
     /** Whether offsets still have the meaning that they had when reading started. */
     boolean isStartValid() {
         Start start = window.start();
-        return start != null && start.logGeneration() == reader.logGeneration();
+        return start != null && start.offsetGeneration() == reader.offsetGeneration();
     }
 }

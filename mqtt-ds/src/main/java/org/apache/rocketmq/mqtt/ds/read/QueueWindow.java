@@ -17,6 +17,7 @@ import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue.Passed;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,13 +65,21 @@ final class QueueWindow {
     private @Nullable Passed passed;
 
     /**
-     * Where reading started, in this log generation. Messages from the log position on are at or after the offset.
+     * Where reading started, in one {@linkplain Broker#offsetGeneration generation of offsets}. Messages from the log position on are at or after the offset.
      *
      * @param ownEntries before the offset, without those of the bucket; -1 if that is not known
      */
-    record Start(long offset, long position, long logGeneration, long ownEntries) {
-        Start(long offset, long position, long logGeneration) {
-            this(offset, position, logGeneration, -1);
+    record Start(long offset, long position, long offsetGeneration, long ownEntries) {
+        Start(long offset, long position, long offsetGeneration) {
+            this(offset, position, offsetGeneration, -1);
+        }
+
+        boolean hasBoundary() {
+            return offsetGeneration < 0;
+        }
+
+        long logGeneration() {
+            return hasBoundary() ? ~offsetGeneration : offsetGeneration;
         }
     }
 
@@ -191,11 +200,14 @@ final class QueueWindow {
 
     /** Begins a new generation of the window, unless this is the first start. */
     synchronized void startAt(Start next) {
-        if (start != null) {
+        if (start != null
+                && (start.logGeneration() != next.logGeneration() || start.hasBoundary() == next.hasBoundary())) {
             unread.clear(); // the broker may have lost them
         }
         completeFrom = next.position();
-        replace(MessageWindow.emptyAt(next.offset(), start == null ? 0 : messages.generation() + 1));
+        // A cursor from before the first start is at offset 0, which is far from those with a boundary.
+        replace(MessageWindow.emptyAt(
+                next.offset(), start == null && !next.hasBoundary() ? 0 : messages.generation() + 1));
         start = next; // last, so that a thread that reads the start first never finds an older window
     }
 

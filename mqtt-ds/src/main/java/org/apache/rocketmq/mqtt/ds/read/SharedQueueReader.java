@@ -112,12 +112,12 @@ final class SharedQueueReader {
     }
 
     /** @param entries all that one pull of the feed has for this queue */
-    void onFed(List<FeedEntry> entries, long logGeneration) {
+    void onFed(List<FeedEntry> entries, long offsetGeneration) {
         long last = entries.get(entries.size() - 1).position();
         if (last < view.earliest) {
             check();
         } else if (last > demand.readTo() && (demand.begin() || demand.want(last, true))) {
-            puller.onStepDone(() -> fed.take(entries, logGeneration), null);
+            puller.onStepDone(() -> fed.take(entries, offsetGeneration), null);
         }
     }
 
@@ -161,7 +161,7 @@ final class SharedQueueReader {
         return new Start(
                 end,
                 demand.readTo() + 1,
-                start.logGeneration(),
+                start.offsetGeneration(),
                 view.reader.queue().ownEntriesBefore(end));
     }
 

@@ -21,6 +21,7 @@ import org.apache.rocketmq.mqtt.common.port.LightQueues.QueueListener;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch.Found;
+import org.apache.rocketmq.mqtt.ds.bucket.LightQueue;
 import org.apache.rocketmq.mqtt.ds.fetch.QueueReader;
 import org.apache.rocketmq.mqtt.ds.read.QueueWindow.Start;
 import org.apache.rocketmq.mqtt.ds.read.RecentArrivals.Arrival;
@@ -287,10 +288,18 @@ final class SubscribedQueue {
     CompletionStage<Void> findUnannounced(Broker broker, QueueReader reader) {
         return reader.endOffset().thenCompose(end -> {
             SharedQueueReader shared = readers.get(broker);
-            return end == 0 || (shared != null && shared.view.isStartValid() && shared.window.end() >= end)
+            return isEmptyAt(end, reader.queue())
+                            || (shared != null && shared.view.isStartValid() && shared.window.end() >= end)
                     ? CompletableFuture.completedStage(null)
                     : reader.positionAt(end - 1).thenAccept(last -> last.ifPresent(at -> readTo(broker, at)));
         });
+    }
+
+    /** Whether the end of the queue shows that it has no entry for any subscriber. */
+    boolean isEmptyAt(long end, LightQueue queue) {
+        return end == 0
+                || (end == queue.lowestOffsetFrom(Long.MAX_VALUE)
+                        && end == queue.lowestOffsetFrom(earliestStart(queue.broker(), ArrivalListener.UNKNOWN)));
     }
 
     /** Also if the last message is unconfirmed: an unannounced one may be before it. */
@@ -326,15 +335,16 @@ final class SubscribedQueue {
             check(broker); // they share the reader, so that only the first of them starts a search
             return;
         }
-        long generation = reader.logGeneration();
+        long generation = reader.offsetGeneration();
         Search search = new Search(broker.name(), new CompletableFuture<>());
         setRunning(search, true);
         signalChange();
         CompletionStage<Found> unused = reader.locate(earliestStart(broker, ArrivalListener.UNKNOWN))
                 .whenComplete((found, fault) -> {
-                    boolean isValid = fault == null && reader.logGeneration() == generation;
+                    boolean isValid = fault == null && reader.offsetGeneration() == generation;
                     // A slave may lack entries behind its end.
-                    if (isValid && (!found.isAtEnd() || (found.offset() > 0 && broker.answers()))) {
+                    if (isValid
+                            && (!found.isAtEnd() || (!isEmptyAt(found.offset(), reader.queue()) && broker.answers()))) {
                         long own = reader.queue().ownEntriesBefore(found.offset());
                         rest = new Rest(broker, new Start(found.offset(), found.from(), generation, own));
                     }

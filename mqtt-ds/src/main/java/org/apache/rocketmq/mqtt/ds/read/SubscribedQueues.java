@@ -293,7 +293,7 @@ public final class SubscribedQueues implements LightQueues, BrokerListener, Memo
 
             @Override
             public CompletionStage<Long> endOffset(String name) {
-                if (buckets.hasBegun()) {
+                if (hasBuckets(name)) {
                     return CompletableFuture.completedStage(-1L); // offsets do not count the messages of this queue
                 }
                 CompletionStage<Long> searched = joined.endOfSearchAt(name);
@@ -307,9 +307,10 @@ public final class SubscribedQueues implements LightQueues, BrokerListener, Memo
 
             @Override
             public CompletionStage<Long> expiredFrom(String name, long offset) {
-                return buckets.hasBegun()
+                return hasBuckets(name)
                         ? CompletableFuture.completedStage(0L)
-                        : ask(name, broker -> joined.expiredFrom(broker, reader(joined.name(), broker), offset));
+                        : ask(name, broker -> joined.expiredFrom(broker, reader(joined.name(), broker), offset))
+                                .thenApply(expired -> hasBuckets(name) ? 0L : expired);
             }
 
             @Override
@@ -319,6 +320,11 @@ public final class SubscribedQueues implements LightQueues, BrokerListener, Memo
                 }
             }
         };
+    }
+
+    private boolean hasBuckets(String name) {
+        Broker broker = cluster.broker(name);
+        return buckets.hasBegun() || (broker != null && broker.boundary() != null);
     }
 
     /**

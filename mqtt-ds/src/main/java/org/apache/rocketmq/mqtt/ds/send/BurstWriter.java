@@ -314,6 +314,8 @@ final class BurstWriter {
         Publication publication = message.publication();
         CompletionStage<Void> added = message.stored().wasFound()
                 ? addToQueuesIfMissing(publication, message.stored())
+                        .thenCompose(done -> senders.dropped().queuesWithout(message.stored()))
+                        .thenCompose(lacking -> senders.replaceEntries(publication, publication.original(), lacking))
                 : copy(publication, message.stored(), false);
         return added.handle((done, fault) -> {
             publication.finish(fault);

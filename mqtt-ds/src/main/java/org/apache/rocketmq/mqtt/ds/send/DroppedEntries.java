@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds the light queues that lack a message which a {@link DuplicateCheck} has found. A broker that cannot open the file
- * of a queue drops the entry after 30 s, and then indexes the message's key. No state; any thread.
+ * of a queue drops the entry after 30 s, and then indexes the message's key. No reader sees a message that has reached
+ * the own queues of its filters behind the boundary of a broker. No state; any thread.
  */
 record DroppedEntries(BrokerCalls calls) {
 
@@ -34,9 +35,12 @@ record DroppedEntries(BrokerCalls calls) {
 
     /** Without the master, the key at a slave counts: a slave has its own files, and may refuse pulls. */
     static boolean arePossible(Stored message) {
-        return message.wasFound()
-                && message.broker().opensFilesForLightQueues()
-                && message.broker().answers();
+        Broker broker = message.broker();
+        return message.wasFound() && (broker.mayGetBoundary() || broker.boundary() != null || mayLackFiles(broker));
+    }
+
+    private static boolean mayLackFiles(Broker broker) {
+        return broker.opensFilesForLightQueues() && broker.answers();
     }
 
     /**
@@ -55,7 +59,15 @@ record DroppedEntries(BrokerCalls calls) {
         if (!arePossible(message)) {
             return CompletableFuture.completedStage(Set.of());
         }
+        return calls.withKnownBoundary(message.broker(), CompletableFuture.completedStage(message))
+                .thenCompose(this::read);
+    }
+
+    private CompletionStage<Set<String>> read(Stored message) {
         Broker broker = message.broker();
+        if (broker.boundary() == null && !mayLackFiles(broker)) {
+            return CompletableFuture.completedStage(Set.of());
+        }
         return calls.messageAt(broker, message.position())
                 .thenCompose(found -> found.isEmpty()
                         ? CompletableFuture.completedStage(Set.<String>of())
@@ -70,6 +82,10 @@ record DroppedEntries(BrokerCalls calls) {
     }
 
     private CompletionStage<Set<String>> queuesWithout(Broker broker, MessageExt message) {
+        if (broker.boundary() != null) {
+            return CompletableFuture.completedStage(
+                    broker.countsEntriesOf(message) ? Set.of() : MessageCodec.queueNames(message));
+        }
         String list = message.getProperty(MessageProperties.DISPATCH_LIST);
         List<String> named = list == null ? List.of() : List.of(list.split(",", -1));
         Set<String> lacking = ConcurrentHashMap.newKeySet();

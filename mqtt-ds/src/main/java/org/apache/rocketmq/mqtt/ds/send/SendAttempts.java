@@ -118,7 +118,7 @@ record SendAttempts(SenderKey key, SendContext context) {
                 ? home.broker().keepsOrder()
                         && home.broker().capabilities().hasLightQueues()
                         && context.topics().hasLightQueues(key.parent())
-                        && !context.placement().mustWait()
+                        && !context.placement().mustWait(home.broker())
                 : takesBatches(home);
     }
 
@@ -202,7 +202,7 @@ record SendAttempts(SenderKey key, SendContext context) {
         if (message.needsLightQueues() && !context.topics().hasLightQueues(key.parent())) {
             return retry("topic " + key.parent() + ": turned out to have no light queues");
         }
-        if (message.needsLightQueues() && context.placement().mustWait()) {
+        if (message.needsLightQueues() && context.placement().mustWait(home.broker())) {
             return retry("topic " + key.parent() + ": the gateways are just beginning to use buckets");
         }
         String sought = message.keyToFind(context.pauses(), context.nodes());

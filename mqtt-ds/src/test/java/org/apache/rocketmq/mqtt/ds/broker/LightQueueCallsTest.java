@@ -221,7 +221,8 @@ final class LightQueueCallsTest {
     void watchesForADeadLetterOnlyInFiles(boolean isInFiles) throws Exception {
         master.hasEmptyQueues();
         broker.isRocketMq = true;
-        broker.lightQueues.setBudget(new LightQueueBudget(isInFiles, LightQueueBudget.UNLIMITED, false, false, true));
+        broker.lightQueues.setBudget(
+                new LightQueueBudget(isInFiles, LightQueueBudget.UNLIMITED, false, false, true, false));
 
         done(lightQueue().awaitSecondEntry(0));
 

@@ -224,4 +224,48 @@ final class MergedQueueTest {
     private static PullResponse pull(MergedQueue queue, long offset, int max) {
         return queue.pull(offset, max).toCompletableFuture().join();
     }
+
+    /** The own queue has three entries before the boundary and a late one, and the bucket has two. */
+    private JoinedQueue joined() {
+        List.of(own, own, own, bucket, own, bucket).forEach(Part::store);
+        return new JoinedQueue(own, bucket, 3 * MESSAGE_BYTES, () -> CompletableFuture.completedStage(true));
+    }
+
+    private static List<Long> readAll(JoinedQueue queue, long position) {
+        Found found = queue.locate(position).toCompletableFuture().join();
+        List<Long> numbers = new ArrayList<>();
+        for (long offset = found.offset(); offset < found.end(); ) {
+            PullResponse pulled = queue.pull(offset, 32).toCompletableFuture().join();
+            assertThat(pulled.next()).isGreaterThan(offset);
+            assertThat(pulled.max()).isEqualTo(found.end());
+            pulled.messages().forEach(each -> numbers.add(each.getCommitLogOffset() / MESSAGE_BYTES));
+            offset = pulled.next();
+        }
+        return numbers;
+    }
+
+    @Test
+    void aJoinedQueueLeavesOutOwnEntriesBehindTheBoundary() {
+        JoinedQueue queue = joined();
+
+        assertThat(readAll(queue, 0)).containsExactly(0L, 1L, 2L, 3L, 5L);
+        assertThat(readAll(queue, MESSAGE_BYTES + 1)).containsExactly(2L, 3L, 5L);
+        assertThat(readAll(queue, 3 * MESSAGE_BYTES - 1)).containsExactly(3L, 5L);
+    }
+
+    @Test
+    void aJoinedQueuePassesExpiredEntries() {
+        JoinedQueue queue = joined();
+        keptFrom = 2 * MESSAGE_BYTES;
+        assertThat(readAll(queue, 0)).containsExactly(2L, 3L, 5L);
+
+        keptFrom = 5 * MESSAGE_BYTES;
+        assertThat(readAll(queue, 0)).containsExactly(5L);
+    }
+
+    @Test
+    void aReaderBehindTheBoundaryDoesNotPullTheOwnQueue() {
+        assertThat(readAll(joined(), 3 * MESSAGE_BYTES)).containsExactly(3L, 5L);
+        assertThat(own.pulls).isZero();
+    }
 }

@@ -8,6 +8,7 @@ import java.util.Optional;
 import org.apache.rocketmq.mqtt.ds.capability.BrokerFacts;
 import org.apache.rocketmq.mqtt.ds.capability.LightQueuePull;
 import org.apache.rocketmq.mqtt.ds.capability.Requirement;
+import org.apache.rocketmq.mqtt.ds.internal.LightQueueBudget;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -88,7 +89,8 @@ final class BrokerStepsTest {
         BrokerFacts fit = master("maxLmqConsumeQueueNum=100");
         BrokerFacts full =
                 new BrokerFacts(fit.server(), "V4_9_7", fit.configuration(), LightQueuePull.TOO_MANY_QUEUES, "");
-        assertThat(LightQueueAdvice.row(full, Optional.empty(), 15_000).mark()).isEqualTo("advice");
+        assertThat(LightQueueAdvice.row(full, Optional.empty(), 15_000, 0).mark())
+                .isEqualTo("advice");
         assertThat(lines(full)).contains("  maxLmqConsumeQueueNum=20000");
     }
 
@@ -104,8 +106,33 @@ final class BrokerStepsTest {
         "storeType=defaultRocksDB enableLmqQuota=true maxLmqConsumeQueueNum=20000, 10000, advice, at most 18000"
     })
     void warnsBeforeLightQueuesGetScarce(String settings, @Nullable Long count, String mark, String detail) {
-        Report.Row row = LightQueueAdvice.row(master(settings), Optional.ofNullable(count), 15_000);
+        Report.Row row = LightQueueAdvice.row(master(settings), Optional.ofNullable(count), 15_000, 0);
         assertThat(row.mark()).isEqualTo(mark);
         assertThat(row.detail()).contains(detail);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "storeType=defaultRocksDB, 499, 0",
+        "storeType=defaultRocksDB, 500, 500",
+        "storeType=defaultRocksDB, 9000, 500",
+        "storeType=defaultRocksDB enableLmqQuota=true maxLmqConsumeQueueNum=200, 90, 90",
+        "storeType=defaultRocksDB enableLmqQuota=true maxLmqConsumeQueueNum=200, 150, 0"
+    })
+    void wideBucketsTakeTheSecondHalfOfTheNames(String settings, long used, int buckets) {
+        assertThat(LightQueueBudget.of(master(settings)).wideBucketsDue(1_000, used))
+                .isEqualTo(buckets);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "storeType=defaultRocksDB, maxRocksDbLightQueues=1000",
+        "storeType=defaultRocksDB mqttLightQueueIndex=true, without a limit",
+        "storeType=default, in files"
+    })
+    void onlyRocketMqsOwnRocksDbHasABudgetOfNames(String settings, String detail) {
+        assertThat(LightQueueAdvice.row(master(settings), Optional.empty(), 15_000, 1_000)
+                        .detail())
+                .contains(detail);
     }
 }

@@ -8,12 +8,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class LmqNamesTest {
 
@@ -170,5 +173,41 @@ final class LmqNamesTest {
         assertThat(LmqNames.isHashed(client)).isTrue();
         assertThat(LmqNames.filterOf(filter)).isNull();
         assertThat(LmqNames.clientOf(client)).isNull();
+    }
+
+    @Test
+    void wideBucketsAreAStoredFormat() {
+        assertThat(Stream.of(name("dev/1234/cmd"), name("dev/+/up"), direct("device-1"))
+                        .map(queue -> LmqNames.wideBucketOf(queue, 500_000)))
+                .containsExactly("%LMQ%~s%w700a8", "%LMQ%~s%wda8", "%LMQ%~s%wc8a4");
+    }
+
+    /** With the shipped budget. */
+    @Test
+    void aMillionDevicesReadFewMessagesOfOthers() {
+        Map<String, Integer> sizes = new HashMap<>();
+        for (int i = 0; i < 1_000_000; i++) {
+            sizes.merge(LmqNames.wideBucketOf("%LMQ%dev%" + i + "%cmd%", 500_000), 1, Integer::sum);
+        }
+
+        assertThat(sizes.values().stream().mapToLong(size -> (long) size * size).sum() / 1e6)
+                .isLessThan(4.5);
+        assertThat(Stream.of("#", "dev/#", "dev/+/up", "v1/site/+/up", "$SYS/#")
+                        .map(filter -> LmqNames.wideBucketOf(name(filter), 500_000)))
+                .noneMatch(sizes::containsKey);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "dev/+/up, true",
+        "+/up, true",
+        "dev/1234/+, false",
+        "dev1234/#, false",
+        "dev/1234/+/set, false",
+        "dev/abc/#, false",
+        "dev/abc, false"
+    })
+    void filtersThatSpanDevicesHaveTheFirstShareOfWideBuckets(String filter, boolean spans) {
+        assertThat(LmqNames.wideBucketOf(name(filter), 16).equals("%LMQ%~s%w0")).isEqualTo(spans);
     }
 }

@@ -90,7 +90,7 @@ final class ReaderWithBucketTest {
     private final AtomicInteger pulls = new AtomicInteger();
     private final AtomicInteger pulledEntries = new AtomicInteger();
     private final AtomicInteger listedPositions = new AtomicInteger();
-    private final FedBuckets fed = new FedBuckets(0);
+    private final FedBuckets fed = new FedBuckets(0, null);
     private long position;
 
     private Feed feed;

@@ -259,7 +259,7 @@ final class SharedQueueReaderTest {
             entries.add(new FeedEntry(stored, firstOffset + entries.size(), position, position, null));
         }
         entries.forEach(reader::expect);
-        reader.onFed(entries, calls.logGeneration());
+        reader.onFed(entries, calls.offsetGeneration());
     }
 
     private long pulls() {

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.simulation.checks;
 
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.ANY;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.BOUNDARY_CHOSEN;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.BROKER_FAILED;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.CLOCK_SKEW;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_CRASHED;
@@ -76,6 +77,16 @@ record Causes(History history, Limits limits, Disturbances faults) {
                 .reduce(from, Math::min);
         return Excuse.BROKER_AWAY.when(
                 faults.hitRocketMq(gateway, from, to) || faults.hit(gateway, since, to, BROKER_FAILED));
+    }
+
+    /** Messages wait for the agreement, and at a gateway that has missed it, for the metadata. It excuses only delays. */
+    Optional<Excuse> boundaryUnknown(int gateway, long from, long to) {
+        return Excuse.BOUNDARY_UNKNOWN.when(faults.during(ANY, 0, to, BOUNDARY_CHOSEN)
+                .anyMatch(choice -> (choice.to() + 2 * SECOND >= from
+                                && (faults.hitLease(ANY, choice.from(), choice.to())
+                                        || faults.hitRocketMq(ANY, choice.from(), choice.to())))
+                        || faults.during(gateway, from, to, META_CUT)
+                                .anyMatch(cut -> cut.from() <= choice.to() + SECOND)));
     }
 
     /** With several brokers, one whose index stands still counts as failed: its topics move. */

@@ -26,6 +26,8 @@ public record Disturbance(Kind kind, int gateway, int other, long from, long to)
         BROKER_FAILED,
         /** A broker is added or drained, or the gateways get another {@code brokerBy}. Alone, it excuses nothing. */
         LAYOUT_CHANGED,
+        /** The gateways agree on the boundary of a broker. Alone, it excuses nothing. */
+        BOUNDARY_CHOSEN,
         INDEX_LAG,
         /** A broker answers held pulls late. Readers of light queues replace these. */
         MISSED_WAKE_UPS,

@@ -16,6 +16,8 @@ enum Excuse {
     BROKER_AWAY,
     /** A gateway lacks the metadata or its lease while the brokers in use change. */
     LAYOUT_UNKNOWN,
+    /** A gateway or its link fails while a broker gets its boundary. */
+    BOUNDARY_UNKNOWN,
     /** The order across topics holds if no broker fails, also while a session reads. */
     BROKER_UNREADABLE,
     /** A broker whose index stands still cannot deliver (existing-cluster.md). */

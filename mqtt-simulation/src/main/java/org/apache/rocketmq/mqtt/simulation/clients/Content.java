@@ -26,7 +26,9 @@ public record Content(List<String> topics, int qos, Option option, int amount) {
         /** The amount is in seconds. */
         DELAY,
         /** The amount is in bytes. */
-        PADDING
+        PADDING,
+        /** A service names the light queue of the topic. With an amount, it sends to the RocketMQ topic {@code b}. */
+        NAMED_QUEUE
     }
 
     public static Content of(String topic, int qos) {

@@ -22,12 +22,12 @@ final class Service {
 
     void send(Content content) {
         for (String topic : content.topics()) {
-            last = last.thenCompose(
-                    done -> store(content.newMessage(environment.history(), Message.Origin.SERVICE, "service", topic)));
+            last = last.thenCompose(done -> store(
+                    content.newMessage(environment.history(), Message.Origin.SERVICE, "service", topic), content));
         }
     }
 
-    private CompletionStage<Long> store(Message message) {
+    private CompletionStage<Long> store(Message message, Content content) {
         Map<String, String> properties = new LinkedHashMap<>();
         properties.put("originMqttTopic", message.topic);
         properties.put("qosLevel", Integer.toString(message.qos));
@@ -38,10 +38,16 @@ final class Service {
         if (message.wantsReceipt) {
             properties.put("mqttReceipt", Integer.toString(message.number));
         }
+        boolean namesQueue = content.option() == Content.Option.NAMED_QUEUE;
+        if (namesQueue) {
+            properties.put("INNER_MULTI_DISPATCH", "%LMQ%" + message.topic.replace('/', '%') + '%');
+        }
         message.sent = environment.now();
         environment.process().world().note("service sends m" + message.number + "; " + message.topic);
         return backend.send(
-                        message.topic.substring(0, message.topic.indexOf('/')),
+                        namesQueue && content.amount() > 0
+                                ? "b"
+                                : message.topic.substring(0, message.topic.indexOf('/')),
                         properties,
                         message.empty ? new byte[1] : message.payload())
                 .handle((result, failure) -> message.acknowledged = failure == null ? environment.now() : NEVER);

@@ -28,6 +28,8 @@ public record Variant(List<BrokerSetup> brokers, SortedMap<String, String> keys)
     /** Not a key of the product: the number of further groups of the metadata at the start. */
     public static final String FURTHER_GROUPS = "furtherGroups";
 
+    public static final String MOST_NAMES = "maxRocksDbLightQueues";
+
     private static final BrokerSetup PLAIN_BROKER = BrokerSetup.plain(Flavour.V5);
 
     public static Variant plain() {
@@ -62,6 +64,9 @@ public record Variant(List<BrokerSetup> brokers, SortedMap<String, String> keys)
         sometimes(random, 25, keys, "queueBy", "publisher");
         if (keys.containsKey("queueBy")) {
             keys.put("clientIdAsKey", "true");
+        }
+        if (brokers.stream().anyMatch(BrokerSetup::rocksDb)) {
+            sometimes(random, 80, keys, MOST_NAMES, "20", "1000000", "1000000", "1000000"); // see UseUpNames
         }
         return new Variant(brokers, keys);
     }

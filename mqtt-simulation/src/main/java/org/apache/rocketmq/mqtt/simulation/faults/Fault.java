@@ -16,7 +16,8 @@ public sealed interface Fault extends Step
                 NameServerFault,
                 NetworkFault,
                 ServerFault,
-                StorageFault {
+                StorageFault,
+                UseUpNames {
     Duration lasts();
 
     /** The index of the gateway that it hits, or {@link Disturbance#ANY}. */

@@ -62,7 +62,29 @@ public final class FaultChoice {
                 default -> millis;
             };
         }
+        if (variant.features().contains(Feature.FLEETS) && variant.keys().containsKey(Variant.MOST_NAMES)) {
+            faults.addAll(usedUpNames(faults, begin, millis));
+        }
         return faults;
+    }
+
+    /** At most brokers with RocksDB, and often around the begin of a fault. */
+    private List<Fault> usedUpNames(List<Fault> others, Duration begin, long millis) {
+        List<Fault> all = new ArrayList<>();
+        for (int broker = 0; broker < variant.brokers().size(); broker++) {
+            long at = others.isEmpty() || random.nextInt(4) == 0
+                    ? random.nextLong(millis)
+                    : others.get(random.nextInt(others.size()))
+                                    .at()
+                                    .minus(begin)
+                                    .toMillis()
+                            + random.nextInt(-1_500, 1_500);
+            if (variant.brokers().get(broker).rocksDb() && random.nextInt(5) > 0) {
+                all.add(new UseUpNames(
+                        begin.plusMillis(Math.max(0, at)), broker, oneOf(16, 500_000), Duration.ofSeconds(3)));
+            }
+        }
+        return all;
     }
 
     private List<Fault> of(Family family, Duration at, Duration lasts) {

@@ -4,13 +4,18 @@ package org.apache.rocketmq.mqtt.simulation.faults;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
+import org.apache.rocketmq.mqtt.meta.command.Answer;
+import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.simulation.checks.Disturbance;
 import org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind;
 import org.apache.rocketmq.mqtt.simulation.cluster.Cluster;
 import org.apache.rocketmq.mqtt.simulation.kernel.World;
 import org.apache.rocketmq.mqtt.simulation.meta.MetaGroup;
+import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerGroup;
 
 /** Records from when to when each fault disturbs the cluster. The checks excuse nothing outside these times. */
 public final class FaultLog {
@@ -22,6 +27,7 @@ public final class FaultLog {
     private final List<Integer> open = new ArrayList<>();
     private final long[] memberFailsUntil = new long[Cluster.MEMBERS];
     private boolean lacksMetadata;
+    private final Set<String> announcedBoundaries = new HashSet<>();
 
     public FaultLog(Cluster cluster) {
         world = cluster.world();
@@ -76,6 +82,7 @@ public final class FaultLog {
 
     private void watchMetadata() {
         checkMetadata();
+        checkBoundaries();
         world.after(CHECK, this::watchMetadata);
     }
 
@@ -87,6 +94,22 @@ public final class FaultLog {
                 return !lacksMetadata;
             });
         }
+    }
+
+    private void checkBoundaries() {
+        List<BrokerGroup> brokers = cluster.rocketMq().brokers();
+        for (int i = 0; i < brokers.size(); i++) {
+            String bookmark = UseUpNames.bookmarkOf(i);
+            if (brokers.get(i).setup().rocksDb() && !announcedBoundaries.contains(bookmark) && valueOf(bookmark) >= 0) {
+                announcedBoundaries.add(bookmark);
+                add(Kind.BOUNDARY_CHOSEN, Disturbance.ANY, Disturbance.ANY, CHECK, () -> valueOf(bookmark) > 0);
+            }
+        }
+    }
+
+    private long valueOf(String bookmark) {
+        Answer found = cluster.metadata().ask(new Query.LoadBookmarks(bookmark));
+        return ((Answer.BookmarkValues) found).values().getOrDefault(bookmark, -1L);
     }
 
     private boolean hasMetadata() {

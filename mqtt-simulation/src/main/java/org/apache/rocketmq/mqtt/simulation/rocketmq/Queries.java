@@ -18,7 +18,7 @@ record Queries(BrokerProcess broker) {
 
     void maxOffset(Request request) {
         QueueKey queue = request.queue();
-        boolean staysMissing = broker.setup.isV5() && !broker.index.has(queue);
+        boolean staysMissing = broker.setup.isV5() && !broker.setup.rocksDb() && !broker.index.has(queue);
         request.answer(
                 ResponseCode.SUCCESS,
                 null,

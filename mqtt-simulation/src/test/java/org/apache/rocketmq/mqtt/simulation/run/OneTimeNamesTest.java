@@ -26,9 +26,10 @@ import org.apache.rocketmq.mqtt.simulation.kernel.World;
 import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerGroup;
 import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerSetup;
 import org.apache.rocketmq.mqtt.simulation.rocketmq.Flavour;
+import org.apache.rocketmq.mqtt.simulation.rocketmq.Replication;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Client IDs, reply topics, first levels, shared groups and AMQP queues are used once, in three rounds. */
 final class OneTimeNamesTest {
@@ -56,6 +57,13 @@ final class OneTimeNamesTest {
 
     private static final Profile SERVICE = Profile.of("service", Protocol.MQTT5, 0, 0);
 
+    private enum Queues {
+        IN_FILES,
+        IN_BUCKETS,
+        /** The broker remembers each name that a message or a request has had. */
+        IN_ROCKSDB
+    }
+
     private final World world = new World(1);
     private Cluster cluster;
     private Clients clients;
@@ -66,17 +74,20 @@ final class OneTimeNamesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void leaveNothingBehind(boolean usesBuckets) throws ReflectiveOperationException {
-        start(usesBuckets);
+    @EnumSource(Queues.class)
+    void leaveNothingBehind(Queues queues) throws ReflectiveOperationException {
+        start(queues);
 
         useNames(100);
         useNames(200); // by now each gateway has met the few topics that exist
-        Map<String, Integer> before = sizes(usesBuckets);
+        Map<String, Integer> before = sizes(queues);
         useNames(300);
-        Map<String, Integer> growth = sizes(usesBuckets);
+        Map<String, Integer> growth = sizes(queues);
 
         growth.replaceAll((name, size) -> size - before.getOrDefault(name, 0));
+        if (queues == Queues.IN_ROCKSDB) {
+            assertThat(growth.get("names at " + Cluster.brokerName(0))).isZero();
+        }
         growth.values().removeIf(added -> added < NAMES / 3);
         growth.keySet().removeAll(BOUNDED);
         assertThat(world.failures()).isEmpty();
@@ -84,13 +95,21 @@ final class OneTimeNamesTest {
         assertThat(growth).isEmpty();
     }
 
-    private void start(boolean usesBuckets) {
+    private void start(Queues queues) {
         Map<String, String> keys = Map.of(
-                "maxFileLightQueues", usesBuckets ? "4" : "15000",
-                "maxNumberedTopics", "2",
-                "sharedGroupExpirySeconds", "5",
-                "clientEvents", "true");
-        List<BrokerSetup> brokers = List.of(BrokerSetup.plain(Flavour.V4_9), BrokerSetup.plain(Flavour.V5));
+                "maxFileLightQueues",
+                queues == Queues.IN_BUCKETS ? "4" : "15000",
+                "maxRocksDbLightQueues",
+                "32",
+                "maxNumberedTopics",
+                "2",
+                "sharedGroupExpirySeconds",
+                "5",
+                "clientEvents",
+                "true");
+        List<BrokerSetup> brokers = queues == Queues.IN_ROCKSDB
+                ? List.of(new BrokerSetup(Flavour.V5, Replication.NONE, false, true, true))
+                : List.of(BrokerSetup.plain(Flavour.V4_9), BrokerSetup.plain(Flavour.V5));
         cluster = new Cluster(world, new Variant(brokers, new TreeMap<>(keys)));
         assertThat(cluster.start()).isTrue();
         SimProcess process = cluster.clients().newProcess("clients");
@@ -106,6 +125,9 @@ final class OneTimeNamesTest {
             visit(Profile.of("amqp" + i, Protocol.AMQP, i, 0), "$share/temporary" + i + "/b/to/" + i, "b/to/" + i);
             Profile stored = new Profile("stored" + i, Protocol.MQTT5, i, 5, 10, 20, 1, 1);
             visit(stored, "b/cmd/" + i, "b/cmd/" + i, "a/p2p/" + stored.name());
+            world.after(
+                    Duration.ofSeconds(3),
+                    () -> clients.perform(new Action.Leave(stored, Connection.End.DISCONNECTED, 100, 1)));
             world.runFor(Duration.ofMillis(100));
         }
         world.runFor(Duration.ofSeconds(80));
@@ -123,7 +145,7 @@ final class OneTimeNamesTest {
     }
 
     /** Without buckets, the names of light queues grow until their budget is used up. */
-    private Map<String, Integer> sizes(boolean usesBuckets) throws ReflectiveOperationException {
+    private Map<String, Integer> sizes(Queues queues) throws ReflectiveOperationException {
         List<Object> servers =
                 new ArrayList<>(List.of(cluster.metadata(), cluster.front().server()));
         for (int i = 0; i < Cluster.GATEWAYS; i++) {
@@ -131,12 +153,13 @@ final class OneTimeNamesTest {
         }
         Map<String, Integer> sizes = Heap.behind(servers, BOUNDED);
         cluster.metadata().rows(0).forEach((table, rows) -> sizes.put("table " + table, rows));
-        Answer census = cluster.metadata().ask(new Query.LoadBookmarks("queues/")); // at most 364, and the brokers
+        Answer census = cluster.metadata().ask(new Query.LoadBookmarks("queues/")); // at most 706, and the brokers
         sizes.merge(
                 "table bookmarks", -((Answer.BookmarkValues) census).values().size(), Integer::sum);
         for (BrokerGroup broker : cluster.rocketMq().brokers()) {
             broker.names().stream()
-                    .filter(name -> !name.startsWith(usesBuckets ? LmqNames.BUCKET : LmqNames.PREFIX))
+                    .filter(name -> queues == Queues.IN_ROCKSDB
+                            || !name.startsWith(queues == Queues.IN_BUCKETS ? LmqNames.BUCKET : LmqNames.PREFIX))
                     .forEach(name -> sizes.merge("names at " + broker.name(), 1, Integer::sum));
         }
         return sizes;

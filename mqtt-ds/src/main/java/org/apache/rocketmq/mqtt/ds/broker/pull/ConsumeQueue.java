@@ -32,12 +32,14 @@ public interface ConsumeQueue {
         return queue -> new ConsumeQueue() {
             @Override
             public CompletionStage<PullResponse> pull(PullFilter filter, long offset, int max) {
-                return calls.pullTogether(queue, filter, offset, max, holdMillis);
+                return calls.messagesWithKnownBoundary(
+                        queue.broker(), calls.pullTogether(queue, filter, offset, max, holdMillis));
             }
 
             @Override
             public CompletionStage<PullResponse> pullNow(PullFilter filter, long offset, int max, long end) {
-                return calls.pullTogether(queue, filter, offset, max, 0);
+                return calls.messagesWithKnownBoundary(
+                        queue.broker(), calls.pullTogether(queue, filter, offset, max, 0));
             }
 
             @Override

@@ -11,13 +11,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Estimates how many light queues all gateways have ever named in messages, at any broker. Gateways share it through
- * 364 bookmarks, and one more for each broker. Thread-safe.
+ * 364 bookmarks, one more for each broker, and 342 for the names in requests. Thread-safe.
  */
 public final class LightQueueCensus {
 
     private static final String PREFIX = "queues/";
     private static final String OWN = PREFIX + "own/";
     private static final String SHARED = PREFIX + "shared/";
+    private static final String ASKED = PREFIX + "asked/";
     private static final String CAPACITY = PREFIX + "capacity/";
 
     /** A smaller change of a capacity is not worth a write. */
@@ -26,6 +27,8 @@ public final class LightQueueCensus {
     private final Bookmarks bookmarks;
     private final DistinctNames own = new DistinctNames(12);
     private final DistinctNames shared = new DistinctNames(8);
+    private final DistinctNames asked = new DistinctNames(12);
+    private final DistinctNames ownOrAsked = new DistinctNames(12);
     private volatile Map<String, Long> capacities = Map.of(); // by broker, as last read
 
     public LightQueueCensus(Bookmarks bookmarks) {
@@ -40,6 +43,20 @@ public final class LightQueueCensus {
     /** The queues of single filters, clients and gateways. */
     public long own() {
         return own.estimate();
+    }
+
+    /** Like {@link #add}, for a queue that a request names. */
+    public boolean addAsked(String queue) {
+        return asked.add(queue);
+    }
+
+    /** Like {@link #own}, with the queues that were only asked for. */
+    public long ownOrAsked() {
+        for (int i = 0; i < ownOrAsked.wordCount(); i++) {
+            ownOrAsked.merge(i, own.word(i));
+            ownOrAsked.merge(i, asked.word(i));
+        }
+        return ownOrAsked.estimate();
     }
 
     public long shared() {
@@ -60,6 +77,7 @@ public final class LightQueueCensus {
         return bookmarks.load(PREFIX).thenApply(found -> {
             merge(own, OWN, found);
             merge(shared, SHARED, found);
+            merge(asked, ASKED, found);
             Map<String, Long> byBroker = new HashMap<>();
             found.forEach((key, value) -> {
                 if (key.startsWith(CAPACITY)) {
@@ -89,6 +107,7 @@ public final class LightQueueCensus {
             Map<String, Long> changes = new HashMap<>();
             addChanges(own, OWN, found, changes);
             addChanges(shared, SHARED, found, changes);
+            addChanges(asked, ASKED, found, changes);
             capacityByBroker.forEach((broker, capacity) -> {
                 Long stored = found.get(CAPACITY + broker);
                 if (stored == null || Math.abs(stored - capacity) >= CAPACITY_STEP) {

@@ -1,0 +1,272 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.bucket;
+
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.internal.Backoff;
+import org.apache.rocketmq.mqtt.common.internal.Retry;
+import org.apache.rocketmq.mqtt.common.internal.RouteCopy;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.port.Bookmarks;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
+import org.apache.rocketmq.mqtt.ds.broker.Cluster;
+import org.apache.rocketmq.mqtt.ds.broker.Markers;
+import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.apache.rocketmq.mqtt.ds.broker.log.SharedRequest;
+import org.apache.rocketmq.mqtt.ds.broker.queue.Boundary;
+import org.apache.rocketmq.mqtt.ds.broker.queue.BoundaryState;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lets the gateways agree on the {@link Boundary} of one broker. One announces it in a bookmark. Each of the {@link
+ * BucketReaders} then ends its sends and leaves the list, or loses its lease. Then any gateway stores markers, and replaces
+ * the announcement by a log position behind the first of them. So a gateway that is listed, or that finds no marker, knows
+ * that there is no boundary yet. Thread-safe.
+ */
+final class BoundaryAgreement {
+
+    static final String PREFIX = BucketUse.BOOKMARK + "/boundary/";
+
+    private static final Logger LOG = LoggerFactory.getLogger(BoundaryAgreement.class);
+
+    /** The value of the bookmark until it is a log position. */
+    private static final long ANNOUNCED = 0;
+
+    private static final Backoff RELOADS = new Backoff(20, 200);
+    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long EXPIRY_CHECK_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    private final Broker broker;
+    private final Context context;
+    private final BrokerCalls calls;
+    private final BoundaryState state;
+    private final String bookmark;
+    private final String bookmarkOfBuckets;
+    private final BucketReaders listed;
+    private final AtomicBoolean isWorking = new AtomicBoolean();
+    private final Executor owner; // of the next two fields
+    private final SharedRequest checks = new SharedRequest(this::check);
+    private CompletionStage<Void> lastCheck = new CompletableFuture<>();
+    private volatile boolean hasLeft;
+
+    /** The log generation at the start of the last load. A later one may have lost the markers. */
+    private volatile long loadedGeneration = -1;
+
+    private volatile long expiryCheckedNanos;
+
+    /** See {@link Boundaries}. */
+    record Context(
+            Cluster cluster,
+            Bookmarks bookmarks,
+            String node,
+            RouteCopy runs,
+            int budget,
+            BooleanSupplier mayAnnounce,
+            Scheduler scheduler) {}
+
+    BoundaryAgreement(Broker broker, Context context) {
+        this.broker = broker;
+        this.context = context;
+        this.calls = context.cluster.calls();
+        this.state = broker.boundaryState();
+        this.bookmark = PREFIX + broker.name();
+        this.bookmarkOfBuckets = bookmark + "/buckets";
+        this.listed = new BucketReaders(context.bookmarks, bookmark, context.node, context.runs);
+        this.owner = task -> context.scheduler.after(0, task);
+        this.expiryCheckedNanos = broker.host().nanos() - EXPIRY_CHECK_NANOS;
+    }
+
+    boolean needsPolls() {
+        return broker.mayGetBoundary() || (broker.boundary() != null && !state.areEarlierMessagesDeleted());
+    }
+
+    /** Whether messages wait for the next poll. */
+    boolean isUrgent() {
+        return state.holdsSends() && broker.answers();
+    }
+
+    void learn(Map<String, Long> loaded) {
+        long value = loaded.getOrDefault(bookmark, BucketUse.NONE);
+        if (value <= ANNOUNCED) {
+            state.setAnnounced(value == ANNOUNCED || hasLeft);
+        } else if (broker.boundary() == null) {
+            if (!broker.isOfLaterGeneration(value)) {
+                broker.sawMessageAt(value); // new sessions start behind it
+            }
+            state.set(new Boundary(value, Math.toIntExact(Objects.requireNonNull(loaded.get(bookmarkOfBuckets)))));
+        }
+    }
+
+    /** Takes the next step with the answer to a poll that has just started. One poll runs at a time. */
+    CompletionStage<?> follow(CompletionStage<Map<String, Long>> loading) {
+        long generation = broker.logGeneration();
+        return loading.thenCompose(loaded -> {
+            learn(loaded);
+            loadedGeneration = generation;
+            if (broker.boundary() != null) {
+                checkExpiry();
+                return listed.leave(loaded).thenAccept(isEmpty -> {});
+            }
+            return loaded.containsKey(bookmark) ? onAnnounced(loaded) : onUnannounced(loaded);
+        });
+    }
+
+    private CompletionStage<Void> onUnannounced(Map<String, Long> loaded) {
+        if (!broker.mayGetBoundary()) {
+            return CompletableFuture.completedStage(null);
+        }
+        int buckets = context.budget == 0 ? 0 : context.cluster.wideBucketsDue(broker, context.budget);
+        if (buckets > 0 && context.mayAnnounce.getAsBoolean()) {
+            // Messages would wait for ever at a broker that refuses markers.
+            work(() -> calls.markers()
+                    .storeAndRead(broker)
+                    .thenCompose(works -> context.bookmarks.saveIf(
+                            Map.of(bookmark, BucketUse.NONE),
+                            Map.of(bookmark, ANNOUNCED, bookmarkOfBuckets, (long) buckets))));
+        }
+        return listed.enter(loaded).thenAccept(done -> {});
+    }
+
+    private CompletionStage<Void> onAnnounced(Map<String, Long> loaded) {
+        if (!hasLeft && state.hasOpenSends()) {
+            return CompletableFuture.completedStage(null);
+        }
+        hasLeft = true;
+        return listed.leave(loaded).thenAccept(isEmpty -> {
+            if (isEmpty) {
+                work(() -> choosePosition().thenCompose(this::store));
+            }
+        });
+    }
+
+    /**
+     * The position is that of the second marker, so it is behind each message that was stored while the first could not be
+     * read. The third shows that all queues have the messages before it.
+     */
+    private CompletionStage<Long> choosePosition() {
+        Markers markers = calls.boundaryMarkers();
+        long generation = broker.logGeneration();
+        String master = broker.address();
+        return markers.storeAndRead(broker)
+                .thenCompose(first -> markers.storeAndRead(broker))
+                .thenCompose(second -> markers.storeAndRead(broker).thenApply(third -> broker.positionOf(second)))
+                .thenCompose(position -> calls.messageAt(broker, position).thenApply(found -> {
+                    if (found.filter(marker -> marker.getTopic().equals(Boundary.MARKERS))
+                                    .isEmpty()
+                            || !broker.answers()
+                            || !broker.address().equals(master)
+                            || broker.logGeneration() != generation) {
+                        throw new GatewayException(Category.RETRY, broker + ": the markers may be in a former log");
+                    }
+                    return position;
+                }));
+    }
+
+    private CompletionStage<?> store(long position) {
+        return context.bookmarks
+                .saveIf(Map.of(bookmark, ANNOUNCED), Map.of(bookmark, position))
+                .thenCompose(isFirst -> {
+                    if (isFirst) {
+                        LOG.info(
+                                "broker={} position={} has used half of its budget of names: filters and clients share buckets from now on",
+                                broker,
+                                position);
+                    }
+                    return reload();
+                });
+    }
+
+    /** When the messages before the boundary are deleted, not even the queries of operators ask for other queues. */
+    private void checkExpiry() {
+        Boundary boundary = Objects.requireNonNull(broker.boundary());
+        long now = broker.host().nanos();
+        if (!state.areEarlierMessagesDeleted() && now - expiryCheckedNanos >= EXPIRY_CHECK_NANOS) {
+            expiryCheckedNanos = now;
+            work(() -> calls.admin().logStart(broker).thenAccept(start -> {
+                if (start >= boundary.position()) {
+                    state.onEarlierMessagesDeleted();
+                }
+            }));
+        }
+    }
+
+    /** A later poll repeats a step that fails or is left out. */
+    private void work(Supplier<CompletionStage<?>> step) {
+        if (broker.takesMessages() && !isWorking.getAndSet(true)) {
+            CompletionStage<?> unused = CompletableFuture.completedStage(null)
+                    .thenCompose(now -> step.get())
+                    .whenComplete((done, fault) -> {
+                        if (fault != null) {
+                            LOG.debug("broker={} a step of its boundary failed: {}", broker, fault.toString());
+                        }
+                        isWorking.set(false);
+                    });
+        }
+    }
+
+    /**
+     * Completes when this gateway knows the boundary, or that any boundary will be behind the messages that the broker has
+     * stored until now. Costs a request only while the gateway is not listed. Fails with RETRY.
+     */
+    CompletionStage<Void> confirm() {
+        return listed.isListed() && !hasLeft
+                ? CompletableFuture.completedStage(null)
+                : Stages.start(() -> checks.send().thenCompose(done -> lastCheck), owner);
+    }
+
+    private CompletionStage<Void> check() {
+        lastCheck = Stages.start(this::lacksMarkers, Runnable::run)
+                .thenCompose(isCertain -> isCertain ? CompletableFuture.<Void>completedStage(null) : awaitDecision())
+                .exceptionally(fault -> {
+                    throw new GatewayException(
+                            Category.RETRY,
+                            broker + " may have a boundary of its light queues: " + GatewayException.plainText(fault));
+                });
+        return lastCheck.handleAsync((done, fault) -> null, owner);
+    }
+
+    private CompletionStage<Boolean> lacksMarkers() {
+        if (!broker.answers()) {
+            return CompletableFuture.completedStage(false);
+        }
+        return calls.endAtMaster(QueueAddress.ofLightQueue(broker, Boundary.MARKERS))
+                .thenApply(end -> {
+                    if (end > 0) {
+                        state.setAnnounced(true);
+                    }
+                    return end == 0 && broker.logGeneration() == loadedGeneration;
+                });
+    }
+
+    private CompletionStage<Void> awaitDecision() {
+        return new Retry(RELOADS, context.scheduler::after)
+                .until(broker.host().nanos() + PATIENCE_NANOS, broker.host()::nanos)
+                .run(failures -> reload());
+    }
+
+    /** Fails with RETRY while the boundary is only announced. */
+    private CompletionStage<Void> reload() {
+        long generation = broker.logGeneration();
+        return broker.boundary() != null
+                ? CompletableFuture.completedStage(null)
+                : context.bookmarks.load(bookmark).thenAccept(loaded -> {
+                    learn(loaded);
+                    loadedGeneration = generation;
+                    if (loaded.containsKey(bookmark) && broker.boundary() == null) {
+                        throw new GatewayException(Category.RETRY, "the gateways are just choosing it");
+                    }
+                });
+    }
+}
