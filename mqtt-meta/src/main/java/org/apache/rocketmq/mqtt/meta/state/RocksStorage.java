@@ -115,6 +115,9 @@ final class RocksStorage implements Storage {
                 .setDbWriteBufferSize(UNFLUSHED)
                 .setMaxTotalWalSize(MAX_LOG_SIZE)
                 .setMaxOpenFiles(OPEN_FILES)
+                // With the default of 64 shards, each holds four files. In a full one, each get would open its file
+                // again.
+                .setTableCacheNumshardbits(0)
                 .setMaxBackgroundJobs(2)
                 .setAllowConcurrentMemtableWrite(false)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
