@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A bridge between the gateway and mosquitto. */
 final class BridgeTest extends DeviceFixture {
@@ -274,6 +275,83 @@ final class BridgeTest extends DeviceFixture {
     }
 
     @Test
+    void aRetainedMessageOfQos0ThatMeetsASilentLinkArrivesLater() throws Exception {
+        Mosquitto server = own(Mosquitto.start());
+        CuttableLink link = own(new CuttableLink(server.address()));
+        bothWays("mqtt://127.0.0.1:" + link.port(), "");
+        Device moved = here();
+        Device old = there(server).subscribe(all);
+        retain(moved, "state", "1", MqttQos.AT_MOST_ONCE);
+        assertThat(payloadsUpTo(old, "1")).hasSize(1);
+        awaitView("\"forwarded\":1"); // the next message waits for its acknowledgement
+
+        link.cut();
+        retain(moved, "state", "lost on the link", MqttQos.AT_MOST_ONCE);
+        await().atMost(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                .until(() -> link.lost().contains("lost on the link"));
+        link.heal();
+
+        payloadsUpTo(old, "lost on the link");
+        assertThat(retainedAt(here())).containsExactly("state=lost on the link").isEqualTo(retainedAt(there(server)));
+    }
+
+    @Test
+    void aReconnectUndoesNoLocalChangeOfATopicThatOnlyComesIn() throws Exception {
+        Mosquitto server = own(Mosquitto.start());
+        CuttableLink link = own(new CuttableLink(server.address()));
+        done("PUT", path, "{'url':'mqtt://127.0.0.1:" + link.port() + "','bridge':{'inbound':['" + all + "']}}");
+        Device moved = here().subscribe(all);
+        Device old = there(server);
+        retain(old, "changed", "there", MqttQos.AT_MOST_ONCE);
+        retain(old, "removed", "there", MqttQos.AT_MOST_ONCE);
+        retain(old, "same", "there", MqttQos.AT_MOST_ONCE);
+        assertThat(moved.next(3)).hasSize(3);
+        retain(moved, "changed", "here", MqttQos.AT_LEAST_ONCE);
+        retain(moved, "removed", "", MqttQos.AT_LEAST_ONCE);
+        assertThat(moved.next(2)).hasSize(2);
+
+        link.cut();
+        retain(old, "new", "missed", MqttQos.AT_MOST_ONCE);
+        old.publish("after", "those of QoS 0");
+        link.heal();
+
+        assertThat(payloadsUpTo(moved, "missed")).hasSize(1);
+        old.publish(topic, "end");
+        assertThat(payloadsUpTo(moved, "end")).hasSize(1);
+        assertThat(retainedAt(here())).containsExactly("changed=here", "new=missed", "same=there");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNewSessionAtTheServerRollsNoRetainedMessageBack(boolean hasNewClientId) throws Exception {
+        Mosquitto server = own(Mosquitto.start());
+        CuttableLink link = own(new CuttableLink(server.address()));
+        String url = "mqtt://127.0.0.1:" + link.port();
+        String id = bothWays(url, "").get("clientId").getAsString();
+        Device moved = here().subscribe(all);
+        Device old = there(server);
+        retain(old, "state", "before", MqttQos.AT_LEAST_ONCE);
+        assertThat(payloadsUpTo(moved, "before")).hasSize(1);
+
+        link.drop();
+        awaitView("\"state\":\"disconnected\"");
+        if (hasNewClientId) {
+            bothWays(url, ",'clientId':'another'");
+        } else {
+            new Device(server.address(), id, false).close();
+        }
+        retain(moved, "state", "here", MqttQos.AT_LEAST_ONCE);
+        retain(old, "new", "missed", MqttQos.AT_LEAST_ONCE);
+        payloadsUpTo(moved, "here");
+        link.heal();
+
+        assertThat(payloadsUpTo(moved, "missed")).hasSize(1);
+        assertThat(retainedAt(here()))
+                .containsExactly("new=missed", "state=here")
+                .isEqualTo(retainedAt(there(server)));
+    }
+
+    @Test
     void keepsItsSessionAtAServerThatTakesTheUserNameAsTheClientId() throws Exception {
         Mosquitto server = own(Mosquitto.start("use_username_as_clientid true"));
         CuttableLink link = own(new CuttableLink(server.address()));
@@ -286,6 +364,7 @@ final class BridgeTest extends DeviceFixture {
         old.connectWith().simpleAuth().username("old").applySimpleAuth().send();
         open.push(old::disconnect);
 
+        assertThat(done("POST", path + "/test", "").text("isAccepted")).isEqualTo("true");
         link.heal();
         for (String number : numbers(0, 20)) { // each waits for the one before, so they outlast the reconnects
             old.publishWith()
@@ -297,6 +376,18 @@ final class BridgeTest extends DeviceFixture {
         }
 
         assertThat(get(path).body().toString()).doesNotContain("lost the session");
+
+        old.publishWith()
+                .topic(topic)
+                .qos(MqttQos.AT_LEAST_ONCE)
+                .retain(true)
+                .payload("kept".getBytes(UTF_8))
+                .send();
+        payloadsUpTo(moved, "kept");
+        bothWays("mqtt://127.0.0.1:" + link.port(), ",'username':'another'");
+        assertThat(Device.payloadOf(moved.next()))
+                .as("a new session fetches it without a second connection")
+                .isEqualTo("kept");
     }
 
     @Test

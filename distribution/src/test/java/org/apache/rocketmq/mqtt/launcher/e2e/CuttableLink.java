@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher.e2e;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
@@ -16,6 +18,7 @@ final class CuttableLink implements AutoCloseable {
     private final ServerSocket entrance = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
+    private final ByteArrayOutputStream lost = new ByteArrayOutputStream();
     private volatile boolean isCut;
 
     CuttableLink(InetSocketAddress server) throws IOException {
@@ -55,7 +58,7 @@ final class CuttableLink implements AutoCloseable {
             byte[] bytes = new byte[1 << 16];
             int count;
             while ((count = from.getInputStream().read(bytes)) >= 0) {
-                to.getOutputStream().write(bytes, 0, isCut ? 0 : count);
+                (isCut ? lost : to.getOutputStream()).write(bytes, 0, count);
             }
         } catch (IOException expected) {
             // The other direction has closed the sockets.
@@ -70,11 +73,21 @@ final class CuttableLink implements AutoCloseable {
         isCut = true;
     }
 
-    /** The connections that have lost bytes end. */
-    void heal() throws IOException {
+    String lost() {
+        return lost.toString(StandardCharsets.ISO_8859_1);
+    }
+
+    /** Cuts the link, and both ends notice that. */
+    void drop() throws IOException {
+        cut();
         for (Socket socket : sockets) {
             socket.close();
         }
+    }
+
+    /** The connections that have lost bytes end. */
+    void heal() throws IOException {
+        drop();
         isCut = false;
     }
 

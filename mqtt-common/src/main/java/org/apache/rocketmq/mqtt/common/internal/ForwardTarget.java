@@ -11,8 +11,12 @@ import org.jspecify.annotations.Nullable;
 
 /** The receiver of a {@link Forward}. The session keeps the order and repeats. Safe for any thread; no method blocks. */
 public interface ForwardTarget extends AutoCloseable {
-    /** This node has claimed the session of the forward. Not called before a {@link #test}. */
-    default void start(SessionStore.Claim claim, Progress progress) {}
+    /**
+     * This node has claimed the session of the forward. Not called before a {@link #test}.
+     *
+     * @param isResumed whether the session had filters already, so that messages may wait in it
+     */
+    default void start(SessionStore.Claim claim, Progress progress, boolean isResumed) {}
 
     /** False for a message of its filters that is skipped. */
     default boolean wants(Message message) {

@@ -36,12 +36,14 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
     private final BridgeServices services;
     private final Bridge bridge;
     private final EventExecutor loop;
+    private final RetainedWrites writes;
     private final OutboundMessages outbound;
     private final BridgeState state;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private RemoteClient.@Nullable Connection connection;
 
     private @Nullable MissedRetained missed;
+    private boolean isNewBridge;
     private boolean expectsSession;
     private boolean wasReady;
     private boolean wasEndedByMessage;
@@ -57,17 +59,20 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
         this.services = services;
         this.bridge = bridge;
         this.loop = writes.loop;
+        this.writes = writes;
         this.outbound = outbound;
         this.state = state;
         this.inbound = new InboundMessages(services, bridge, claim, writes, this);
     }
 
     /**
-     * @param afterOutage starts if the server has kept the session; a new subscription brings all retained messages anyway
+     * @param isResumed whether outbound messages may wait from an earlier holder or version of the bridge
+     * @param afterOutage does not start for the first session of a new bridge, whose subscriptions bring all retained messages
      * @return completes on the event loop when the next connection may begin
      */
-    CompletionStage<Void> open(URI url, boolean hadSession, @Nullable MissedRetained afterOutage) {
+    CompletionStage<Void> open(URI url, boolean hadSession, boolean isResumed, @Nullable MissedRetained afterOutage) {
         missed = afterOutage;
+        isNewBridge = !hadSession && !isResumed;
         expectsSession = hadSession && !bridge.inbound().isEmpty();
         if (services.ports().nodes().isLeaseSure()) {
             connection = services.remote().connect(url, bridge, RemoteClient.Purpose.MESSAGES, this);
@@ -95,7 +100,8 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
             if (isClosing) {
                 return;
             }
-            missed = hasSession ? missed : null;
+            writes.needsAll |= !hasSession && !isNewBridge;
+            missed = hasSession || writes.needsAll ? missed : null;
             if (expectsSession && !hasSession) {
                 state.failed("the server has lost the session of the bridge, with the messages that waited in it");
             }
@@ -109,8 +115,17 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
         if (here.isPresent() && here.get().entry().node() != null) {
             interrupt("the URL leads to this cluster, where a client has the bridge's id (expected: another server)");
         } else if (!isClosing) {
-            PortCall.call(this, open::subscribe, refusals -> ready(open, refusals), this::failed);
+            PortCall.call(
+                    this, () -> open.subscribe(retainedToFetch()), refusals -> ready(open, refusals), this::failed);
         }
+    }
+
+    /** Those that come on this connection replace the values here, also newer ones that still wait to go out. */
+    private RemoteClient.Retained retainedToFetch() {
+        if (!writes.needsAll) {
+            return RemoteClient.Retained.OF_NEW_FILTERS;
+        }
+        return missed == null ? RemoteClient.Retained.ALL : RemoteClient.Retained.NONE;
     }
 
     /** Messages go out only now, or a new subscription would bring the retained ones back. */
@@ -120,6 +135,8 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
             state.connected(refusals);
             if (missed != null) {
                 missed.start();
+            } else {
+                writes.needsAll = false;
             }
             outbound.connected(open);
         }

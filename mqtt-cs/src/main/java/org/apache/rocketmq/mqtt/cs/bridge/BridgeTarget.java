@@ -59,11 +59,11 @@ public final class BridgeTarget implements ForwardTarget {
     }
 
     @Override
-    public void start(SessionStore.Claim claim, Progress progress) {
-        PortCall.execute(loop, () -> connect(claim, progress));
+    public void start(SessionStore.Claim claim, Progress progress, boolean isResumed) {
+        PortCall.execute(loop, () -> connect(claim, progress, isResumed));
     }
 
-    private void connect(SessionStore.Claim claim, Progress progress) {
+    private void connect(SessionStore.Claim claim, Progress progress, boolean isResumed) {
         if (isStopped) {
             return;
         }
@@ -74,7 +74,7 @@ public final class BridgeTarget implements ForwardTarget {
                 maySecondConnect && bridge.retain() && !bridge.inbound().isEmpty()
                         ? new MissedRetained(services, forward, next.inbound, writes, progress)
                         : null;
-        ended = next.open(forward.url(), hadSession, missed).thenRun(() -> {
+        ended = next.open(forward.url(), hadSession, isResumed, missed).thenRun(() -> {
             maySecondConnect = missed == null ? next.wasReady() : missed.wasHarmless();
             hadSession |= next.wasReady();
             // Otherwise the bad messages of one device would keep the bridge disconnected.
@@ -82,7 +82,9 @@ public final class BridgeTarget implements ForwardTarget {
             failures = next.wasReady() && wasSound ? 0 : failures;
             if (!isStopped) {
                 Future<?> unused = loop.schedule(
-                        () -> connect(claim, progress), PAUSES.pauseMillis(failures++), TimeUnit.MILLISECONDS);
+                        () -> connect(claim, progress, isResumed),
+                        PAUSES.pauseMillis(failures++),
+                        TimeUnit.MILLISECONDS);
             }
         });
     }
@@ -137,29 +139,14 @@ public final class BridgeTarget implements ForwardTarget {
     /** Only connects, with another client id than the running bridge. A message would reach the server's devices. */
     @Override
     public CompletionStage<Trial> test(Item message) {
-        CompletableFuture<Trial> trial = new CompletableFuture<>();
-        RemoteClient.Connection attempt = services.remote()
-                .connect(
+        return Probe.of(
+                        services.remote(),
                         forward.url(),
-                        bridge.withClientId(new ClientId(bridge.clientId() + "-test")),
-                        RemoteClient.Purpose.MESSAGES,
-                        new RemoteClient.Listener() {
-                            @Override
-                            public void connected(boolean hasSession) {
-                                trial.complete(new Trial(true, null, "the server accepts the connection"));
-                            }
-
-                            @Override
-                            public void received(Message unasked, @Nullable String fault, Runnable done) {
-                                done.run();
-                            }
-
-                            @Override
-                            public void ended(String reason, boolean blamesMessage) {
-                                trial.complete(new Trial(false, null, reason));
-                            }
-                        });
-        return trial.whenComplete((result, fault) -> attempt.close(true));
+                        bridge.withClientId(new ClientId(bridge.clientId() + "-test")))
+                .thenApply(result -> new Trial(
+                        result.failure() == null,
+                        null,
+                        Objects.requireNonNullElse(result.failure(), "the server accepts the connection")));
     }
 
     @Override

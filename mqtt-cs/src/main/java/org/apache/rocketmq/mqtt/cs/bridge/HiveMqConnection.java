@@ -66,8 +66,6 @@ final class HiveMqConnection implements RemoteClient.Connection {
     private static final int CONNECT_SECONDS = 10;
     private static final int KEEP_ALIVE_SECONDS = 30;
     private static final Duration SESSION_EXPIRY = Duration.ofDays(7);
-    /** Not 0, because a server that takes the user name as the client id would end the session of the bridge. */
-    private static final Duration SHORT_EXPIRY = Duration.ofMinutes(1);
     /** mosquitto exceeds a smaller one with the backlog of a session, and the library then disconnects. */
     private static final int RECEIVE_MAXIMUM = 65_000;
     /** The weight of the received messages that are not done. A server drops a burst of QoS 0 that is not read. */
@@ -91,7 +89,7 @@ final class HiveMqConnection implements RemoteClient.Connection {
     private @Nullable String failure;
     private @Nullable Channel channel;
     private long heldBytes;
-    private boolean hasSubscribed;
+
     private boolean hasEnded;
 
     HiveMqConnection(Host host, Bridge bridge, RemoteClient.Listener listener, boolean isForRetained) {
@@ -141,10 +139,10 @@ final class HiveMqConnection implements RemoteClient.Connection {
 
     /** Has no Maximum Packet Size, because the server would drop larger messages unnoticed [MQTT5-3.1.2-25]. */
     private Mqtt5Connect connectPacket() {
-        Duration expiry = isForRetained ? SHORT_EXPIRY : SESSION_EXPIRY;
+
         return Mqtt5Connect.builder()
                 .cleanStart(false)
-                .sessionExpiryInterval(bridge.inbound().isEmpty() ? 0 : expiry.toSeconds())
+                .sessionExpiryInterval(isForRetained || bridge.inbound().isEmpty() ? 0 : SESSION_EXPIRY.toSeconds())
                 .keepAlive(KEEP_ALIVE_SECONDS)
                 .simpleAuth(login())
                 .restrictions()
@@ -200,12 +198,12 @@ final class HiveMqConnection implements RemoteClient.Connection {
     }
 
     private synchronized void received(Mqtt5Publish packet) {
-        if (hasEnded || farewell != null || (isForRetained && !hasSubscribed)) {
+        if (hasEnded || farewell != null) {
             return;
         }
         try {
             String tooLarge = HiveMqMessages.valueOf(packet, marks.tooLarge());
-            if (isForRetained && (!packet.isRetain() || packet.getQos() != MqttQos.AT_MOST_ONCE)) {
+            if (isForRetained && !packet.isRetain()) {
                 packet.acknowledge();
             } else if (tooLarge != null) {
                 listener.dropped("topic=" + LogText.of(packet.getTopic().toString()) + " was not stored: " + tooLarge);
@@ -246,17 +244,17 @@ final class HiveMqConnection implements RemoteClient.Connection {
     }
 
     @Override
-    public synchronized CompletionStage<List<String>> subscribe() {
+    public synchronized CompletionStage<List<String>> subscribe(RemoteClient.Retained retained) {
         CompletableFuture<List<String>> problems = new CompletableFuture<>();
         if (client == null || hasEnded) {
             return problems;
         }
-        hasSubscribed = true;
+
         if (bridge.inbound().isEmpty()) {
             problems.complete(List.of());
         } else {
             Single<Mqtt5SubAck> answer = client.subscribe(Mqtt5Subscribe.builder()
-                            .addSubscriptions(bridge.inbound().stream().map(this::subscriptionTo))
+                            .addSubscriptions(bridge.inbound().stream().map(filter -> subscriptionTo(filter, retained)))
                             .build())
                     .onErrorResumeNext(fault -> fault instanceof Mqtt5SubAckException refused
                             ? Single.just(refused.getMqttMessage())
@@ -267,10 +265,12 @@ final class HiveMqConnection implements RemoteClient.Connection {
         return problems;
     }
 
-    private Mqtt5Subscription subscriptionTo(TopicFilter filter) {
-        Mqtt5RetainHandling handling = bridge.retain()
-                ? Mqtt5RetainHandling.SEND_IF_SUBSCRIPTION_DOES_NOT_EXIST
-                : Mqtt5RetainHandling.DO_NOT_SEND;
+    private Mqtt5Subscription subscriptionTo(TopicFilter filter, RemoteClient.Retained retained) {
+        Mqtt5RetainHandling handling = switch (bridge.retain() ? retained : RemoteClient.Retained.NONE) {
+            case ALL -> Mqtt5RetainHandling.SEND;
+            case OF_NEW_FILTERS -> Mqtt5RetainHandling.SEND_IF_SUBSCRIPTION_DOES_NOT_EXIST;
+            case NONE -> Mqtt5RetainHandling.DO_NOT_SEND;
+        };
         return Mqtt5Subscription.builder()
                 .topicFilter(filter.value())
                 .qos(HiveMqMessages.qosOf(bridge.qos()))

@@ -121,6 +121,9 @@ final class InboundMessages {
     private void stored(Inbound inbound) {
         services.counters().stored().increment();
         owner.stored();
+        if (inbound.message.retain()) {
+            writes.remember(inbound.message);
+        }
         finish(inbound, true);
     }
 

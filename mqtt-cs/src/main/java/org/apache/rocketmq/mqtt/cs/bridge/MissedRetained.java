@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.bridge;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -16,6 +17,7 @@ import org.apache.rocketmq.mqtt.common.internal.Forward;
 import org.apache.rocketmq.mqtt.common.internal.ForwardTarget;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.PortCall;
@@ -23,8 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Fetches the retained messages of QoS 0 after a reconnect, because a session does not keep them, and stores those that
- * differ here. It has a connection of its own: on that of the bridge, they would look like new messages. Event loop only;
- * the methods of the listener hand over. Ends with the bridge's connection, or when no further message comes.
+ * are newer than the value here. After the loss of the session, it fetches those of QoS 1 too. It has a connection of
+ * its own: on that of the bridge, they would look like new messages. Event loop only; the methods of the listener hand
+ * over. Ends with the bridge's connection, or when no further message comes.
  */
 final class MissedRetained implements RemoteClient.Listener {
     private static final int MOST_LOOKUPS = 64;
@@ -46,11 +49,13 @@ final class MissedRetained implements RemoteClient.Listener {
 
     private RemoteClient.@Nullable Connection connection;
     private int lookups;
+    private int unfinished;
+    private boolean hasStarted;
     private boolean hasHeard;
-    private boolean hasOwnSession;
+    private boolean isHarmless;
     private boolean isClosed;
 
-    private record Found(Message remote, TopicName topic, Runnable done) {}
+    private record Found(Message remote, Message local, Runnable done) {}
 
     MissedRetained(
             BridgeServices services,
@@ -73,39 +78,50 @@ final class MissedRetained implements RemoteClient.Listener {
                 giveUp("more than " + MOST_WRITTEN + " topics have changed meanwhile");
             }
         });
-        String suffix = HexFormat.of().toHexDigits(services.host().random().nextInt());
-        connection = services.remote()
-                .connect(
-                        forward.url(),
-                        bridge.withClientId(new ClientId(bridge.clientId() + "-" + suffix)),
-                        RemoteClient.Purpose.RETAINED,
-                        this);
+        hasStarted = true;
+        PortCall.call(
+                main, () -> Probe.of(services.remote(), forward.url(), withRandomSuffix()), this::probed, this::failed);
     }
 
-    /** False if the server may have ended the bridge's connection in favour of this one. */
+    private Bridge withRandomSuffix() {
+        String suffix = HexFormat.of().toHexDigits(services.host().random().nextInt());
+        return bridge.withClientId(new ClientId(bridge.clientId() + "-" + suffix));
+    }
+
+    /** The session of this connection ends with it, so it must not be that of the bridge. */
+    private void probed(Probe.Result result) {
+        if (result.failure() != null) {
+            giveUp(result.failure());
+        } else if (result.hasSession()) {
+            giveUp("the server gives each connection of this user the same session");
+        } else if (!isClosed) {
+            isHarmless = true;
+            connection =
+                    services.remote().connect(forward.url(), withRandomSuffix(), RemoteClient.Purpose.RETAINED, this);
+        }
+    }
+
+    /** False if the bridge's connection may have ended because of this one. */
     boolean wasHarmless() {
-        return connection == null || hasOwnSession;
+        return !hasStarted || isHarmless;
     }
 
     @Override
     public void connected(boolean hasSession) {
-        onLoop(() -> {
-            if (hasSession) {
-                giveUp("the server gives each connection of this user the same session");
-                return;
-            }
-            hasOwnSession = true;
-            PortCall.call(
-                    main, Objects.requireNonNull(connection)::subscribe, refusals -> closeWhenQuiet(), this::failed);
-        });
+        onLoop(() -> PortCall.call(
+                main,
+                () -> Objects.requireNonNull(connection).subscribe(RemoteClient.Retained.ALL),
+                refusals -> closeWhenQuiet(),
+                this::failed));
     }
 
     private void closeWhenQuiet() {
         hasHeard = false;
         after(QUIET_SECONDS, () -> {
-            if (hasHeard || lookups > 0 || !different.isEmpty()) {
+            if (hasHeard || unfinished > 0) {
                 closeWhenQuiet();
             } else {
+                writes.needsAll = false;
                 close();
             }
         });
@@ -116,11 +132,28 @@ final class MissedRetained implements RemoteClient.Listener {
         onLoop(() -> {
             hasHeard = true;
             Message local = fault == null ? bridge.toLocal(remote, Forward.sessionOf(forward.name())) : null;
-            if (local == null || inbound.faultOf(local.topic()) != null) {
-                done.run(); // each reconnect would make another dead letter
-            } else {
-                unread.add(new Found(remote, local.topic(), done));
+            if (!writes.needsAll && remote.qos() != Qos.AT_MOST_ONCE) {
+                done.run(); // the session has kept it
+            } else if (local != null && inbound.faultOf(local.topic()) == null) {
+                unfinished++;
+                unread.add(new Found(remote, local, () -> {
+                    unfinished--;
+                    done.run();
+                }));
                 compare();
+            } else if (writes.needsAll) {
+                inbound.received(remote, fault, done);
+            } else {
+                done.run(); // each reconnect would make another dead letter
+            }
+        });
+    }
+
+    @Override
+    public void dropped(String failure) {
+        onLoop(() -> {
+            if (writes.needsAll) {
+                inbound.dropped(failure);
             }
         });
     }
@@ -131,7 +164,7 @@ final class MissedRetained implements RemoteClient.Listener {
             lookups++;
             PortCall.call(
                     main,
-                    () -> writes.present(next.topic),
+                    () -> writes.present(next.local.topic()),
                     present -> onLoop(() -> compared(next, present.orElse(null))),
                     this::failed);
         }
@@ -140,12 +173,29 @@ final class MissedRetained implements RemoteClient.Listener {
     private void compared(Found found, @Nullable Message present) {
         lookups--;
         hasHeard = true;
-        if (present != null && present.payload().equals(found.remote.payload())) {
+        if (present != null
+                && Arrays.equals(
+                        present.payload().bytes(), found.remote.payload().bytes())) {
+            writes.remember(found.local);
             found.done.run();
+        } else if (present == null ? writes.hasCrossed(found.local) : mayBeOnlyHere(present)) {
+            found.done.run(); // the difference has arisen here
         } else if (different.add(found) && different.size() == 1) {
             storeAfterOutbound(1, services.host().millis());
         }
         compare();
+    }
+
+    /** Whether it was published here, and the other server acknowledges no copy of it. */
+    private boolean mayBeOnlyHere(Message present) {
+        return !Forward.sessionOf(forward.name()).equals(present.publisher())
+                && (bridge.qos() == Qos.AT_MOST_ONCE || !isOutbound(present));
+    }
+
+    private boolean isOutbound(Message local) {
+        ClientId publisher = local.publisher();
+        return (publisher == null || !Forward.isSession(publisher))
+                && forward.filters().stream().anyMatch(filter -> filter.matches(local.topic()));
     }
 
     /** The value here may be newer, and still wait for the bridge. */
@@ -170,11 +220,11 @@ final class MissedRetained implements RemoteClient.Listener {
         different.subList(0, count).clear();
         hasHeard = true;
         for (Found each : due) {
-            if (isClosed || written.contains(each.topic) || writes.hasOutbound(each.topic)) {
+            if (isClosed || written.contains(each.local.topic()) || writes.hasOutbound(each.local.topic())) {
                 each.done.run();
             } else {
                 inbound.received(each.remote, null, each.done);
-                written.remove(each.topic); // it comes only once
+                written.remove(each.local.topic()); // it comes only once
             }
         }
         if (!different.isEmpty()) {
@@ -192,20 +242,28 @@ final class MissedRetained implements RemoteClient.Listener {
     }
 
     private void giveUp(String reason) {
-        if (!isClosed) {
-            main.report("retained messages of QoS 0 were not compared: " + reason);
-            close();
+        if (isClosed) {
+            return;
         }
+        if (writes.needsAll) { // the next connection of the bridge fetches them itself
+            isHarmless = false;
+            main.interrupt("retained messages were not compared: " + reason);
+        } else {
+            main.report("retained messages of QoS 0 were not compared: " + reason);
+        }
+        close();
     }
 
     void close() {
-        if (!isClosed && connection != null) {
+        if (!isClosed && hasStarted) {
             isClosed = true;
             writes.observe(topic -> {});
             written.clear();
             unread.clear();
             different.clear();
-            connection.close(hasOwnSession);
+            if (connection != null) {
+                connection.close(true);
+            }
         }
     }
 

@@ -67,13 +67,19 @@ final class OutboundMessages {
         }
         RetainedWrites.Outbound write =
                 message.retain() && bridge.fetches(message.topic()) ? writes.addOutbound(item.message()) : null;
-        Publication publication = new Publication(message, write, new CompletableFuture<>());
+        Publication publication =
+                new Publication(write == null ? message : withHighestQos(message), write, new CompletableFuture<>());
         if (write != null) {
             CompletionStage<Void> unused = publication.answer.thenRun(write::end);
         }
         waiting.add(publication);
         proceed();
         return publication.answer;
+    }
+
+    /** If a silent link lost it, the server's earlier retained message would count as the newer one. */
+    private Message withHighestQos(Message retained) {
+        return new Message(retained.topic(), retained.payload(), bridge.qos(), true, null).with(retained.properties());
     }
 
     /** If a message has no answer yet, it stays on its way, and the next {@link #add} of it waits for that answer. */

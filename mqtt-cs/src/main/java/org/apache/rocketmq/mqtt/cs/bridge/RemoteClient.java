@@ -19,11 +19,15 @@ public interface RemoteClient {
 
     enum Purpose {
         MESSAGES,
-        /**
-         * The subscriptions bring only the retained messages that cross with QoS 0, and no new ones. Until it subscribes,
-         * the connection acknowledges nothing. Its session ends a minute after it.
-         */
+        /** The listener gets retained messages, and no new ones. The session ends with the connection. */
         RETAINED
+    }
+
+    /** The filters for which subscribing brings retained messages, if the bridge carries them. */
+    enum Retained {
+        ALL,
+        OF_NEW_FILTERS,
+        NONE
     }
 
     /** Gets the events of one connection in their order, on any thread. */
@@ -51,12 +55,11 @@ public interface RemoteClient {
     /** After the end, the stages of unanswered requests never complete. */
     interface Connection {
         /**
-         * Subscribes to the inbound filters with No Local, and then leaves the former ones. Only a new subscription
-         * brings retained messages.
+         * Subscribes to the inbound filters with No Local, and then leaves the former ones.
          *
          * @return a text for each filter that the server has refused, or granted with a lower QoS
          */
-        CompletionStage<List<String>> subscribe();
+        CompletionStage<List<String>> subscribe(Retained retained);
 
         /**
          * Sends a message after the earlier ones. One of QoS 0 counts as accepted when it is written.

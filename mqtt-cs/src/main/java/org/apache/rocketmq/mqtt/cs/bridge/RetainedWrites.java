@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.bridge;
 
 import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,15 +31,23 @@ import org.slf4j.LoggerFactory;
 final class RetainedWrites {
     private static final Logger LOG = LoggerFactory.getLogger(RetainedWrites.class);
 
+    private static final int MOST_REMEMBERED = 100_000;
+
     final EventExecutor loop;
+
+    /** From the loss of the session at the server until all of its retained messages are fetched again. */
+    boolean needsAll;
 
     private final RetainedStore store;
     private final ClientId session;
 
-    /** The keys of both maps are the names in this cluster. The messages in memory limit their size. */
+    /** The keys of all maps are the names in this cluster. The messages in memory limit the size of these two. */
     private final Map<TopicName, List<Outbound>> outbound = new HashMap<>();
 
     private final Map<TopicName, CompletableFuture<Void>> lastInbound = new HashMap<>();
+    /** The hash of the last payload that has crossed. Further topics than the limit are not remembered. */
+    private final Map<TopicName, Integer> crossed = new HashMap<>();
+
     private Consumer<TopicName> observer = topic -> {};
 
     /** An outbound message, until it has its answer. */
@@ -96,6 +105,7 @@ final class RetainedWrites {
                 return unretained(remote);
             }
             isSent = true;
+            remember(message);
             observer.accept(message.topic());
             return remote;
         }
@@ -115,6 +125,19 @@ final class RetainedWrites {
     /** It learns the topic of each message that crosses with its RETAIN flag. */
     void observe(Consumer<TopicName> next) {
         observer = next;
+    }
+
+    /** Both servers have retained this message. */
+    void remember(Message local) {
+        if (local.payload().isEmpty()) {
+            crossed.remove(local.topic());
+        } else if (crossed.size() < MOST_REMEMBERED || crossed.containsKey(local.topic())) {
+            crossed.put(local.topic(), Arrays.hashCode(local.payload().bytes()));
+        }
+    }
+
+    boolean hasCrossed(Message local) {
+        return Integer.valueOf(Arrays.hashCode(local.payload().bytes())).equals(crossed.get(local.topic()));
     }
 
     boolean hasOutbound(TopicName topic) {

@@ -90,11 +90,13 @@ final class ForwardSession implements SessionOwner {
     private void begin(GroupClaim.Acquired owned) {
         SessionWriter opened = loop.commits().open(owned.claimed().claim(), this, owned.unwritten(), this::failed);
         writer = opened;
+        SessionState state = owned.claimed().state().after(owned.unwritten());
         target.start(
                 owned.claimed().claim(),
                 millis -> CompletableFuture.supplyAsync(
-                        () -> outlet != null && !ended.isDone() && outlet.isDoneUpTo(millis), executor()));
-        subscribe(0, owned.claimed().state().after(owned.unwritten()), opened);
+                        () -> outlet != null && !ended.isDone() && outlet.isDoneUpTo(millis), executor()),
+                !state.subscriptions().isEmpty());
+        subscribe(0, state, opened);
     }
 
     /** Takes the filters one after the other, from an index on. */

@@ -31,7 +31,7 @@ final class OutboundMessagesTest {
     /** Answers no message. One of QoS 0 is done when it is written. */
     private static final class Silent implements RemoteClient.Connection {
         @Override
-        public CompletionStage<List<String>> subscribe() {
+        public CompletionStage<List<String>> subscribe(RemoteClient.Retained retained) {
             return CompletableFuture.completedStage(List.of());
         }
 

@@ -130,11 +130,11 @@ final class ModelConnection implements RemoteClient.Connection {
     }
 
     @Override
-    public CompletionStage<List<String>> subscribe() {
+    public CompletionStage<List<String>> subscribe(RemoteClient.Retained retained) {
         CompletableFuture<List<String>> problems = new CompletableFuture<>();
         toServer(() -> {
             toClient(() -> problems.complete(List.of()));
-            server.subscribe(this);
+            server.subscribe(this, retained);
         });
         return problems;
     }

@@ -100,16 +100,16 @@ public final class OtherServer {
         return Objects.requireNonNull(sessions.get(connection.bridge.clientId()));
     }
 
-    void subscribe(ModelConnection connection) {
+    void subscribe(ModelConnection connection, RemoteClient.Retained wanted) {
         Session session = sessionOf(connection);
         Bridge bridge = connection.bridge;
         for (TopicFilter filter : bridge.inbound()) {
-            if (connection.isForRetained
-                    || (session.subscriptions.put(filter, bridge.qos()) == null && bridge.retain())) {
+            boolean isNew = connection.isForRetained || session.subscriptions.put(filter, bridge.qos()) == null;
+            if (bridge.retain()
+                    && (wanted == RemoteClient.Retained.ALL
+                            || (isNew && wanted == RemoteClient.Retained.OF_NEW_FILTERS))) {
                 retained.values().stream()
                         .filter(message -> filter.matches(message.topic()))
-                        .filter(message ->
-                                !connection.isForRetained || bridge.qos().min(message.qos()) == Qos.AT_MOST_ONCE)
                         .forEach(message -> send(session, message, bridge.qos()));
             }
         }
@@ -153,12 +153,17 @@ public final class OtherServer {
 
     /** Acknowledgements come in the order of the messages [MQTT-4.6.0-2]. */
     void acknowledge(ModelConnection connection) {
-        onAcknowledged.accept(sessionOf(connection).unacknowledged.remove());
+        Message message = sessionOf(connection).unacknowledged.remove();
+        if (!connection.isForRetained) {
+            onAcknowledged.accept(message);
+        }
     }
 
     void disconnect(ModelConnection connection, boolean endsSession) {
         sessionOf(connection).connection = null;
-        if (endsSession || connection.bridge.inbound().isEmpty()) {
+        if (endsSession
+                || connection.isForRetained
+                || connection.bridge.inbound().isEmpty()) {
             sessions.remove(connection.bridge.clientId());
         }
         connection.closeByServer("closed");

@@ -129,7 +129,8 @@ abstract class RemoteClientContract {
     final Peer subscribed(String id, String filter, String... former) {
         Peer peer = new Peer(bridge(id, filter, former));
         await(peer.hasSession::isDone);
-        assertThat(result(peer.connection.subscribe())).isEmpty();
+        assertThat(result(peer.connection.subscribe(RemoteClient.Retained.OF_NEW_FILTERS)))
+                .isEmpty();
         return peer;
     }
 
@@ -223,22 +224,38 @@ abstract class RemoteClientContract {
     }
 
     @Test
-    void aConnectionForRetainedMessagesBringsOnlyThoseOfQos0() {
+    void aSubscriptionCanBringNoRetainedMessagesOrAll() {
         Peer device = subscribed("device", "none");
-        assertThat(result(device.connection.publish(
-                        new Message(new TopicName("a/2"), Payload.ofUtf8("missed"), Qos.AT_MOST_ONCE, true, null))))
+        assertThat(result(device.connection.publish(message("a", "kept", true))))
                 .isEmpty();
-        assertThat(result(device.connection.publish(message("a/1", "queued", true))))
+        Peer peer = new Peer(bridge("bridge", "a"));
+        assertThat(result(peer.hasSession)).isFalse();
+
+        assertThat(result(peer.connection.subscribe(RemoteClient.Retained.NONE)))
+                .isEmpty();
+        device.publish("a", "live");
+        assertThat(result(peer.connection.subscribe(RemoteClient.Retained.ALL))).isEmpty();
+
+        assertThat(peer.payloadsUpTo("kept")).containsExactly("live", "kept");
+    }
+
+    @Test
+    void aConnectionForRetainedMessagesBringsNoNewOnesAndLeavesNoSession() {
+        Peer device = subscribed("device", "none");
+        assertThat(result(device.connection.publish(message("a/1", "kept", true))))
                 .isEmpty();
 
         Peer peer = new Peer(
                 listener -> client().connect(url(), bridge("copy", "a/#"), RemoteClient.Purpose.RETAINED, listener));
         assertThat(result(peer.hasSession)).isFalse();
-        assertThat(result(peer.connection.subscribe())).isEmpty();
-        device.publish("a/3", "new");
+        assertThat(result(peer.connection.subscribe(RemoteClient.Retained.ALL))).isEmpty();
+        assertThat(result(device.connection.publish(message("a/2", "new", true))))
+                .isEmpty();
         peer.publish("after/all", "");
 
-        assertThat(peer.payloadsUpTo("missed")).containsExactly("missed");
+        assertThat(peer.payloadsUpTo("kept")).containsExactly("kept");
+        peer.close(false);
+        assertThat(result(new Peer(bridge("copy", "a/#")).hasSession)).isFalse();
     }
 
     @Test
