@@ -45,6 +45,8 @@ final class EmbeddedRocketMqTest {
             client.send("before", "%LMQ%Kept%a");
             client.readFirst("%LMQ%Kept%a");
             client.commit("%LMQ%Kept%a", 1);
+            assertThat(client.setting(first.brokerAddr(), "mqttLightQueueIndex"))
+                    .isEmpty();
             assertThatThrownBy(() -> EmbeddedRocketMq.start(options)).hasMessageEndingWith("in use by another broker");
         } finally {
             first.close();
@@ -62,6 +64,8 @@ final class EmbeddedRocketMqTest {
             client.send("after", "%LMQ%Kept%a");
             assertThat(client.read("%LMQ%Kept%a", 1).getBody()).isEqualTo("after".getBytes(UTF_8));
             assertThat(files).doesNotExist();
+            assertThat(client.setting(second.brokerAddr(), "mqttLightQueueIndex"))
+                    .isEqualTo("true");
         } finally {
             second.close();
         }

@@ -41,6 +41,16 @@ final class LightQueueClient implements AutoCloseable {
         producer.send(message, 10_000);
     }
 
+    /** A setting as the broker reports it. */
+    String setting(String address, String key) throws Exception {
+        return consumer.getDefaultMQPullConsumerImpl()
+                .getRebalanceImpl()
+                .getmQClientFactory()
+                .getMQClientAPIImpl()
+                .getBrokerConfig(address, 10_000)
+                .getProperty(key, "");
+    }
+
     /** The first message of a light queue, waited for at the broker. */
     MessageExt readFirst(String lightQueue) throws Exception {
         return read(lightQueue, 0);
