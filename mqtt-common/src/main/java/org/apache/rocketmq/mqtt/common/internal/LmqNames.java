@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The direct queue of a client is {@code %LMQ%%p2p%{clientId}%}, its retry queue {@code %LMQ%%retry%{clientId}%},
  * its dead-letter queue {@code %LMQ%~d%{clientId}%}. The queue of a gateway node is {@code %LMQ%~n%{node}%}. Ids are
  * escaped or hashed as above where necessary. A bucket is {@code %LMQ%~s%} and its number in hex,
- * and a wide bucket has a {@code w} before the number.
+ * and a wide bucket has a {@code w}, a hash of its boundary and a hyphen before the number.
  */
 public final class LmqNames {
 
@@ -51,6 +51,8 @@ public final class LmqNames {
 
     /** Wide buckets are divided in so many equal shares. */
     public static final int FEWEST_WIDE_BUCKETS = 16;
+
+    private static final int LARGEST_PRIME_OF_24_BITS = 16_777_213;
 
     /** A wildcard in the first two levels, or one before a fixed level. */
     private static final Pattern INNER_WILDCARD = Pattern.compile("^(?:[^/]*/)?[+#]|\\+/[^+#]");
@@ -112,15 +114,24 @@ public final class LmqNames {
      * The bucket behind the boundary of a broker. Filters that span devices have one share of these, clients five, and other
      * filters ten. So a device rarely has to pass the messages of a whole fleet. This is part of the stored format.
      *
+     * @param boundary its log position
      * @param buckets at least {@link #FEWEST_WIDE_BUCKETS}
      */
-    public static String wideBucketOf(String queue, int buckets) {
+    public static String wideBucketOf(String queue, long boundary, int buckets) {
         long share = buckets / FEWEST_WIDE_BUCKETS;
         long hash = checksumOf(queue);
         long number = isOfClient(queue)
                 ? share + hash % (5 * share)
                 : spansDevices(queue) ? hash % share : 6 * share + hash % (10 * share);
-        return WIDE_BUCKET + Long.toHexString(number);
+        return wideBucketsAt(boundary) + Long.toHexString(number);
+    }
+
+    /**
+     * Begins the names of the buckets of one boundary. After a restore of the metadata, a broker can get a second one, whose
+     * buckets must not have earlier entries. The whole position would make the properties of a message too long.
+     */
+    public static String wideBucketsAt(long boundary) {
+        return WIDE_BUCKET + Long.toHexString(boundary % LARGEST_PRIME_OF_24_BITS) + '-';
     }
 
     /** A guess: such a filter has too few digits to name one device of a fleet. */

@@ -97,7 +97,7 @@ record DirectMessageHandler(
                 queue.broker(),
                 true,
                 addressed == null ? Set.of() : Set.of(addressed),
-                name -> topics.isForeign(stored, name));
+                name -> subscribers.isForeign(stored, name));
         boolean matters = !lacking.isEmpty()
                 || (again
                         && (mayAddressClient(stored)

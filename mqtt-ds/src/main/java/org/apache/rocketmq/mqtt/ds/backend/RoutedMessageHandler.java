@@ -103,7 +103,18 @@ record RoutedMessageHandler(
         }
         dispatcher.onRouted(topic);
         Set<QueueName> lacking = dispatcher.lacking(
-                stored, queue.broker(), false, queues.routedTo(topic), name -> topics.isForeign(stored, name));
+                stored, queue.broker(), false, queues.routedTo(topic), name -> isForeign(stored, name));
         return queue.add(name(), stored, message, lacking, again);
+    }
+
+    /** See {@link ServiceTopics#isForeign}. A queue that gets the message by its route stays in that order. */
+    boolean isForeign(MessageExt stored, String name) {
+        if (!topics.isForeign(stored, name)) {
+            return false;
+        }
+        TopicName topic = MessageCodec.topicOf(stored);
+        return topic == null
+                || !topics.isAlwaysRouted(stored, topic)
+                || !queues.routedTo(topic).contains(MessageCodec.queueName(name));
     }
 }

@@ -9,6 +9,7 @@ import org.apache.rocketmq.common.sysflag.MessageSysFlag;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
@@ -47,7 +48,13 @@ record ServiceTopics(ParentTopics parents, Set<String> feedTopics) {
             return false;
         }
         TopicFilter filter = LmqNames.filterOf(queue);
-        return filter == null || !filter.value().split("/", 2)[0].equals(stored.getTopic());
+        return filter == null
+                || !(filter.startsWithWildcard() || parents.mayStore(stored.getTopic(), filter.firstLevel()));
+    }
+
+    /** Whether the subscribers of the message's MQTT topic get it, whichever other topics are read. */
+    boolean isAlwaysRouted(MessageExt stored, TopicName topic) {
+        return parents.mayStore(stored.getTopic(), topic.firstLevel()) || isRoutedOutsideItsParent(stored);
     }
 
     boolean namesForeignQueue(MessageExt stored) {

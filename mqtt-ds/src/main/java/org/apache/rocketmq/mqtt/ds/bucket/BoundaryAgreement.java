@@ -23,6 +23,8 @@ import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.Markers;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogBookmarks;
+import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogState;
 import org.apache.rocketmq.mqtt.ds.broker.log.SharedRequest;
 import org.apache.rocketmq.mqtt.ds.broker.queue.Boundary;
 import org.apache.rocketmq.mqtt.ds.broker.queue.BoundaryState;
@@ -33,7 +35,8 @@ import org.slf4j.LoggerFactory;
  * Lets the gateways agree on the {@link Boundary} of one broker. One announces it in a bookmark. Each of the {@link
  * BucketReaders} then ends its sends and leaves the list, or loses its lease. Then any gateway stores markers, and replaces
  * the announcement by a log position behind the first of them. So a gateway that is listed, or that finds no marker, knows
- * that there is no boundary yet. Thread-safe.
+ * that there is no boundary yet. An announcement is withdrawn if the broker takes no markers, and is repeated when it does.
+ * Thread-safe.
  */
 final class BoundaryAgreement {
 
@@ -54,12 +57,18 @@ final class BoundaryAgreement {
     private final BoundaryState state;
     private final String bookmark;
     private final String bookmarkOfBuckets;
+    private final String bookmarkOfBudget; // exists once any gateway has had one
+    private final String bookmarkOfWithdrawals; // counts them, which tells announcements apart
     private final BucketReaders listed;
     private final AtomicBoolean isWorking = new AtomicBoolean();
     private final Executor owner; // of the next two fields
     private final SharedRequest checks = new SharedRequest(this::check);
     private CompletionStage<Void> lastCheck = new CompletableFuture<>();
     private volatile boolean hasLeft;
+    private volatile long leftNanos;
+
+    /** Whether any gateway is known to want a boundary. */
+    private volatile boolean isExpected;
 
     /** The log generation at the start of the last load. A later one may have lost the markers. */
     private volatile long loadedGeneration = -1;
@@ -83,6 +92,9 @@ final class BoundaryAgreement {
         this.state = broker.boundaryState();
         this.bookmark = PREFIX + broker.name();
         this.bookmarkOfBuckets = bookmark + "/buckets";
+        this.bookmarkOfBudget = bookmark + "/budget";
+        this.bookmarkOfWithdrawals = bookmark + "/withdrawals";
+        this.isExpected = context.budget > 0;
         this.listed = new BucketReaders(context.bookmarks, bookmark, context.node, context.runs);
         this.owner = task -> context.scheduler.after(0, task);
         this.expiryCheckedNanos = broker.host().nanos() - EXPIRY_CHECK_NANOS;
@@ -99,6 +111,9 @@ final class BoundaryAgreement {
 
     void learn(Map<String, Long> loaded) {
         long value = loaded.getOrDefault(bookmark, BucketUse.NONE);
+        if (loaded.containsKey(bookmarkOfBudget) || loaded.containsKey(bookmarkOfBuckets)) {
+            isExpected = true;
+        }
         if (value <= ANNOUNCED) {
             state.setAnnounced(value == ANNOUNCED || hasLeft);
         } else if (broker.boundary() == null) {
@@ -113,6 +128,9 @@ final class BoundaryAgreement {
     CompletionStage<?> follow(CompletionStage<Map<String, Long>> loading) {
         long generation = broker.logGeneration();
         return loading.thenCompose(loaded -> {
+            if (!loaded.containsKey(bookmark)) {
+                hasLeft = false;
+            }
             learn(loaded);
             loadedGeneration = generation;
             if (broker.boundary() != null) {
@@ -127,28 +145,58 @@ final class BoundaryAgreement {
         if (!broker.mayGetBoundary()) {
             return CompletableFuture.completedStage(null);
         }
-        int buckets = context.budget == 0 ? 0 : context.cluster.wideBucketsDue(broker, context.budget);
+        long due = context.budget == 0 ? 0 : context.cluster.wideBucketsDue(broker, context.budget);
+        long buckets = due > 0 ? due : loaded.getOrDefault(bookmarkOfBuckets, 0L); // of a withdrawn announcement
         if (buckets > 0 && context.mayAnnounce.getAsBoolean()) {
             // Messages would wait for ever at a broker that refuses markers.
             work(() -> calls.markers()
                     .storeAndRead(broker)
                     .thenCompose(works -> context.bookmarks.saveIf(
                             Map.of(bookmark, BucketUse.NONE),
-                            Map.of(bookmark, ANNOUNCED, bookmarkOfBuckets, (long) buckets))));
+                            Map.of(bookmark, ANNOUNCED, bookmarkOfBuckets, buckets))));
         }
-        return listed.enter(loaded).thenAccept(done -> {});
+        CompletionStage<?> recorded = context.budget == 0 || loaded.containsKey(bookmarkOfBudget)
+                ? CompletableFuture.completedStage(null)
+                : context.bookmarks.saveIf(Map.of(), Map.of(bookmarkOfBudget, (long) context.budget));
+        return listed.enter(loaded).thenCombine(recorded, (entered, saved) -> null);
     }
 
     private CompletionStage<Void> onAnnounced(Map<String, Long> loaded) {
         if (!hasLeft && state.hasOpenSends()) {
             return CompletableFuture.completedStage(null);
         }
-        hasLeft = true;
+        long now = broker.host().nanos();
+        if (!hasLeft) {
+            leftNanos = now;
+            hasLeft = true;
+        }
+        long withdrawals = loaded.getOrDefault(bookmarkOfWithdrawals, BucketUse.NONE);
+        // The patience is for other gateways, which may still reach the broker.
+        if (!broker.takesMessages() && now - leftNanos >= PATIENCE_NANOS) {
+            return withdraw(withdrawals, "it takes no messages");
+        }
         return listed.leave(loaded).thenAccept(isEmpty -> {
             if (isEmpty) {
-                work(() -> choosePosition().thenCompose(this::store));
+                work(() -> choosePosition()
+                        .handle((position, fault) -> fault == null
+                                ? store(position, withdrawals)
+                                : withdraw(withdrawals, GatewayException.plainText(fault)))
+                        .thenCompose(saved -> saved));
             }
         });
+    }
+
+    /** Otherwise nothing could be read from the broker or its slaves until it stores markers again. */
+    private CompletionStage<Void> withdraw(long withdrawals, String reason) {
+        return context.bookmarks
+                .saveIf(
+                        Map.of(bookmark, ANNOUNCED, bookmarkOfWithdrawals, withdrawals),
+                        Map.of(bookmark, BucketUse.NONE, bookmarkOfWithdrawals, Math.max(0, withdrawals) + 1))
+                .thenAccept(isFirst -> {
+                    if (isFirst) {
+                        LOG.info("broker={} gets its boundary later: {}", broker, reason);
+                    }
+                });
     }
 
     /**
@@ -174,18 +222,24 @@ final class BoundaryAgreement {
                 }));
     }
 
-    private CompletionStage<?> store(long position) {
-        return context.bookmarks
-                .saveIf(Map.of(bookmark, ANNOUNCED), Map.of(bookmark, position))
-                .thenCompose(isFirst -> {
-                    if (isFirst) {
-                        LOG.info(
-                                "broker={} position={} has used half of its budget of names: filters and clients share buckets from now on",
-                                broker,
-                                position);
-                    }
-                    return reload();
-                });
+    /** A later log generation may have lost the markers, so that gateways have counted entries behind the position. */
+    private CompletionStage<Void> store(long position, long withdrawals) {
+        Map<String, Long> expected = Map.of(
+                bookmark,
+                ANNOUNCED,
+                bookmarkOfWithdrawals,
+                withdrawals,
+                new CommitLogBookmarks(broker.name()).generationKey(),
+                CommitLogState.generationOf(position));
+        return context.bookmarks.saveIf(expected, Map.of(bookmark, position)).thenCompose(isFirst -> {
+            if (isFirst) {
+                LOG.info(
+                        "broker={} position={} has used half of its budget of names: filters and clients share buckets from now on",
+                        broker,
+                        position);
+            }
+            return reload();
+        });
     }
 
     /** When the messages before the boundary are deleted, not even the queries of operators ask for other queues. */
@@ -237,16 +291,22 @@ final class BoundaryAgreement {
         return lastCheck.handleAsync((done, fault) -> null, owner);
     }
 
+    /** In a cluster without a budget, only a marker makes messages depend on the metadata. */
     private CompletionStage<Boolean> lacksMarkers() {
         if (!broker.answers()) {
-            return CompletableFuture.completedStage(false);
+            return CompletableFuture.completedStage(!isExpected);
         }
         return calls.endAtMaster(QueueAddress.ofLightQueue(broker, Boundary.MARKERS))
-                .thenApply(end -> {
+                .handle((end, fault) -> {
+                    if (fault != null) {
+                        LOG.debug("broker={} does not show whether it has markers: {}", broker, fault.toString());
+                        return !isExpected;
+                    }
                     if (end > 0) {
+                        isExpected = true;
                         state.setAnnounced(true);
                     }
-                    return end == 0 && broker.logGeneration() == loadedGeneration;
+                    return end == 0 && (!isExpected || broker.logGeneration() == loadedGeneration);
                 });
     }
 

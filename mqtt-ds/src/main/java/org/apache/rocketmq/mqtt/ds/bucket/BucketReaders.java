@@ -51,6 +51,7 @@ final class BucketReaders {
 
     /** For a gateway that reads buckets. Returns whether all others do, or have lost their lease. */
     CompletionStage<Boolean> leave(Map<String, Long> loaded) {
+        listedRun = RouteCopy.NO_RUN; // it enters again if the announcement is withdrawn
         Long run = loaded.get(own);
         return run == null ? removeEnded(loaded) : remove(own, run).thenCompose(removed -> removeEnded(loaded));
     }

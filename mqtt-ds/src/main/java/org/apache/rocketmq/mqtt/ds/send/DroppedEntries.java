@@ -34,7 +34,7 @@ record DroppedEntries(BrokerCalls calls) {
     private static final Logger LOG = LoggerFactory.getLogger(DroppedEntries.class);
 
     /** Without the master, the key at a slave counts: a slave has its own files, and may refuse pulls. */
-    static boolean arePossible(Stored message) {
+    private static boolean arePossible(Stored message) {
         Broker broker = message.broker();
         return message.wasFound() && (broker.mayGetBoundary() || broker.boundary() != null || mayLackFiles(broker));
     }

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -94,6 +95,9 @@ final class Outgoing {
     private boolean hasOwnKey; // set before the sender owns the message
     private boolean needsSlave = true; // set before the sender owns the message
     private @Nullable Search earlySearch; // set before the sender owns the message
+
+    /** Adds the message to the light queues that lack it after a search has found it. Set before the sender owns it. */
+    Function<Stored, CompletionStage<Void>> whenFound = found -> CompletableFuture.completedStage(null);
 
     // Owned by the sender while this is its oldest message:
     private boolean mayBeStored;

@@ -223,7 +223,12 @@ record SendAttempts(SenderKey key, SendContext context) {
                                 // While the master is away, only a slave can have answered.
                                 Broker at = stored.get().broker();
                                 return acknowledged(
-                                        message, home, stored.get(), !at.hasMaster() || at.showsOnlyCopiedMessages());
+                                                message,
+                                                home,
+                                                stored.get(),
+                                                !at.hasMaster() || at.showsOnlyCopiedMessages())
+                                        .thenCompose(found ->
+                                                message.whenFound.apply(found).thenApply(added -> found));
                             }
                             QueueAddress next = afterSearch(message, queues, home);
                             message.notFound(search.startedAt());

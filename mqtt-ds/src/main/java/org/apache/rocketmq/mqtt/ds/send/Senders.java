@@ -162,16 +162,7 @@ record Senders(
 
     /** Stores and announces one RocketMQ message for a publication. */
     CompletionStage<Stored> store(Publication publication, Send send) {
-        CompletionStage<Stored> announced = storeAndAnnounce(publication, send);
-        if (send.queues().isEmpty()) {
-            return announced;
-        }
-        return announced.thenCompose(stored -> DroppedEntries.arePossible(stored)
-                ? dropped()
-                        .queuesWithout(stored)
-                        .thenCompose(lacking -> replaceEntries(publication, send, lacking))
-                        .thenApply(done -> stored)
-                : announced);
+        return storeAndAnnounce(publication, send, false);
     }
 
     DroppedEntries dropped() {
@@ -193,21 +184,27 @@ record Senders(
         Outgoing found = send.outgoing();
         LOG.warn("topic={} a broker has dropped the message from {}, which get a copy", message.topic(), queues);
         Once once = found.key == null ? null : new Once(found.key + "/dropped", true, found.permit);
-        Send copy = prepare(senderOfCopies(message), encode(message), queues, once);
+        // The sender of the found message waits for the copy, so the copy needs a sender of its own.
+        SenderKey alone = new SenderKey(
+                settings.dispatchTopic(), new TopicName(cluster.calls().newKey()), null);
+        Send copy = prepare(alone, encode(message), queues, once);
+        copy.outgoing().keep(senderOfCopies(message));
         if (!found.needsSlave()) {
             copy.outgoing().allowWithoutSlave();
         }
-        return store(publication, copy).thenApply(stored -> null);
+        return storeAndAnnounce(publication, copy, true).thenApply(stored -> null);
     }
 
-    private CompletionStage<Stored> storeAndAnnounce(Publication publication, Send send) {
+    private CompletionStage<Stored> storeAndAnnounce(Publication publication, Send send, boolean isReplacement) {
         if (!send.queues().isEmpty()) {
             send.outgoing().identify(identityOf(publication, send));
+            send.outgoing().whenFound = found ->
+                    dropped().queuesWithout(found).thenCompose(lacking -> replaceEntries(publication, send, lacking));
         }
         CompletionStage<Stored> answered = submit(send.sender(), send.outgoing())
                 .whenComplete((stored, fault) -> {
                     // A subscriber could get an earlier copy after later messages.
-                    boolean mustBeRead = send.outgoing().mayHaveCopy() || publication.hasCopies();
+                    boolean mustBeRead = isReplacement || send.outgoing().mayHaveCopy() || publication.hasCopies();
                     Content content = isAvailableEarly(publication, mustBeRead ? null : stored)
                             ? new Content(publication.message(), OWN_STREAM)
                             : null;

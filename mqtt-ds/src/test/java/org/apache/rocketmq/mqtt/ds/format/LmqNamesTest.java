@@ -178,8 +178,8 @@ final class LmqNamesTest {
     @Test
     void wideBucketsAreAStoredFormat() {
         assertThat(Stream.of(name("dev/1234/cmd"), name("dev/+/up"), direct("device-1"))
-                        .map(queue -> LmqNames.wideBucketOf(queue, 500_000)))
-                .containsExactly("%LMQ%~s%w700a8", "%LMQ%~s%wda8", "%LMQ%~s%wc8a4");
+                        .map(queue -> LmqNames.wideBucketOf(queue, 0x1234, 500_000)))
+                .containsExactly("%LMQ%~s%w1234-700a8", "%LMQ%~s%w1234-da8", "%LMQ%~s%w1234-c8a4");
     }
 
     /** With the shipped budget. */
@@ -187,13 +187,13 @@ final class LmqNamesTest {
     void aMillionDevicesReadFewMessagesOfOthers() {
         Map<String, Integer> sizes = new HashMap<>();
         for (int i = 0; i < 1_000_000; i++) {
-            sizes.merge(LmqNames.wideBucketOf("%LMQ%dev%" + i + "%cmd%", 500_000), 1, Integer::sum);
+            sizes.merge(LmqNames.wideBucketOf("%LMQ%dev%" + i + "%cmd%", 0x1234, 500_000), 1, Integer::sum);
         }
 
         assertThat(sizes.values().stream().mapToLong(size -> (long) size * size).sum() / 1e6)
                 .isLessThan(4.5);
         assertThat(Stream.of("#", "dev/#", "dev/+/up", "v1/site/+/up", "$SYS/#")
-                        .map(filter -> LmqNames.wideBucketOf(name(filter), 500_000)))
+                        .map(filter -> LmqNames.wideBucketOf(name(filter), 0x1234, 500_000)))
                 .noneMatch(sizes::containsKey);
     }
 
@@ -208,6 +208,7 @@ final class LmqNamesTest {
         "dev/abc, false"
     })
     void filtersThatSpanDevicesHaveTheFirstShareOfWideBuckets(String filter, boolean spans) {
-        assertThat(LmqNames.wideBucketOf(name(filter), 16).equals("%LMQ%~s%w0")).isEqualTo(spans);
+        assertThat(LmqNames.wideBucketOf(name(filter), 0x1234, 16).equals("%LMQ%~s%w1234-0"))
+                .isEqualTo(spans);
     }
 }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -41,6 +42,7 @@ import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
+import org.apache.rocketmq.mqtt.ds.broker.queue.Boundary;
 import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
@@ -224,6 +226,29 @@ final class DroppedEntriesTest {
         done(store.appendOnce(MESSAGE, KEY, false, log::isEmpty));
 
         assertThat(announcedWithPosition).containsExactly(OLD);
+    }
+
+    @Test
+    void theNextMessageWaitsForTheCopyOfOneThatABoundaryHides_MQTT_4_6_0_5() throws Exception {
+        Boundary boundary = new Boundary(50, 16);
+        Message next = new Message(MESSAGE.topic(), Payload.ofUtf8("y"), MESSAGE.qos(), false, MESSAGE.publisher());
+        CompletableFuture<CompletionStage<?>> second = new CompletableFuture<>();
+        server.answers(RequestCode.SEND_MESSAGE_V2, request -> {
+            RemotingCommand stored = send(request);
+            if (log.size() > 1) {
+                return stored;
+            }
+            Objects.requireNonNull(cluster.broker("broker-a")).boundaryState().set(boundary);
+            second.complete(store.appendOnce(next, "next", false, () -> true));
+            return stored;
+        });
+
+        done(store.appendOnce(MESSAGE, KEY, false, () -> true));
+        done(done(second));
+
+        assertThat(entriesOf(boundary.bucketOf(NEW)))
+                .map(entry -> (char) entry.getBody()[0])
+                .containsExactly('x', 'y');
     }
 
     private void repeat() throws Exception {

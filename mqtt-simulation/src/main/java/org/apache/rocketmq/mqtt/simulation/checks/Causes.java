@@ -79,14 +79,17 @@ record Causes(History history, Limits limits, Disturbances faults) {
                 faults.hitRocketMq(gateway, from, to) || faults.hit(gateway, since, to, BROKER_FAILED));
     }
 
-    /** Messages wait for the agreement, and at a gateway that has missed it, for the metadata. It excuses only delays. */
-    Optional<Excuse> boundaryUnknown(int gateway, long from, long to) {
-        return Excuse.BOUNDARY_UNKNOWN.when(faults.during(ANY, 0, to, BOUNDARY_CHOSEN)
-                .anyMatch(choice -> (choice.to() + 2 * SECOND >= from
-                                && (faults.hitLease(ANY, choice.from(), choice.to())
-                                        || faults.hitRocketMq(ANY, choice.from(), choice.to())))
-                        || faults.during(gateway, from, to, META_CUT)
-                                .anyMatch(cut -> cut.from() <= choice.to() + SECOND)));
+    /** Messages wait for the lease of a gateway that has died or is cut off while a boundary is announced. */
+    Optional<Excuse> boundaryUnknown(long from, long to) {
+        return Excuse.BOUNDARY_UNKNOWN.when(faults.during(ANY, from, to, BOUNDARY_CHOSEN)
+                .anyMatch(choice -> faults.during(
+                                ANY, choice.from(), choice.to(), GATEWAY_CRASHED, GATEWAY_PAUSED, META_CUT)
+                        .filter(fault -> fault.to() >= choice.from())
+                        .anyMatch(fault -> fault.from() <= to
+                                && from
+                                        <= Math.min(
+                                                choice.to(),
+                                                fault.from() + limits.lease().toNanos()))));
     }
 
     /** With several brokers, one whose index stands still counts as failed: its topics move. */

@@ -58,7 +58,7 @@ record ConnectionExcuses(History history, Limits limits, Disturbances faults, Ca
         return causes.noService(connection, needsCluster, sent, to)
                 .or(() -> Excuse.NO_METADATA.when(
                         !withMetadata.isEmpty() && faults.hit(connection.gateway, sent, to, META_CUT)))
-                .or(() -> causes.boundaryUnknown(connection.gateway, sent, to))
+                .or(() -> causes.boundaryUnknown(sent, to))
                 .or(() -> earlierAttemptOpen(connection, sent, to))
                 .or(() -> newGroupWaits(connection, sent, to))
                 .or(() -> withMetadata.stream().anyMatch(each -> each.packet.matches("(queue|exchange)\\..*"))

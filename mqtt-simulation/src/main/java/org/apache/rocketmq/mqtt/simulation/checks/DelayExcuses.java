@@ -29,7 +29,7 @@ record DelayExcuses(Disturbances faults, Causes causes) {
                 .or(() -> message.origin == Message.Origin.SERVICE || subscription.type == Subscription.Type.REPLAY
                         ? causes.topicReadLate(from, to)
                         : Optional.empty())
-                .or(() -> causes.boundaryUnknown(ANY, from, to))
+                .or(() -> causes.boundaryUnknown(from, to))
                 .or(() -> causes.addedLater(message, subscription))
                 .or(() -> message.isDirect() ? Optional.empty() : Excuse.GATEWAY_AWAY.when(faults.hitCluster(from, to)))
                 .or(() -> Excuse.GATEWAY_AWAY.when(

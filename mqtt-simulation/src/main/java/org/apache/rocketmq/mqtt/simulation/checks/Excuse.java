@@ -16,7 +16,7 @@ enum Excuse {
     BROKER_AWAY,
     /** A gateway lacks the metadata or its lease while the brokers in use change. */
     LAYOUT_UNKNOWN,
-    /** A gateway or its link fails while a broker gets its boundary. */
+    /** The boundary of a broker waits for the lease of a gateway that has failed. */
     BOUNDARY_UNKNOWN,
     /** The order across topics holds if no broker fails, also while a session reads. */
     BROKER_UNREADABLE,

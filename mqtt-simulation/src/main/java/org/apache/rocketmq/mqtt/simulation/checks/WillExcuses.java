@@ -38,7 +38,7 @@ record WillExcuses(Disturbances faults, Causes causes, ConnectionExcuses connect
         return Excuse.NO_METADATA
                 .when(faults.hit(gateway, from, due, META_CUT))
                 .or(() -> Excuse.BROKER_AWAY.when(faults.hitRocketMq(gateway, from, due)))
-                .or(() -> causes.boundaryUnknown(gateway, from, due))
+                .or(() -> causes.boundaryUnknown(from, due))
                 .or(() -> connections.openRequest(connection, due))
                 .or(() -> Excuse.GATEWAY_AWAY.when(faults.during(gateway, from, due, GATEWAY_CRASHED, GATEWAY_PAUSED)
                         .anyMatch(fault -> !crash.equals(Optional.of(fault)))))

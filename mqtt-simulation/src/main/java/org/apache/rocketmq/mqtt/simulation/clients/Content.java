@@ -28,7 +28,9 @@ public record Content(List<String> topics, int qos, Option option, int amount) {
         /** The amount is in bytes. */
         PADDING,
         /** A service names the light queue of the topic. With an amount, it sends to the RocketMQ topic {@code b}. */
-        NAMED_QUEUE
+        NAMED_QUEUE,
+        /** It also names the queue of the filter that has {@code +} for the first level of the topic. */
+        NAMED_QUEUES
     }
 
     public static Content of(String topic, int qos) {

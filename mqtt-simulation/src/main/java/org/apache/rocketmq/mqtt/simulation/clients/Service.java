@@ -39,8 +39,11 @@ final class Service {
             properties.put("mqttReceipt", Integer.toString(message.number));
         }
         boolean namesQueue = content.option() == Content.Option.NAMED_QUEUE;
+        String queue = "%LMQ%" + message.topic.replace('/', '%') + '%';
         if (namesQueue) {
-            properties.put("INNER_MULTI_DISPATCH", "%LMQ%" + message.topic.replace('/', '%') + '%');
+            properties.put("INNER_MULTI_DISPATCH", queue);
+        } else if (content.option() == Content.Option.NAMED_QUEUES) {
+            properties.put("INNER_MULTI_DISPATCH", queue + ',' + queue.replaceFirst("%LMQ%[^%]*", "%LMQ%+"));
         }
         message.sent = environment.now();
         environment.process().world().note("service sends m" + message.number + "; " + message.topic);

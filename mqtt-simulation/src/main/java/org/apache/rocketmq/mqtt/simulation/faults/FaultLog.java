@@ -100,9 +100,10 @@ public final class FaultLog {
         List<BrokerGroup> brokers = cluster.rocketMq().brokers();
         for (int i = 0; i < brokers.size(); i++) {
             String bookmark = UseUpNames.bookmarkOf(i);
-            if (brokers.get(i).setup().rocksDb() && !announcedBoundaries.contains(bookmark) && valueOf(bookmark) >= 0) {
-                announcedBoundaries.add(bookmark);
-                add(Kind.BOUNDARY_CHOSEN, Disturbance.ANY, Disturbance.ANY, CHECK, () -> valueOf(bookmark) > 0);
+            if (!brokers.get(i).setup().rocksDb() || valueOf(bookmark) != 0) {
+                announcedBoundaries.remove(bookmark);
+            } else if (announcedBoundaries.add(bookmark)) {
+                add(Kind.BOUNDARY_CHOSEN, Disturbance.ANY, Disturbance.ANY, CHECK, () -> valueOf(bookmark) != 0);
             }
         }
     }

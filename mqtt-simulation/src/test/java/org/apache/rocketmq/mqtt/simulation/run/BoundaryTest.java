@@ -14,12 +14,14 @@ import org.apache.rocketmq.mqtt.simulation.clients.Content;
 import org.apache.rocketmq.mqtt.simulation.cluster.Variant;
 import org.apache.rocketmq.mqtt.simulation.faults.NetworkFault;
 import org.apache.rocketmq.mqtt.simulation.faults.ServerFault;
+import org.apache.rocketmq.mqtt.simulation.faults.StorageFault;
 import org.apache.rocketmq.mqtt.simulation.faults.Target;
 import org.apache.rocketmq.mqtt.simulation.faults.UseUpNames;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.Profile;
 import org.apache.rocketmq.mqtt.simulation.kernel.Plan;
 import org.apache.rocketmq.mqtt.simulation.kernel.Step;
+import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerFault;
 import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerSetup;
 import org.apache.rocketmq.mqtt.simulation.rocketmq.Flavour;
 import org.apache.rocketmq.mqtt.simulation.rocketmq.Replication;
@@ -28,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.event.Level;
 
 /**
  * A broker with RocksDB gets its boundary. The checks of a run find a message that is lost, repeated or late. Times are in
@@ -36,6 +39,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class BoundaryTest {
 
     private static final BrokerSetup BROKER = new BrokerSetup(Flavour.V5, Replication.NONE, false, true, true);
+    private static final BrokerSetup WITH_SLAVE =
+            new BrokerSetup(Flavour.V5, Replication.SYNC_SLAVE, false, true, true);
     private static final List<String> TOPICS = List.of("a/1/x", "a/2/x", "a/3/x");
     private static final Profile WRITER = profile("writer", 0);
     private static final Profile READER = profile("reader", 1);
@@ -43,6 +48,7 @@ final class BoundaryTest {
     private static final String IN_BUCKETS = "mqtt_store_bucket_entries";
 
     private final List<Step> steps = new ArrayList<>();
+    private final List<String> log = new ArrayList<>();
     private final Map<String, String> keys = new TreeMap<>(Map.of("nodeLeaseMs", "4000"));
 
     private static Profile profile(String name, int gateway) {
@@ -82,6 +88,34 @@ final class BoundaryTest {
         useUpNames(10_000);
 
         assertThat(run(List.of(BROKER)).counts().get(IN_BUCKETS)).isPositive();
+    }
+
+    @Test
+    void aServiceNamesAFilterThatBeginsWithAWildcard() {
+        at(5_000, new Action.Subscribe(READER, "+/1/x", 2, List.of()));
+        at(5_000, new Action.Subscribe(profile("wild", 2), "+/1/x", 2, List.of()));
+        useUpNames(10_000);
+        for (long millis = 13_000; millis < 15_000; millis += 100) {
+            at(millis, new Action.Send(new Content(List.of("a/1/x"), 2, Content.Option.NAMED_QUEUES, 0)));
+            at(millis, new Action.Send(Content.of("a/1/x", 2)));
+        }
+
+        assertThat(run(List.of(BROKER)).counts().keySet()).noneMatch(key -> key.contains("excused"));
+    }
+
+    @Test
+    void theSlaveIsReadIfTheMasterFailsMeanwhile() {
+        publish(8_500, 9_000, 500, 1);
+        steps.add(new StorageFault(
+                Duration.ofMillis(9_900), Target.master(0), BrokerFault.RESTART, Duration.ofSeconds(25)));
+        useUpNames(10_000);
+        publish(45_000, 46_000, 500, 1);
+
+        Outcome outcome = run(List.of(WITH_SLAVE));
+
+        assertThat(log.stream().takeWhile(line -> !line.contains("healed: Disturbance[kind=BROKER_FAILED")))
+                .anyMatch(line -> line.contains("absent gets PUBLISH"));
+        assertThat(outcome.counts().get(IN_BUCKETS)).isPositive();
     }
 
     @Test
@@ -153,7 +187,9 @@ final class BoundaryTest {
     }
 
     private Outcome run(List<BrokerSetup> brokers) {
-        Outcome outcome = Run.of(new Plan<>(1, new Variant(brokers, new TreeMap<>(keys)), steps));
+        Outcome outcome = Run.of(
+                new Plan<>(1, new Variant(brokers, new TreeMap<>(keys)), steps),
+                world -> world.logTo(log::add, Level.WARN));
         assertThat(outcome.findings()).isEmpty();
         return outcome;
     }

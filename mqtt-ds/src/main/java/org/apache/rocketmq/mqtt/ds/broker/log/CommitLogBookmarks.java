@@ -58,6 +58,10 @@ public record CommitLogBookmarks(String broker) {
                 stored.term().epoch()));
     }
 
+    public String generationKey() {
+        return key(GENERATION);
+    }
+
     public String lastMarkKey() {
         return key(LAST_MARK);
     }

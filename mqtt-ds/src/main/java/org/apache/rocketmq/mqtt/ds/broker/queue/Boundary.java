@@ -18,13 +18,15 @@ public record Boundary(long position, int buckets) {
     public static final String MARKERS = "%LMQ%mqtt-gateway%boundary";
 
     public String bucketOf(String queue) {
-        return LmqNames.wideBucketOf(queue, buckets);
+        return LmqNames.wideBucketOf(queue, position, buckets);
     }
 
     /** Whether readers see a message in the light queues that it names. */
     public boolean counts(long logPosition, @Nullable String dispatchList) {
         return dispatchList == null
                 || LmqNames.isOfNode(dispatchList) // feeds come last
-                || (logPosition >= position) == dispatchList.startsWith(LmqNames.WIDE_BUCKET);
+                || (logPosition >= position
+                        ? dispatchList.startsWith(LmqNames.wideBucketsAt(position))
+                        : !dispatchList.startsWith(LmqNames.WIDE_BUCKET));
     }
 }
