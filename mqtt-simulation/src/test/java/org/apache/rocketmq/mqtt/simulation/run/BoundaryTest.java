@@ -82,7 +82,7 @@ final class BoundaryTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    void aSendThatArrivesBehindTheBoundaryGetsACopy(int qos) {
+    void aSenderWithoutLeaseLosesNothing(int qos) {
         publish(9_000, 20_000, 500, qos);
         steps.add(cut(9_000, 0, Target.MEMBERS, NetworkFault.How.PARTITION, 10_000));
         useUpNames(10_000);
