@@ -18,6 +18,8 @@
     </encoder>
   </appender>
 
+  <!-- It warns twice a minute that there are no transactions to check. -->
+  <logger name="RocketmqTransaction" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="FILE"/>
   </root>
