@@ -629,7 +629,7 @@ final class PublishFlow {
     }
 
     private void notStored(Publish publish, Message message, @Nullable PendingAck ack, Throwable fault) {
-        if (GatewayException.of(fault).category() == Category.UNWANTED) {
+        if (GatewayException.of(fault).category() == Category.UNWANTED || (ack != null && isFenced(message, fault))) {
             if (ack == null) {
                 meters.overtaken.increment();
             }
@@ -644,6 +644,16 @@ final class PublishFlow {
         } else if (ack != null) { // the client sends the message again on its next connection [MQTT-4.8.0-2]
             connection.close(DisconnectReason.STORE_FAILED, "topic=" + message.topic() + " not stored: " + fault);
         }
+    }
+
+    /** The metadata refuses the retained message of a connection that another one has replaced. */
+    private boolean isFenced(Message message, Throwable fault) {
+        GatewayException cause = GatewayException.of(fault);
+        return permit.hasEnded()
+                && message.retain()
+                && cause.category() == Category.REFUSED
+                && cause.quota() == null
+                && !cause.isTooLarge();
     }
 
     /** The texts of most refusals name brokers, so clients do not get them. */

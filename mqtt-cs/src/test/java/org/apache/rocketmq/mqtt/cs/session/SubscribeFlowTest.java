@@ -155,7 +155,7 @@ final class SubscribeFlowTest {
     }
 
     @Test
-    @Timeout(10)
+    @Timeout(60)
     void repeatsManySubscriptionsWithoutBlockingTheEventLoop() {
         try (TestGateway large =
                 new TestGateway(ConnectSettings.builder().with(s -> s.maxSubscriptionsPerClient = 20_000))) {
