@@ -39,7 +39,7 @@ final class RoutedSends {
         return current;
     }
 
-    /** Completes when no message is being stored whose bindings were read before this call. */
+    /** Completes when all messages that were routed before this call are stored or given up. */
     CompletionStage<Void> finished() {
         Batch closed;
         CompletionStage<Void> all;

@@ -127,8 +127,8 @@ public final class LmqNames {
     }
 
     /**
-     * Begins the names of the buckets of one boundary. After a restore of the metadata, a broker can get a second one, whose
-     * buckets must not have earlier entries. The whole position would make the properties of a message too long.
+     * The prefix of the bucket names behind a boundary. After a restore of the metadata, a broker can get a second
+     * boundary, which needs empty buckets. The prefix has only a hash of the position, to keep properties short.
      */
     public static String wideBucketsAt(long boundary) {
         return WIDE_BUCKET + Long.toHexString(boundary % LARGEST_PRIME_OF_24_BITS) + '-';

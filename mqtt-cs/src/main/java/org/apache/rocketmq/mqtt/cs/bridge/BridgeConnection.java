@@ -67,7 +67,7 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
 
     /**
      * @param isResumed whether outbound messages may wait from an earlier holder or version of the bridge
-     * @param afterOutage does not start for the first session of a new bridge, whose subscriptions bring all retained messages
+     * @param afterOutage is not started for a new bridge: its first subscriptions bring all retained messages
      * @return completes on the event loop when the next connection may begin
      */
     CompletionStage<Void> open(URI url, boolean hadSession, boolean isResumed, @Nullable MissedRetained afterOutage) {

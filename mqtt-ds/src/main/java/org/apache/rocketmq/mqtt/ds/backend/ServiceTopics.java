@@ -38,8 +38,8 @@ record ServiceTopics(ParentTopics parents, Set<String> feedTopics) {
     }
 
     /**
-     * Whether a message names the queue of a filter whose subscribers may not cause its topic to be read. If the broker's entry
-     * does not count, the reader of all topics adds the message there.
+     * Whether a message names a queue that the routes of its topic may not cover. If the broker's entry does not count,
+     * the reader of all topics adds the message to that queue.
      */
     boolean isForeign(MessageExt stored, String name) {
         QueueName queue =

@@ -61,7 +61,7 @@ public final class BucketUse implements AutoCloseable {
     private volatile @Nullable Follower follower;
     private volatile boolean closed;
 
-    /** A further agreement, whose bookmarks begin like that of this one. */
+    /** Another agreement between gateways. Its bookmarks have the same prefix, so one poll loads both. */
     public interface Follower {
 
         /** A request has named a queue at a broker that will remember it. */

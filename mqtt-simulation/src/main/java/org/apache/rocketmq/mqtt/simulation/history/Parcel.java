@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A message of an AMQP service whose bindings change meanwhile. It has one destination: {@link #MAIN} if they all exist,
+ * An AMQP message that is published while bindings change. It has one destination: {@link #MAIN} if all bindings exist,
  * and otherwise {@link #SPARE} behind an alternate exchange, or its publisher.
  */
 public final class Parcel {
