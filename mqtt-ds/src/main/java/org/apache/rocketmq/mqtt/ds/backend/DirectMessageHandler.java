@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Handles what must be found without a subscription to its RocketMQ topic: messages that address a single client, those
- * to be retained or with receipts, and those outside their parent topic.
+ * to be retained or with receipts, those outside their parent topic, and those that it {@link #takesOver}.
  */
 record DirectMessageHandler(
         ServiceTopics topics,
@@ -59,6 +59,11 @@ record DirectMessageHandler(
     }
 
     @Override
+    public boolean takesOver(Broker broker, MessageExt stored) {
+        return topics.needsReaderOfAllTopics(broker, stored);
+    }
+
+    @Override
     public CompletionStage<Void> prepare(List<MessageExt> pulled) {
         boolean knowsRoutes = subscribers.knowsRoutes(pulled);
         if (RouteCopy.of(queues.routes()) != null && pulled.stream().anyMatch(this::mayAddressUnknownClient)) {
@@ -85,23 +90,16 @@ record DirectMessageHandler(
         CompletionStage<Void> done = retained.store(stored, queue.assignment())
                 .thenCombine(receipts.expect(stored, queue.assignment()), (kept, expected) -> null)
                 .thenCombine(deliver(stored, again, queue), (kept, delivered) -> null);
-        return topics.isRoutedOutsideItsParent(stored)
+        return topics.isRoutedOutsideItsParent(stored) || takesOver(queue.broker(), stored)
                 ? done.thenCombine(subscribers.route(stored, again, queue), (first, routed) -> null)
                 : done;
     }
 
     private CompletionStage<Void> deliver(MessageExt stored, boolean again, QueueDispatcher queue) {
         QueueName addressed = addressedByTopic(stored);
-        Set<QueueName> lacking = dispatcher.lacking(
-                stored,
-                queue.broker(),
-                true,
-                addressed == null ? Set.of() : Set.of(addressed),
-                name -> subscribers.isForeign(stored, name));
-        boolean matters = !lacking.isEmpty()
-                || (again
-                        && (mayAddressClient(stored)
-                                || (!queue.broker().countsEntriesOf(stored) && topics.namesForeignQueue(stored))));
+        Set<QueueName> lacking =
+                dispatcher.lacking(stored, queue.broker(), true, addressed == null ? Set.of() : Set.of(addressed));
+        boolean matters = !lacking.isEmpty() || (again && mayAddressClient(stored));
         Message message = matters ? MessageCodec.decode(stored) : null;
         return message == null // it addresses no client, or RoutedMessageHandler counts it as undecodable
                 ? CompletableFuture.completedStage(null)

@@ -86,24 +86,15 @@ public final class LightQueueDispatcher {
      * Announces the message in the named queues that contain it, and returns the queues that lack it: those in {@code
      * matching}, and the named ones that are direct queues of clients or, if not {@code direct}, all others.
      * Behind the boundary of a broker, no named queue contains the message.
-     *
-     * @param isForeign tests for the queues of filters that count as direct ones then: see {@link ServiceTopics#isForeign}
      */
-    Set<QueueName> lacking(
-            MessageExt stored, Broker broker, boolean direct, Set<QueueName> matching, Predicate<String> isForeign) {
+    Set<QueueName> lacking(MessageExt stored, Broker broker, boolean direct, Set<QueueName> matching) {
         boolean isHidden = !broker.countsEntriesOf(stored);
         Set<String> containing = !isHidden && broker.capabilities().hasLightQueues() && indexed.test(stored.getTopic())
                 ? MessageCodec.indexedQueues(stored)
                 : Set.of();
         Set<QueueName> lacking = new LinkedHashSet<>(matching);
         for (String name : MessageCodec.queueNames(stored)) {
-            boolean isOfOtherTopic = isHidden && isForeign.test(name);
-            if (isOfOtherTopic && !direct) {
-                lacking.removeIf(each -> each.value().equals(name));
-            }
-            QueueName queue = (isOfOtherTopic || MessageCodec.isDirectQueue(name)) == direct
-                    ? MessageCodec.queueName(name)
-                    : null;
+            QueueName queue = MessageCodec.isDirectQueue(name) == direct ? MessageCodec.queueName(name) : null;
             if (queue != null && containing.contains(name)) {
                 arrivals.onArrival(queue, broker, broker.positionOf(stored.getCommitLogOffset()), Source.FEED);
                 lacking.remove(queue);

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 
@@ -31,11 +32,14 @@ final class MergedQueues {
         this.context = context;
     }
 
-    /** Removes the messages that no other can precede, in their order. */
-    List<Pulled> take() {
+    /** Removes the messages that no other can precede, in their order, up to the first that must wait. */
+    List<Pulled> take(Predicate<MessageExt> mayTake) {
         List<Pulled> taken = new ArrayList<>(0);
         for (int queue = earliest(); isDue(queues.get(queue).first()); queue = earliest()) {
-            MessageExt message = queues.get(queue).remove();
+            MessageExt message = queues.get(queue).removeIf(mayTake);
+            if (message == null) {
+                break;
+            }
             behindLast = message.getCommitLogOffset() + message.getStoreSize();
             taken.add(new Pulled(message, queue));
         }

@@ -46,6 +46,7 @@ final class MergingReader {
     private final long start;
     private final ShardContext context;
     private final BackendMessageHandler handler;
+    private final ReaderOrder.Reader order;
     private final RecentBatches recent = new RecentBatches();
     private final Executor turns = MoreExecutors.newSequentialExecutor(Runnable::run);
 
@@ -111,6 +112,7 @@ final class MergingReader {
         this.context = context;
         this.handler = handler;
         this.lastEndNanos = broker.host().nanos() - TimeUnit.MILLISECONDS.toNanos(GATHER_MILLIS);
+        this.order = context.order().open(queues, handler, () -> inTurn(() -> {}));
     }
 
     void start() {
@@ -130,6 +132,7 @@ final class MergingReader {
         }
         boolean isHandling = open != null || isFinishing;
         if (closed && !isHandling) {
+            order.close();
             stopped.complete(null);
         }
         if (closed || isBusy || isPaused) {
@@ -143,9 +146,12 @@ final class MergingReader {
         if (at == null || !isValid || (isHandling && !mayReadAhead(at))) {
             return;
         }
+        if (!isHandling && order.endsWait()) {
+            moveTo(at, at.taken);
+        }
         MergedQueues reading = merged == null ? open(at.taken) : merged;
         merged = reading;
-        List<Pulled> batch = reading.take();
+        List<Pulled> batch = reading.take(order.nextBatch());
         if (batch.isEmpty()) {
             at.taken = reading.offsets();
             if (!isHandling) {
@@ -240,6 +246,7 @@ final class MergingReader {
     private void begin(long base, long[] offsets, long[] againUntil) {
         progress = new Progress(base, handler.begin(broker, context.assignment()), offsets, againUntil);
         context.checkpoints().move(checkpoints, base, offsets);
+        order.begin(base, offsets);
     }
 
     /**
@@ -265,8 +272,10 @@ final class MergingReader {
                         : source.firstAtOrAfter(start)); // the topic was deleted and created again
     }
 
+    /** The checkpoints stay before a message that is left to the other reader, so that the next reader also waits. */
     private void moveTo(Progress at, long[] offsets) {
-        if (at.handler.canResume(indexes().anyMatch(i -> offsets[i] < at.againUntil[i]))) {
+        order.finished(offsets);
+        if (!order.hasLeft() && at.handler.canResume(indexes().anyMatch(i -> offsets[i] < at.againUntil[i]))) {
             at.resumable = offsets;
             context.checkpoints().move(checkpoints, at.generationBase, offsets);
         }
@@ -298,6 +307,7 @@ final class MergingReader {
         for (Pulled each : batch) {
             boolean again = each.message().getQueueOffset() < at.againUntil[each.queue()];
             QueueAddress queue = queues.get(each.queue());
+            order.onHandled(each.message());
             open.handled.add(CompletableFuture.completedFuture(each.message())
                     .thenCompose(message -> at.handler.handle(message, again))
                     .exceptionallyCompose(fault -> skipIfPermanent(queue, each.message(), fault)));

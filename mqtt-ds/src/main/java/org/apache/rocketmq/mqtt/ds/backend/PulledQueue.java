@@ -6,6 +6,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -72,8 +73,10 @@ final class PulledQueue {
         return waiting.isEmpty() ? Long.MAX_VALUE : waiting.getFirst().getCommitLogOffset();
     }
 
-    MessageExt remove() {
-        return waiting.removeFirst();
+    /** Removes the first waiting message; null if it fails the test. */
+    @Nullable
+    MessageExt removeIf(Predicate<MessageExt> test) {
+        return test.test(waiting.getFirst()) ? waiting.removeFirst() : null;
     }
 
     /** The offset behind the messages that were removed or skipped. */

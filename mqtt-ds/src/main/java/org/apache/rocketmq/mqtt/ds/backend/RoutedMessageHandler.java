@@ -44,6 +44,11 @@ record RoutedMessageHandler(
         return PullFilter.sql(GatewayMark.SQL_IS_ABSENT);
     }
 
+    @Override
+    public boolean leaves(Broker broker, MessageExt stored) {
+        return topics.needsReaderOfAllTopics(broker, stored);
+    }
+
     /** Without an answer of the metadata, the routes are assumed. */
     @Override
     public CompletionStage<Void> prepare(List<MessageExt> pulled) {
@@ -77,7 +82,7 @@ record RoutedMessageHandler(
     }
 
     private CompletionStage<Void> handle(MessageExt stored, boolean again, QueueDispatcher queue) {
-        if (topics.isRoutedOutsideItsParent(stored)) {
+        if (topics.isRoutedOutsideItsParent(stored) || leaves(queue.broker(), stored)) {
             return CompletableFuture.completedStage(null); // DirectMessageHandler routes it
         }
         CompletionStage<Void> routed = route(stored, again, queue);
@@ -102,19 +107,7 @@ record RoutedMessageHandler(
             LOG.warn("topic={} msgId={} is delivered without {}", stored.getTopic(), stored.getMsgId(), fault);
         }
         dispatcher.onRouted(topic);
-        Set<QueueName> lacking = dispatcher.lacking(
-                stored, queue.broker(), false, queues.routedTo(topic), name -> isForeign(stored, name));
+        Set<QueueName> lacking = dispatcher.lacking(stored, queue.broker(), false, queues.routedTo(topic));
         return queue.add(name(), stored, message, lacking, again);
-    }
-
-    /** See {@link ServiceTopics#isForeign}. A queue that gets the message by its route stays in that order. */
-    boolean isForeign(MessageExt stored, String name) {
-        if (!topics.isForeign(stored, name)) {
-            return false;
-        }
-        TopicName topic = MessageCodec.topicOf(stored);
-        return topic == null
-                || !topics.isAlwaysRouted(stored, topic)
-                || !queues.routedTo(topic).contains(MessageCodec.queueName(name));
     }
 }

@@ -9,7 +9,7 @@ import org.apache.rocketmq.common.sysflag.MessageSysFlag;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
-import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
@@ -38,27 +38,27 @@ record ServiceTopics(ParentTopics parents, Set<String> feedTopics) {
     }
 
     /**
-     * Whether a message names a queue that the routes of its topic may not cover. If the broker's entry does not count,
-     * the reader of all topics adds the message to that queue.
+     * Whether a boundary hides the broker's entries of a message that {@linkplain #namesForeignQueue names a foreign
+     * queue}. The reader of all topics then routes it. The answer depends on no route, so both readers agree on it.
      */
-    boolean isForeign(MessageExt stored, String name) {
-        QueueName queue =
-                LmqNames.isOfClient(name) || !isFeedTopic(stored.getTopic()) ? null : MessageCodec.queueName(name);
+    boolean needsReaderOfAllTopics(Broker broker, MessageExt stored) {
+        return !broker.countsEntriesOf(stored) && namesForeignQueue(stored);
+    }
+
+    /** Whether a message names the queue of a filter whose subscription may start no reader for its RocketMQ topic. */
+    boolean namesForeignQueue(MessageExt stored) {
+        return isFeedTopic(stored.getTopic())
+                && MessageCodec.queueNames(stored).stream().anyMatch(name -> isForeign(stored, name));
+    }
+
+    private boolean isForeign(MessageExt stored, String name) {
+        QueueName queue = LmqNames.isOfClient(name) ? null : MessageCodec.queueName(name);
         if (queue == null) {
             return false;
         }
         TopicFilter filter = LmqNames.filterOf(queue);
         return filter == null
                 || !(filter.startsWithWildcard() || parents.mayStore(stored.getTopic(), filter.firstLevel()));
-    }
-
-    /** Whether the subscribers of the message's MQTT topic get it, whichever other topics are read. */
-    boolean isAlwaysRouted(MessageExt stored, TopicName topic) {
-        return parents.mayStore(stored.getTopic(), topic.firstLevel()) || isRoutedOutsideItsParent(stored);
-    }
-
-    boolean namesForeignQueue(MessageExt stored) {
-        return MessageCodec.queueNames(stored).stream().anyMatch(name -> isForeign(stored, name));
     }
 
     /** A message that a consumer has received and sent again keeps the type of the original. */

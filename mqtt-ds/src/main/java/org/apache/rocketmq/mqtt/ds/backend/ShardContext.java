@@ -25,4 +25,5 @@ record ShardContext(
         Scheduler scheduler,
         Executor owner,
         BackendContext.PullTerms pullTerms,
-        PullPauses pauses) {}
+        PullPauses pauses,
+        ReaderOrder order) {}

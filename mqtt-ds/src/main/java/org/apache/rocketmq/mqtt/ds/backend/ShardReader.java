@@ -72,7 +72,8 @@ final class ShardReader implements ShardAssignment {
                 context.scheduler(),
                 context.owner(),
                 context.pullTerms(),
-                new PullPauses(context.scheduler()));
+                new PullPauses(context.scheduler()),
+                new ReaderOrder());
         Predicate<String> allowed = inShard.and(context.allowed());
         routed = new TopicReaders(context.cluster(), allowed, shard, context.routedHandler());
         direct = new TopicReaders(context.cluster(), allowed.and(context.direct()), shard, context.directHandler());

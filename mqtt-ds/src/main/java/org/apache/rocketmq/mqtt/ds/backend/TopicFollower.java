@@ -123,7 +123,8 @@ public final class TopicFollower implements Duty {
                     scheduler,
                     owner,
                     pullTerms,
-                    new PullPauses(scheduler));
+                    new PullPauses(scheduler),
+                    new ReaderOrder());
             this.readers = new TopicReaders(cluster, topic::equals, context, handler);
         }
 

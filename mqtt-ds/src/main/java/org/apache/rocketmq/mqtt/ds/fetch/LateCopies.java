@@ -141,13 +141,9 @@ public final class LateCopies {
         if (target.service() == null) {
             return reference.keyOfMessage(number, broker.name());
         }
-        long position = broker.positionOf(target.logOffset());
-        String direct =
-                MessageCodec.uniqueKeyOf(DispatchKeys.byPosition(DispatchKeys.DIRECT, position, "", broker.name()));
-        // Behind a boundary, that handler also adds messages to the queues of filters.
-        return MessageCodec.isDirectQueue(queue.name()) || direct.equals(Reference.keyOf(reference.id()))
-                ? direct
-                : MessageCodec.uniqueKeyOf(DispatchKeys.byPosition(DispatchKeys.ROUTED, position, "", broker.name()));
+        String handler = MessageCodec.isDirectQueue(queue.name()) ? DispatchKeys.DIRECT : DispatchKeys.ROUTED;
+        return MessageCodec.uniqueKeyOf(
+                DispatchKeys.byPosition(handler, broker.positionOf(target.logOffset()), "", broker.name()));
     }
 
     /** @param hasKeys false if the entry does not name the key */

@@ -373,7 +373,8 @@ final class MergingReaderTest {
                 delayed,
                 Runnable::run,
                 pullTerms,
-                new PullPauses(delayed));
+                new PullPauses(delayed),
+                new ReaderOrder());
         MergingReader reader = new MergingReader(
                 addresses,
                 addresses.stream().map(each -> checkpoints.open("h", each)).toList(),

@@ -510,7 +510,8 @@ final class QueueDispatcherTest {
                 delayed,
                 Runnable::run,
                 terms,
-                new PullPauses(delayed));
+                new PullPauses(delayed),
+                new ReaderOrder());
         new MergingReader(
                         queueIds.stream()
                                 .map(id -> new QueueAddress(broker, "t", id))

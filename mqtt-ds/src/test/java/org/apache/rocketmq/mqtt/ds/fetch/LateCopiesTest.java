@@ -12,7 +12,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -28,7 +27,6 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
 import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
-import org.apache.rocketmq.mqtt.ds.format.DispatchKeys;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.OnceKeys;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
@@ -166,21 +164,6 @@ final class LateCopiesTest {
         store(3, 0, "c");
 
         assertThat(delivered(0, 4)).containsExactly(0L, 100L, 102L, 300L);
-    }
-
-    @Test
-    void skipsALateFirstReferenceFromTheReaderOfAllTopics() throws Exception {
-        String key = MessageCodec.uniqueKeyOf(DispatchKeys.byPosition(DispatchKeys.DIRECT, 7, "", "broker-a"));
-        MessageExt ofService = new MessageExt();
-        ofService.setTopic("other");
-        ofService.setCommitLogOffset(7);
-        Reference reference =
-                new Reference("t." + key, List.of(Reference.Target.ofService(ofService, 1)), Map.of(QUEUE.value(), 1L));
-        bursts.add(reference.contentId(), reader.queue().broker(), List.of(MESSAGE));
-        store(0, 0, key);
-        contents.put(1, reference.encode());
-
-        assertThat(delivered(0, 3)).containsExactly(0L, 200L);
     }
 
     private void store(int offset, long since, String key) {

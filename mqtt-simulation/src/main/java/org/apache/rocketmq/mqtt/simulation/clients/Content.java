@@ -8,6 +8,9 @@ import org.apache.rocketmq.mqtt.simulation.history.Message;
 
 /** What to publish: one message for each topic, without waiting for answers. */
 public record Content(List<String> topics, int qos, Option option, int amount) {
+    /** Matches no topic, and has a first level of its own. */
+    public static final String OTHER_FILTER = "other/1";
+
     public enum Option {
         NONE,
         RETAIN,
@@ -30,7 +33,9 @@ public record Content(List<String> topics, int qos, Option option, int amount) {
         /** A service names the light queue of the topic. With an amount, it sends to the RocketMQ topic {@code b}. */
         NAMED_QUEUE,
         /** It also names the queue of the filter that has {@code +} for the first level of the topic. */
-        NAMED_QUEUES
+        NAMED_QUEUES,
+        /** Like {@link #NAMED_QUEUE}, but it also names the queue of {@link #OTHER_FILTER}. */
+        NAMED_OTHER_QUEUE
     }
 
     public static Content of(String topic, int qos) {

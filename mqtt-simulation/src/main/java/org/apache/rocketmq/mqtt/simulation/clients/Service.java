@@ -4,9 +4,13 @@ package org.apache.rocketmq.mqtt.simulation.clients;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import org.apache.rocketmq.mqtt.common.internal.LmqNames;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.simulation.history.Message;
 
 /** A backend service that sends one message at a time, and does not repeat one that fails. */
@@ -27,6 +31,15 @@ final class Service {
         }
     }
 
+    private static List<String> namedFilters(String topic, Content.Option option) {
+        return switch (option) {
+            case NAMED_QUEUE -> List.of(topic);
+            case NAMED_QUEUES -> List.of(topic, "+" + topic.substring(topic.indexOf('/')));
+            case NAMED_OTHER_QUEUE -> List.of(topic, Content.OTHER_FILTER);
+            default -> List.of();
+        };
+    }
+
     private CompletionStage<Long> store(Message message, Content content) {
         Map<String, String> properties = new LinkedHashMap<>();
         properties.put("originMqttTopic", message.topic);
@@ -38,17 +51,18 @@ final class Service {
         if (message.wantsReceipt) {
             properties.put("mqttReceipt", Integer.toString(message.number));
         }
-        boolean namesQueue = content.option() == Content.Option.NAMED_QUEUE;
-        String queue = "%LMQ%" + message.topic.replace('/', '%') + '%';
-        if (namesQueue) {
-            properties.put("INNER_MULTI_DISPATCH", queue);
-        } else if (content.option() == Content.Option.NAMED_QUEUES) {
-            properties.put("INNER_MULTI_DISPATCH", queue + ',' + queue.replaceFirst("%LMQ%[^%]*", "%LMQ%+"));
+        List<String> named = namedFilters(message.topic, content.option());
+        if (!named.isEmpty()) {
+            properties.put(
+                    "INNER_MULTI_DISPATCH",
+                    named.stream()
+                            .map(filter -> LmqNames.of(new TopicFilter(filter)).value())
+                            .collect(Collectors.joining(",")));
         }
         message.sent = environment.now();
         environment.process().world().note("service sends m" + message.number + "; " + message.topic);
         return backend.send(
-                        namesQueue && content.amount() > 0
+                        !named.isEmpty() && content.amount() > 0
                                 ? "b"
                                 : message.topic.substring(0, message.topic.indexOf('/')),
                         properties,

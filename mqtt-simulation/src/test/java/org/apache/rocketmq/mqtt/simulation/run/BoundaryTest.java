@@ -45,6 +45,7 @@ final class BoundaryTest {
     private static final Profile WRITER = profile("writer", 0);
     private static final Profile READER = profile("reader", 1);
     private static final Profile ABSENT = profile("absent", 2);
+    private static final String HASHED = "a/1/" + "x".repeat(300);
     private static final String IN_BUCKETS = "mqtt_store_bucket_entries";
 
     private final List<Step> steps = new ArrayList<>();
@@ -101,6 +102,67 @@ final class BoundaryTest {
         }
 
         assertThat(run(List.of(BROKER)).counts().keySet()).noneMatch(key -> key.contains("excused"));
+    }
+
+    /** The first level of one filter is not the RocketMQ topic, and the other filter makes the gateways read that topic. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void oneCopyServesAllFiltersThatAServiceNamesInAnotherTopic(boolean isHashed) {
+        String topic = isHashed ? HASHED : "a/y/1";
+        Profile both = new Profile("both", Profile.Protocol.MQTT3, 2, Profile.LASTING, 60, 20, 0, 0);
+        at(5_000, new Action.Subscribe(both, topic, 2, List.of()));
+        at(5_000, new Action.Subscribe(both, isHashed ? "+/1/+" : "+/y/1", 2, List.of()));
+        at(6_000, new Action.Publish(WRITER, Content.of("b/creates/its/topic", 1)));
+        useUpNames(10_000);
+        for (long millis = 13_000; millis < 14_000; millis += 100) {
+            at(millis, new Action.Send(new Content(List.of(topic), 2, Content.Option.NAMED_QUEUES, 1)));
+        }
+
+        assertThat(run(List.of(BROKER)).counts().keySet()).noneMatch(key -> key.contains("excused"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "STOP", "CRASH"})
+    void messagesOfBothReadersKeepTheirOrder(String restart) {
+        at(5_000, new Action.Subscribe(READER, HASHED, 2, List.of()));
+        useUpNames(10_000);
+        for (int gateway = 0; gateway < 3; gateway++) {
+            long begin = 13_000 + 8_000L * gateway;
+            for (long millis = begin; millis < begin + 300; millis += 20) {
+                at(millis, new Action.Send(Content.of("a/1/x", 2)));
+                at(millis, new Action.Send(new Content(List.of(HASHED, HASHED), 2, Content.Option.NAMED_QUEUE, 0)));
+                at(millis, new Action.Send(new Content(List.of("a/2/x"), 2, Content.Option.NAMED_QUEUE, 0)));
+                at(millis, new Action.Send(new Content(List.of("a/2/x"), 2, Content.Option.NAMED_OTHER_QUEUE, 0)));
+            }
+            if (!restart.isEmpty()) {
+                steps.add(new ServerFault(
+                        Duration.ofMillis(begin + 150),
+                        Target.gateway(gateway),
+                        ServerFault.How.valueOf(restart),
+                        Duration.ofSeconds(1)));
+            }
+        }
+
+        Outcome outcome = run(List.of(BROKER));
+
+        assertThat(outcome.counts().keySet()).noneMatch(key -> restart.isEmpty() && key.contains("excused"));
+    }
+
+    /** The checks do not know that a service can name such a filter, so they report each of its copies. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNamedFilterThatDoesNotMatchGetsOneCopy(boolean hasBoundary) {
+        at(5_000, new Action.Subscribe(READER, Content.OTHER_FILTER, 2, List.of()));
+        if (hasBoundary) {
+            useUpNames(10_000);
+        }
+        at(13_000, new Action.Send(new Content(TOPICS, 2, Content.Option.NAMED_OTHER_QUEUE, 0)));
+
+        Outcome outcome = Run.of(new Plan<>(1, new Variant(List.of(BROKER), new TreeMap<>(keys)), steps));
+
+        assertThat(outcome.findings())
+                .hasSameSizeAs(TOPICS)
+                .allMatch(each -> each.kind().equals("not-subscribed"));
     }
 
     @Test
