@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.rocketmq.mqtt.bench.faults.Layout.Link;
 import org.apache.rocketmq.mqtt.bench.faults.Layout.Node;
 import org.apache.rocketmq.mqtt.bench.faults.Layout.Port;
@@ -36,6 +37,7 @@ public final class Cluster implements AutoCloseable {
     private final Map<Node, ClusterProcess> processes = new LinkedHashMap<>();
     private final Map<Node, SmallDisk> disks = new LinkedHashMap<>();
     private final Map<Node, Stage> stages = new ConcurrentHashMap<>();
+    private final AtomicInteger turns = new AtomicInteger();
     private final Thread shutdownHook = new Thread(() -> processes.values().forEach(ClusterProcess::end));
 
     private Cluster(Commands commands) {
@@ -55,15 +57,22 @@ public final class Cluster implements AutoCloseable {
         Path work = options.folder("work");
         int block = 20 + (int) (ProcessHandle.current().pid() % 200);
         List<Integer> ports = FreePorts.find(Port.values().length + setup.brokers() + 2);
-        Layout layout =
-                new Layout(block, setup.gateways(), setup.brokers(), setup.replication(), setup.wiring(), ports);
+        Layout layout = new Layout(
+                block,
+                setup.gateways(),
+                setup.brokers(),
+                setup.furtherGroups(),
+                setup.replication(),
+                setup.wiring(),
+                ports);
         try {
             new ServerSocket(0, 1, InetAddress.getByName(layout.address(Layout.NAMES))).close();
         } catch (IOException e) {
             throw new IOException("this needs all of 127.0.0.0/8 as loopback, as on Linux: " + e.getMessage(), e);
         }
-        Cluster cluster =
-                new Cluster(new Commands(layout, programs, work, Boolean.parseBoolean(options.get("from-memory"))));
+        Map<String, String> variables = new LinkedHashMap<>(options.settings("variables"));
+        variables.put("MQTT_DELIVER_FROM_MEMORY", options.get("from-memory"));
+        Cluster cluster = new Cluster(new Commands(layout, programs, work, variables, options.settings("broker")));
         try {
             cluster.open(setup.diskBytes());
             return cluster;
@@ -147,7 +156,9 @@ public final class Cluster implements AutoCloseable {
     }
 
     Stage stage(Node node) {
-        return stages.getOrDefault(node, commands.programs().firstStage());
+        boolean isOfFurtherGroup = node.role() == Role.META && !layout.root().contains(node);
+        return stages.getOrDefault(
+                node, isOfFurtherGroup ? Stage.CURRENT : commands.programs().firstStage());
     }
 
     /** Chooses what a gateway or member runs from its next start on. */
@@ -195,8 +206,13 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** The member that says it leads; none during an election. */
-    Optional<Node> leader() {
-        return layout.nodes(Role.META).stream().filter(this::leads).findFirst();
+    Optional<Node> leader(List<Node> group) {
+        return group.stream().filter(this::leads).findFirst();
+    }
+
+    /** The groups of the metadata take turns as the target of faults. */
+    List<Node> nextGroup() {
+        return layout.groups().get(turns.getAndIncrement() % layout.groups().size());
     }
 
     private boolean leads(Node member) {

@@ -22,8 +22,15 @@ import org.apache.rocketmq.mqtt.bench.load.StayingDevices;
  * How each process is started: from the built distribution, with public configuration only.
  *
  * @param work folder for data and logs
+ * @param variables further ones of the gateways
+ * @param brokerSettings further ones of the brokers
  */
-record Commands(Layout layout, Programs programs, Path work, boolean deliverFromMemory) {
+record Commands(
+        Layout layout,
+        Programs programs,
+        Path work,
+        Map<String, String> variables,
+        Map<String, String> brokerSettings) {
     /** Replays, receipts and offline events need rules that allow them. */
     private static final String RULES = "allow replay\nallow subscribe topic=" + ReceiptLoad.RECEIPTS
             + "\nallow subscribe topic=" + StayingDevices.OFFLINE_EVENTS + "\nallow both\n";
@@ -65,6 +72,14 @@ record Commands(Layout layout, Programs programs, Path work, boolean deliverFrom
             Path rules = Files.writeString(home.resolve("acl.conf"), RULES);
             process.environment().put("MQTT_ACL_FILE", rules.toString());
             process.environment().put("MQTT_AMQP_PORT", Integer.toString(layout.port(Port.AMQP)));
+        }
+        if (node.role() == Role.GATEWAY) {
+            process.environment().putAll(variables);
+        }
+        if (node.role() == Role.GATEWAY && stage == Stage.CURRENT && layout.furtherGroups() > 0) {
+            String groups =
+                    layout.groups().stream().skip(1).map(this::addresses).collect(Collectors.joining(";"));
+            process.environment().put("MQTT_META_GROUPS", groups);
         }
         if (stage == Stage.COMPATIBLE) {
             process.environment().put("MQTT_COMPATIBLE_WITH", programs.formerRelease());
@@ -128,6 +143,7 @@ record Commands(Layout layout, Programs programs, Path work, boolean deliverFrom
             return settings;
         }
         load("broker.conf", settings);
+        settings.putAll(brokerSettings);
         if (controller && layout.replicas().contains(node)) {
             load("controller-mode.conf", settings);
             settings.put("controllerAddr", layout.controller());
@@ -176,10 +192,11 @@ record Commands(Layout layout, Programs programs, Path work, boolean deliverFrom
         return command;
     }
 
+    private String addresses(List<Node> members) {
+        return members.stream().map(member -> layout.name(member, Port.SERVICE)).collect(Collectors.joining(","));
+    }
+
     private void setEnvironment(Node node, Map<String, String> values) {
-        String members = layout.nodes(Role.META).stream()
-                .map(member -> layout.name(member, Port.SERVICE))
-                .collect(Collectors.joining(","));
         switch (node.role()) {
             case BROKER, SLAVE, NAMES -> values.put("ROCKETMQ_HOME", home(node).toString());
             case FRONT -> {
@@ -196,7 +213,7 @@ record Commands(Layout layout, Programs programs, Path work, boolean deliverFrom
             }
             case META -> {
                 values.put("MQTT_SELF_ADDRESS", layout.name(node, Port.SERVICE));
-                values.put("MQTT_MEMBERS_ADDRESS", members);
+                values.put("MQTT_MEMBERS_ADDRESS", addresses(layout.groupOf(node)));
                 values.put("MQTT_META_EXPORTER_ADDRESS", layout.address(node));
                 values.put("MQTT_META_EXPORTER_PORT", Integer.toString(layout.port(Port.PAGES)));
                 values.put("MQTT_ADMIN_OPEN", "true");
@@ -205,7 +222,7 @@ record Commands(Layout layout, Programs programs, Path work, boolean deliverFrom
                 values.put("MQTT_NODE_NAME", node.toString());
                 values.put("MQTT_AUTH", "anonymous");
                 values.put("MQTT_OPEN_TOPICS", "*");
-                values.put("MQTT_DELIVER_FROM_MEMORY", Boolean.toString(deliverFromMemory));
+
                 values.put("MQTT_BROKER_BY", "publisher"); // all topics have one first level, and all brokers need load
                 values.put("MQTT_BIND_ADDRESS", layout.address(node));
                 values.put("MQTT_MQTT_PORT", Integer.toString(layout.port(Port.MQTT)));
@@ -213,7 +230,7 @@ record Commands(Layout layout, Programs programs, Path work, boolean deliverFrom
                 values.put("MQTT_EXPORTER_PORT", Integer.toString(layout.port(Port.PAGES)));
                 values.put("MQTT_ADMIN_OPEN", "true");
                 values.put("MQTT_NAMESRV_ADDR", layout.name(Layout.NAMES, Port.SERVICE));
-                values.put("MQTT_META_ADDR", members);
+                values.put("MQTT_META_ADDR", addresses(layout.root()));
                 // a gateway may start while another process is down
                 values.put("MQTT_META_TIMEOUT_MS", "60000");
                 values.put("MQTT_NAME_SERVER_TIMEOUT_MS", "60000");

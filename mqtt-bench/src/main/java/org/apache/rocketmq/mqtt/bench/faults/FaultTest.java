@@ -111,6 +111,7 @@ public final class FaultTest implements Scenario {
         return new Setup(
                 options.number("gateways"),
                 options.number("brokers"),
+                options.number("meta-groups"),
                 kinds.contains(Kind.FAILOVER) ? Replication.CONTROLLER : fixed,
                 options.on("front") ? Wiring.FRONT : Wiring.PROXIED,
                 kinds.contains(Kind.FULL_DISK) ? diskBytes(options) : 0,
@@ -183,7 +184,7 @@ public final class FaultTest implements Scenario {
             long sent = run.scene.log.millis(one.sinceNanos());
             run.scene.log.event("violation", "what", one.toString(), "since_ms", sent);
         }
-        MemberChecksums.check(cluster, report);
+        cluster.layout().groups().forEach(group -> MemberChecksums.check(cluster, group, report));
         describeUpgrade(run, report);
         List<Layout.Node> dead = cluster.dead();
         dead.forEach(node -> report.fault(node + " ended by itself"));

@@ -14,10 +14,18 @@ import java.util.stream.Stream;
  * names of the others lead to its links.
  *
  * @param block second byte of every address
+ * @param furtherGroups of the metadata, beside the root
  * @param ports one for each {@link Port}, one for the replication of each broker and of the slave, and one for the
  *     controller
  */
-record Layout(int block, int gateways, int brokers, Replication replication, Wiring wiring, List<Integer> ports) {
+record Layout(
+        int block,
+        int gateways,
+        int brokers,
+        int furtherGroups,
+        Replication replication,
+        Wiring wiring,
+        List<Integer> ports) {
     static final int MEMBERS = 3;
 
     /** Where the links of the load program begin. */
@@ -110,13 +118,28 @@ record Layout(int block, int gateways, int brokers, Replication replication, Wir
     List<Node> nodes(Role role) {
         int count = switch (role) {
             case GATEWAY -> gateways;
-            case META -> MEMBERS;
+            case META -> MEMBERS * (1 + furtherGroups);
             case BROKER -> brokers;
             case SLAVE -> replication == Replication.NONE ? 0 : 1;
             case NAMES -> 1;
             case FRONT -> hasFront() ? 1 : 0;
         };
         return IntStream.rangeClosed(1, count).mapToObj(i -> new Node(role, i)).toList();
+    }
+
+    /** The members of each group of the metadata, beginning with the root. */
+    List<List<Node>> groups() {
+        return IntStream.rangeClosed(0, furtherGroups)
+                .mapToObj(group -> nodes(Role.META).subList(group * MEMBERS, (group + 1) * MEMBERS))
+                .toList();
+    }
+
+    List<Node> root() {
+        return groups().get(0);
+    }
+
+    List<Node> groupOf(Node member) {
+        return groups().get((member.number() - 1) / MEMBERS);
     }
 
     /** The first broker and its slave. */
@@ -130,7 +153,7 @@ record Layout(int block, int gateways, int brokers, Replication replication, Wir
         if (proxied()) {
             nodes(Role.GATEWAY).forEach(gateway -> links.add(new Link(CLIENTS, gateway)));
             nodes(Role.GATEWAY).forEach(from -> nodes().forEach(to -> links.add(new Link(from.toString(), to))));
-            nodes(Role.META).forEach(from -> nodes(Role.META).forEach(to -> links.add(new Link(from.toString(), to))));
+            nodes(Role.META).forEach(from -> groupOf(from).forEach(to -> links.add(new Link(from.toString(), to))));
             links.removeIf(link ->
                     link.from().equals(link.to().toString()) || link.to().equals(FRONT));
         }

@@ -2,16 +2,16 @@
 package org.apache.rocketmq.mqtt.bench.faults;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.rocketmq.mqtt.bench.faults.Layout.Node;
-import org.apache.rocketmq.mqtt.bench.faults.Layout.Role;
 import org.apache.rocketmq.mqtt.bench.load.MetricsPage;
 import org.apache.rocketmq.mqtt.bench.load.Report;
 
-/** Checks that all members have the same metadata at the end of a run. Belongs to the thread of the scenario. */
+/** Checks that all members of a group have the same metadata at the end of a run. Belongs to the thread of the scenario. */
 final class MemberChecksums {
     private static final Pattern IN_STATUS = Pattern.compile("checksum=(\\p{XDigit}+) checksumIndex=(\\d+)");
 
@@ -29,19 +29,20 @@ final class MemberChecksums {
     private long firstIndex = -1;
 
     /** Waits for the next checksums, which the leader requests by itself. */
-    static void check(Cluster cluster, Report report) {
+    static void check(Cluster cluster, List<Node> group, Report report) {
         MemberChecksums checksums = new MemberChecksums();
         try {
-            Wait.until("all members have a new checksum at one log entry", () -> checksums.take(statuses(cluster)));
+            Wait.until(
+                    "all members have a new checksum at one log entry", () -> checksums.take(statuses(cluster, group)));
         } catch (IOException e) {
             report.fault(String.valueOf(e.getMessage()));
         }
         checksums.describe(report);
     }
 
-    private static Map<String, String> statuses(Cluster cluster) throws IOException {
+    private static Map<String, String> statuses(Cluster cluster, List<Node> group) throws IOException {
         Map<String, String> statuses = new TreeMap<>();
-        for (Node member : cluster.layout().nodes(Role.META)) {
+        for (Node member : group) {
             statuses.put(member.toString(), MetricsPage.text(cluster.page(member, "/status")));
         }
         return statuses;

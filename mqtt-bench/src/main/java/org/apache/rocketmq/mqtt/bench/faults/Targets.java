@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.bench.faults.Layout.Link;
 import org.apache.rocketmq.mqtt.bench.faults.Layout.Node;
-import org.apache.rocketmq.mqtt.bench.faults.Layout.Role;
 import org.apache.rocketmq.mqtt.bench.faults.Programs.Stage;
 import org.apache.rocketmq.mqtt.bench.load.Pacer;
 
@@ -33,13 +32,15 @@ record Targets(Cluster cluster) {
 
     Optional<Node> process(String name) {
         boolean elected = cluster.layout().replication() == Replication.CONTROLLER;
-        List<Node> members = cluster.layout().nodes(Role.META);
+
         return switch (name) {
-            case LEADER -> await(cluster::leader);
-            case FOLLOWER -> await(cluster::leader).flatMap(leader -> other(members, leader));
+            case LEADER -> leader(cluster.nextGroup());
+            case FOLLOWER ->
+                leader(cluster.nextGroup())
+                        .flatMap(leader -> other(cluster.layout().groupOf(leader), leader));
             case NEXT_MEMBER -> {
-                Optional<Node> leader = await(cluster::leader);
-                yield members.stream()
+                Optional<Node> leader = leader(cluster.layout().root());
+                yield cluster.layout().root().stream()
                         .filter(member -> cluster.stage(member) == Stage.FORMER)
                         .min(Comparator.comparing(member -> leader.equals(Optional.of(member))));
             }
@@ -70,6 +71,10 @@ record Targets(Cluster cluster) {
 
     private static boolean isMeant(String name, String to) {
         return name.equals(to) || name.startsWith(to + "-");
+    }
+
+    private Optional<Node> leader(List<Node> group) {
+        return await(() -> cluster.leader(group));
     }
 
     private Optional<Node> master() {

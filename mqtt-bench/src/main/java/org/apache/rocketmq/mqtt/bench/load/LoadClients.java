@@ -35,7 +35,6 @@ public final class LoadClients implements AutoCloseable {
     private static final int SETUP_SECONDS = 60;
     private static final int CONNECTING_AT_A_TIME = 64;
     private static final int QUIET_SECONDS = 3;
-    private static final int NEW_QUEUES_AT_A_TIME = 200;
 
     /**
      * What the clients have in common.
@@ -170,10 +169,10 @@ public final class LoadClients implements AutoCloseable {
      * Sends one message to each topic, a few at a time, and waits for them: a broker creates queues much more slowly than it
      * stores messages.
      */
-    void createQueues() {
+    void createQueues(int atATime) {
         for (int flow = 1; flow <= sendingTopics; flow++) {
             send(flow - 1, System.nanoTime());
-            boolean waits = flow % NEW_QUEUES_AT_A_TIME == 0 || flow == sendingTopics;
+            boolean waits = flow % atATime == 0 || flow == sendingTopics;
             if (waits && !Pacer.await(SETUP_SECONDS, checker::progress, () -> areAllSent() && areAllDelivered())) {
                 throw new IllegalStateException("the first messages do not arrive");
             }

@@ -33,7 +33,7 @@ public record LoadTest(String name) implements Scenario {
                                     LoadClients.factory(servers, window))
                             .open()) {
                 if (isFleet) {
-                    clients.createQueues();
+                    clients.createQueues(options.number("new-queues"));
                 }
                 run(options, clients, figures, report);
             }

@@ -131,6 +131,19 @@ public final class Options {
         return get(name).isEmpty() ? List.of() : List.of(get(name).split(",", -1));
     }
 
+    /** Pairs such as {@code a=1,b=2}; none if the scenario lacks this argument. */
+    public Map<String, String> settings(String name) throws UsageException {
+        Map<String, String> settings = new LinkedHashMap<>();
+        for (String pair : has(name) ? list(name) : List.<String>of()) {
+            String[] keyAndValue = pair.split("=", 2);
+            if (keyAndValue.length < 2) {
+                throw new UsageException("--" + name + ": " + pair + " (expected: key=value)");
+            }
+            settings.put(keyAndValue[0], keyAndValue[1]);
+        }
+        return settings;
+    }
+
     public boolean on(String name) {
         return get(name).equals(FLAG);
     }

@@ -34,7 +34,7 @@ public final class ServiceTest implements Scenario {
                         (index, node, id, clean, events) -> new ServiceSender(send, events),
                         checker)
                 .open()) {
-            clients.createQueues();
+            clients.createQueues(options.number("new-queues"));
             TimedLoad load = new TimedLoad(options, clients, figures, report);
             int inFlight = options.number("inflight");
             if (inFlight > 0) {

@@ -8,6 +8,7 @@ import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import org.apache.rocketmq.mqtt.bench.faults.Layout.Node;
@@ -20,8 +21,13 @@ class CommandsTest {
     /** Only brokers have a port for replication, so that there may be more gateways than brokers. */
     @Test
     void preparesAllProcessesOfAClusterWithOneBroker(@TempDir Path work) throws IOException {
-        Layout layout = new Layout(77, 3, 1, Replication.NONE, Wiring.DIRECT, List.of(1, 2, 3, 4, 5, 6, 7));
-        Commands commands = new Commands(layout, new Programs(work, Optional.empty(), Optional.empty()), work, false);
+        Layout layout = new Layout(77, 3, 1, 0, Replication.NONE, Wiring.DIRECT, List.of(1, 2, 3, 4, 5, 6, 7));
+        Commands commands = new Commands(
+                layout,
+                new Programs(work, Optional.empty(), Optional.empty()),
+                work,
+                Map.of("MQTT_DELIVER_FROM_MEMORY", "false"),
+                Map.of("storeType", "other"));
         for (Node node : layout.nodes()) {
             assertThat(commands.prepare(node, Stage.CURRENT).command()).contains("-Dmqtt.role=" + node);
             assertThat(commands.home(node).resolve("hosts")).isNotEmptyFile();
@@ -29,7 +35,25 @@ class CommandsTest {
         assertThat(commands.prepare(new Node(Role.GATEWAY, 1), Stage.CURRENT).environment())
                 .containsEntry("MQTT_DELIVER_FROM_MEMORY", "false");
         Node broker = new Node(Role.BROKER, 1);
-        assertThat(commands.home(broker).resolve("rocketmq.conf")).content().contains("haListenPort=6");
+        assertThat(commands.home(broker).resolve("rocketmq.conf"))
+                .content()
+                .contains("haListenPort=6", "storeType=other");
+    }
+
+    @Test
+    void gatewaysGetFurtherGroupsAtTheEndOfAnUpgrade(@TempDir Path work) throws IOException {
+        Layout layout = new Layout(77, 1, 1, 2, Replication.NONE, Wiring.DIRECT, List.of(1, 2, 3, 4, 5, 6, 7));
+        Commands commands =
+                new Commands(layout, new Programs(work, Optional.of(work), Optional.empty()), work, Map.of(), Map.of());
+        String second = "meta-4.faults:4,meta-5.faults:4,meta-6.faults:4";
+
+        assertThat(commands.prepare(Node.named("meta-5"), Stage.CURRENT).environment())
+                .containsEntry("MQTT_MEMBERS_ADDRESS", second);
+        assertThat(commands.prepare(Node.named("gateway-1"), Stage.COMPATIBLE).environment())
+                .doesNotContainKey("MQTT_META_GROUPS");
+        assertThat(commands.prepare(Node.named("gateway-1"), Stage.CURRENT).environment())
+                .containsEntry("MQTT_META_ADDR", "meta-1.faults:4,meta-2.faults:4,meta-3.faults:4")
+                .containsEntry("MQTT_META_GROUPS", second + ";meta-7.faults:4,meta-8.faults:4,meta-9.faults:4");
     }
 
     @Test
@@ -54,9 +78,10 @@ class CommandsTest {
     }
 
     private static Commands withController(Path work) {
-        Layout layout = new Layout(77, 1, 2, Replication.CONTROLLER, Wiring.DIRECT, List.of(1, 2, 3, 4, 5, 6, 7, 8, 9));
+        Layout layout =
+                new Layout(77, 1, 2, 0, Replication.CONTROLLER, Wiring.DIRECT, List.of(1, 2, 3, 4, 5, 6, 7, 8, 9));
         Programs programs = new Programs(Path.of("/new"), Optional.of(Path.of("/old")), Optional.of(Path.of("/rmq")));
-        return new Commands(layout, programs, work, true);
+        return new Commands(layout, programs, work, Map.of(), Map.of());
     }
 
     private static Properties settings(Commands commands, String name) throws IOException {

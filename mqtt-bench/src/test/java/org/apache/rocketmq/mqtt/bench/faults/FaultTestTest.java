@@ -31,7 +31,7 @@ class FaultTestTest {
 
     @Test
     void theFaultsChooseTheCluster(@TempDir Path former) throws UsageException {
-        assertThat(setup()).isEqualTo(new Setup(3, 2, Replication.NONE, Wiring.PROXIED, 0, Optional.empty()));
+        assertThat(setup()).isEqualTo(new Setup(3, 2, 0, Replication.NONE, Wiring.PROXIED, 0, Optional.empty()));
         assertThat(setup("--slaves").replication()).isEqualTo(Replication.SLAVE);
         assertThat(setup("--slaves", "--faults", "kill,failover").replication()).isEqualTo(Replication.CONTROLLER);
         assertThat(setup("--faults", "all").diskBytes()).isPositive();

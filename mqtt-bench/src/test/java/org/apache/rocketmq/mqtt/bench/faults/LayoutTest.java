@@ -18,7 +18,7 @@ class LayoutTest {
 
     private static Layout layout(Wiring wiring) {
         return new Layout(
-                77, 2, 2, Replication.SLAVE, wiring, List.of(20_000, 20_001, 20_002, 20_003, 20_004, 1, 2, 3));
+                77, 2, 2, 0, Replication.SLAVE, wiring, List.of(20_000, 20_001, 20_002, 20_003, 20_004, 1, 2, 3));
     }
 
     @Test
