@@ -33,8 +33,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the commands of a node to the Raft log, in order. Only one entry is in transit; it contains all commands that
- * arrived during the previous one, so a busy node shares the cost of an entry. An unanswered entry is repeated
+ * Sends the commands of a node to the Raft log, in order. Only one entry is in transit; it contains the commands that
+ * arrived during the previous one, up to its {@link EntrySize}, so a busy node shares the cost of an entry. An unanswered entry is repeated
  * unchanged. The state recognizes it by its sequence number and applies it once.
  *
  * <p>Safe for any thread. Owns the thread {@code mqtt-meta-client}, which sends entries and completes stages. When the
@@ -44,9 +44,7 @@ final class MetaClient implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(MetaClient.class);
 
-    /** The maximum number and total size of the commands in an entry. A single larger command gets its own entry. */
-    static final int ENTRY_COMMANDS = 4_096;
-
+    /** The maximum total size of the commands in an entry. A single larger command gets its own entry. */
     static final int ENTRY_BYTES = 1 << 18;
 
     /** The maximum size of a command. Members of all releases take log entries of 8 MB. */
@@ -93,6 +91,8 @@ final class MetaClient implements AutoCloseable {
 
     // used by the thread mqtt-meta-client only
     private List<PendingCommand> batch = List.of();
+    private final EntrySize entrySize = new EntrySize();
+    private long sentAt;
     private long sequence;
     private long warnedAt;
 
@@ -233,6 +233,7 @@ final class MetaClient implements AutoCloseable {
         List<byte[]> commands = new ArrayList<>(batch.size());
         batch.forEach(pending -> commands.add(pending.command().get()));
         entries.increment();
+        sentAt = host.nanos();
         attempt(MetaCodec.ENCODED_ENTRY.encode(new Entry.Encoded(0, sender, ++sequence, commands)));
     }
 
@@ -244,7 +245,7 @@ final class MetaClient implements AutoCloseable {
         long before = host.nanos() - patience.toNanos() / 2;
         List<PendingCommand> late = new ArrayList<>();
         synchronized (queue) {
-            if (queue.size() > ENTRY_COMMANDS || queuedBytes > ENTRY_BYTES) {
+            if (queue.size() > entrySize.commands() || queuedBytes > ENTRY_BYTES) {
                 queue.removeIf(pending -> pending.isClaimFrom(before) && late.add(pending));
                 late.forEach(pending -> addQueued(pending, -pending.weight()));
             }
@@ -259,7 +260,7 @@ final class MetaClient implements AutoCloseable {
         synchronized (queue) {
             PendingCommand first = queue.peek();
             while (first != null
-                    && taken.size() < ENTRY_COMMANDS
+                    && taken.size() < entrySize.commands()
                     && (taken.isEmpty() || bytes + first.weight() <= ENTRY_BYTES)) {
                 taken.add(queue.remove());
                 addQueued(first, -first.weight());
@@ -299,6 +300,7 @@ final class MetaClient implements AutoCloseable {
             return;
         }
         List<PendingCommand> answered = batch;
+        entrySize.onAnswer(answered.size(), host.nanos() - sentAt);
         next();
         if (reply.results().size() != answered.size()) {
             LOG.error("{} results for {} commands", reply.results().size(), answered.size());

@@ -48,7 +48,7 @@ final class MetaClientTest {
         CompletionStage<Outcome> first = client.send(bookmark(0));
         log.awaitEntries(1);
         List<CompletionStage<Outcome>> others = new ArrayList<>();
-        for (int i = 1; i <= 1_000; i++) {
+        for (int i = 1; i <= 200; i++) {
             others.add(client.send(bookmark(i)));
         }
         assertThat(log.entries).hasSize(1);
@@ -59,11 +59,11 @@ final class MetaClientTest {
         log.answer(1);
         others.forEach(MetaClientTest::done);
 
-        assertThat(log.entries.get(1).commands()).hasSize(1_000);
-        assertThat(log.entries.get(1).commands().get(999)).isEqualTo(bookmark(1_000));
+        assertThat(log.entries.get(1).commands()).hasSize(200);
+        assertThat(log.entries.get(1).commands().get(199)).isEqualTo(bookmark(200));
         assertThat(log.entries).extracting(Entry::sequence).containsExactly(1L, 2L);
         assertThat(meters.count("mqtt_meta_entries")).isEqualTo(2);
-        assertThat(meters.count("mqtt_meta_commands", "kind", "SaveOfDuty")).isEqualTo(1_001);
+        assertThat(meters.count("mqtt_meta_commands", "kind", "SaveOfDuty")).isEqualTo(201);
     }
 
     @Test
@@ -115,7 +115,7 @@ final class MetaClientTest {
             assertThat(log.entries.get(1).commands()).containsExactly(claim);
 
             CompletionStage<Outcome> crowded = impatient.send(claim);
-            for (int i = 0; i < MetaClient.ENTRY_COMMANDS; i++) {
+            for (int i = 0; i < EntrySize.FEWEST; i++) {
                 impatient.send(release);
             }
             log.answer(1);
@@ -123,7 +123,7 @@ final class MetaClientTest {
 
             assertThat(GatewayException.of(catchThrowable(() -> done(crowded))).category())
                     .isEqualTo(Category.RETRY);
-            assertThat(log.entries.get(2).commands()).containsOnly(release).hasSize(MetaClient.ENTRY_COMMANDS);
+            assertThat(log.entries.get(2).commands()).containsOnly(release).hasSize(EntrySize.FEWEST);
             assertThat(meters.discarded("meta_queue_full")).isOne();
         }
     }
