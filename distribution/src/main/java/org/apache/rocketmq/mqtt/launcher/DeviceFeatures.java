@@ -20,6 +20,7 @@ import org.apache.rocketmq.mqtt.common.internal.ReplyProofs;
 import org.apache.rocketmq.mqtt.common.internal.ServerSubscriptions;
 import org.apache.rocketmq.mqtt.common.internal.SharedSecret;
 import org.apache.rocketmq.mqtt.common.internal.StoredForwards;
+import org.apache.rocketmq.mqtt.common.internal.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.internal.TimetableWorker;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
@@ -71,6 +72,7 @@ final class DeviceFeatures {
 
             Bookmarks bookmarks,
             Gateways gateways,
+            Tenants tenants,
             PauseDetector pauses,
             Scheduler scheduler,
             Meters meters,
@@ -113,7 +115,8 @@ final class DeviceFeatures {
                 replies,
                 quotas,
                 storage.topicAdmission(quotas),
-                settings.backlogs());
+                settings.backlogs(),
+                parts.tenants);
         parts.metadata.limitRetained(settings.backlogs().retainedMaxAge());
         shareSecret(replies);
         join(delayed, delays);

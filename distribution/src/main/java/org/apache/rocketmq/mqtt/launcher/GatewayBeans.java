@@ -34,6 +34,7 @@ import org.apache.rocketmq.mqtt.common.internal.AccessChanges;
 import org.apache.rocketmq.mqtt.common.internal.AccessFeed;
 import org.apache.rocketmq.mqtt.common.internal.ClientEventListeners;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.Tenants;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
@@ -176,6 +177,11 @@ class GatewayBeans {
                 new AccessFeed(metadata.access(), host.newPool("mqtt-access", 1, Integer.MAX_VALUE), host::nanos);
         Scheduler.RepeatingTask unused = scheduler.every(AccessFeed.CHECK_MILLIS, feed::check);
         return feed;
+    }
+
+    @Bean
+    Tenants tenants(AccessFeed accessFeed) {
+        return Tenants.of(accessFeed);
     }
 
     @Bean(destroyMethod = "close")
@@ -370,6 +376,7 @@ class GatewayBeans {
             RetainedStore retainedStore,
             Bookmarks bookmarks,
             Gateways gateways,
+            Tenants tenants,
             PauseDetector stalls,
             ThreadScheduler scheduler,
             Meters meters,
@@ -385,6 +392,7 @@ class GatewayBeans {
                         retainedStore,
                         bookmarks,
                         gateways,
+                        tenants,
                         stalls,
                         scheduler,
                         meters,

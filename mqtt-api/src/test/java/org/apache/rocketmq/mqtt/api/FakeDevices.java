@@ -20,6 +20,7 @@ import org.apache.rocketmq.mqtt.common.internal.Receipts;
 import org.apache.rocketmq.mqtt.common.internal.ReplyProofs;
 import org.apache.rocketmq.mqtt.common.internal.ServerSubscriptions;
 import org.apache.rocketmq.mqtt.common.internal.StoredForwards;
+import org.apache.rocketmq.mqtt.common.internal.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.internal.TopicAdmission;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -66,7 +67,8 @@ final class FakeDevices implements Delays, Receipts, Forwarding, ServerSubscript
                         ReplyProofs.local(),
                         DevicePorts.NONE.quotas(),
                         TopicAdmission.ALL,
-                        backlogs),
+                        backlogs,
+                        Tenants.none()),
                 delayed,
                 new FakeTimetable(),
                 id -> CompletableFuture.completedStage(receipts.getOrDefault(id, List.of())),

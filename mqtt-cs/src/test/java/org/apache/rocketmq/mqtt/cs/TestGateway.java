@@ -22,6 +22,7 @@ import org.apache.rocketmq.mqtt.common.internal.BacklogLimits;
 import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.LocalSubscriptions;
+import org.apache.rocketmq.mqtt.common.internal.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.TrafficObserver;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -106,7 +107,14 @@ public final class TestGateway implements AutoCloseable {
     private static DevicePorts devices(BacklogLimits limits) {
         DevicePorts none = DevicePorts.NONE;
         return new DevicePorts(
-                none.delays(), none.receipts(), none.replays(), none.replies(), none.quotas(), none.topics(), limits);
+                none.delays(),
+                none.receipts(),
+                none.replays(),
+                none.replies(),
+                none.quotas(),
+                none.topics(),
+                limits,
+                Tenants.none());
     }
 
     /** Opens a connection without sending anything. */

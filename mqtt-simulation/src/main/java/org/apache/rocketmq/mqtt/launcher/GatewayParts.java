@@ -16,6 +16,7 @@ import org.apache.rocketmq.mqtt.common.internal.AccessFeed;
 import org.apache.rocketmq.mqtt.common.internal.Forward;
 import org.apache.rocketmq.mqtt.common.internal.ForwardTarget;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.Tenants;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.Meters;
@@ -77,6 +78,7 @@ public final class GatewayParts {
         metadata = openMetadata(settings.metadata(), peering, scheduler, around);
         try {
             AccessFeed access = beans.accessFeed(metadata, scheduler, host);
+            Tenants tenants = beans.tenants(access);
             Authenticator authenticator = own(beans.authenticator(settings, access, stage, meters, host));
             Authorizer authorizer = beans.authorizer(settings, access, stage, meters, scheduler, host);
             Gateways gateways = beans.gateways(metadata.nodes(), peering.peers(), metadata.duties());
@@ -127,6 +129,7 @@ public final class GatewayParts {
                     metadata.retained(),
                     metadata.bookmarks(),
                     gateways,
+                    tenants,
                     pauses,
                     scheduler,
                     meters,

@@ -183,7 +183,8 @@ public final class WarmUp {
                 none.replies(),
                 none.quotas(),
                 store.topicAdmission(none.quotas()),
-                none.backlogs());
+                none.backlogs(),
+                none.tenants());
     }
 
     private static Ports ports(

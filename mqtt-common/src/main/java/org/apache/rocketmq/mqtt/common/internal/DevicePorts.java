@@ -9,7 +9,8 @@ public record DevicePorts(
         ReplyProofs replies,
         Quotas quotas,
         TopicAdmission topics,
-        BacklogLimits backlogs) {
+        BacklogLimits backlogs,
+        Tenants tenants) {
     private static final Unavailable MISSING = new Unavailable("a gateway whose parts no plug-in replaces");
 
     /** For parts that a plug-in creates with a constructor of an earlier release. Refuses everything. */
@@ -19,8 +20,8 @@ public record DevicePorts(
         this(delays, receipts, replays, ReplyProofs.local());
     }
 
-    /** Without quotas and limits for backlogs. */
+    /** Without quotas, limits for backlogs and tenants. */
     public DevicePorts(Delays delays, Receipts receipts, Replays replays, ReplyProofs replies) {
-        this(delays, receipts, replays, replies, MISSING, TopicAdmission.ALL, BacklogLimits.NONE);
+        this(delays, receipts, replays, replies, MISSING, TopicAdmission.ALL, BacklogLimits.NONE, Tenants.none());
     }
 }

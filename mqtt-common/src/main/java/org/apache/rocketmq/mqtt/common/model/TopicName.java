@@ -45,17 +45,20 @@ public record TopicName(String value) implements Comparable<TopicName> {
 
     /** Whether messages go to a waiting RocketMQ producer and are neither stored nor delivered to subscribers. */
     public boolean isReply() {
-        return value.startsWith(REPLY_PREFIX);
+        return isReserved() && Tenant.local(value).startsWith(REPLY_PREFIX);
     }
 
-    /** The client of a point-to-point message: everything after {@code {first}/p2p/}; null for other topics. */
+    /** The client of a point-to-point message: everything after {@code {first}/p2p/}, in the topic's tenant; null for other topics. */
     public @Nullable ClientId addressee() {
-        int slash = value.indexOf('/');
-        if (slash < 0 || !value.startsWith(CLIENT_LEVEL, slash)) {
+        String local = isReserved() ? Tenant.local(value) : value;
+        int slash = local.indexOf('/');
+        if (slash < 0 || !local.startsWith(CLIENT_LEVEL, slash)) {
             return null;
         }
-        String client = value.substring(slash + CLIENT_LEVEL.length());
-        return ClientId.fault(client) == null ? new ClientId(client) : null;
+        String client = local.substring(slash + CLIENT_LEVEL.length());
+        return ClientId.fault(client) == null && Tenant.faultOfLocal(client) == null
+                ? Tenant.of(value).qualify(new ClientId(client))
+                : null;
     }
 
     /** Keeps hash maps fast when clients choose topics with equal {@link String#hashCode}. */
