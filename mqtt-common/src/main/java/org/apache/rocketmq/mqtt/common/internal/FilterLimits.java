@@ -9,11 +9,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
 
-/** A limit by topic filter. The first rule that matches a topic decides. */
+/** A limit by topic filter. The first rule that matches a topic decides. Rules match the local names of all tenants. */
 public record FilterLimits(List<Rule> rules) {
 
     public static final FilterLimits NONE = new FilterLimits(List.of());
@@ -113,7 +114,7 @@ public record FilterLimits(List<Rule> rules) {
             throw new IllegalArgumentException(text + " has \"" + mistake.group()
                     + "\" in its filter (expected: commas between the rules, no comment, and + for such a level)");
         }
-        String fault = TopicFilter.fault(filter);
+        String fault = filter.contains(Tenant.MARK) ? Tenant.faultOfLocal(filter) : TopicFilter.fault(filter);
         if (fault != null) {
             throw new IllegalArgumentException(text + ": " + fault);
         }
@@ -132,8 +133,9 @@ public record FilterLimits(List<Rule> rules) {
         return rules.isEmpty();
     }
 
-    /** Null if the topic has no limit. Allocates no memory. */
-    public @Nullable Rule find(TopicName topic) {
+    /** Null if the topic has no limit. Allocates no memory in the default tenant. */
+    public @Nullable Rule find(TopicName qualified) {
+        TopicName topic = rules.isEmpty() ? qualified : Tenant.local(qualified);
         for (int i = 0; i < rules.size(); i++) {
             Rule rule = rules.get(i);
             if (rule.filter.matches(topic)) {
@@ -144,7 +146,8 @@ public record FilterLimits(List<Rule> rules) {
     }
 
     /** The rules that may decide on topics of a filter; none unless each of its topics has a limit. */
-    public List<Rule> ofAll(TopicFilter topics) {
+    public List<Rule> ofAll(TopicFilter qualified) {
+        TopicFilter topics = Tenant.local(qualified);
         List<Rule> deciding = new ArrayList<>();
         for (Rule rule : rules) {
             if (FilterComparison.overlap(rule.filter, topics)) {
@@ -161,7 +164,8 @@ public record FilterLimits(List<Rule> rules) {
     }
 
     /** False if no topic of a filter has a limit. */
-    public boolean mayLimit(TopicFilter topics) {
+    public boolean mayLimit(TopicFilter qualified) {
+        TopicFilter topics = Tenant.local(qualified);
         for (Rule rule : rules) {
             if (rule.limit == 0
                     ? FilterComparison.covers(rule.filter, topics)

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.common.internal;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.internal.MessageRule.Verdict;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +31,7 @@ final class QueueLimits {
         onlyTopic = isTopic && filter != null ? new TopicName(filter.value()) : null;
         shortestAge = maxAge.rules().stream()
                 .filter(rule -> rule.limit() > 0 && mayLimit(maxAge, filter))
-                .filter(rule -> filter == null || FilterComparison.overlap(rule.filter(), filter))
+                .filter(rule -> filter == null || FilterComparison.overlap(rule.filter(), Tenant.local(filter)))
                 .mapToLong(FilterLimits.Rule::limit)
                 .min()
                 .orElse(Long.MAX_VALUE);

@@ -5,6 +5,7 @@ import java.util.HexFormat;
 import java.util.Objects;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.runtime.Sha256;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +61,8 @@ public record ReplayFilter(TopicFilter topics, @Nullable String from, boolean ha
         if (replay == null) {
             return "not a replay (expected: $stream/NAME/FILTER, $s/FROM/FILTER or $sp/FROM/FILTER)";
         }
-        if (replay.topics.startsWithWildcard() || replay.topics.value().startsWith("$")) {
+        TopicFilter topics = Tenant.local(replay.topics);
+        if (topics.startsWithWildcard() || topics.value().startsWith("$")) {
             return "a replay reads one RocketMQ topic (expected: a first level without a wildcard and without $)";
         }
         try {

@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
 
@@ -65,16 +66,22 @@ public final class ReplyProofs {
         return new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), ALGORITHM);
     }
 
-    /** The message as a client gets it. A Response Topic that another client chose proves nothing. */
+    /**
+     * The message as a client gets it. A Response Topic that another client chose proves nothing. It is a local name, and its
+     * proof is valid only in the tenant of the message.
+     */
     public Message addTo(Message message) {
         TopicName topic = message.properties().responseTopic();
-        if (topic == null || !topic.isReply() || message.publisher() != null || proofAt(topic) >= 0) {
+        if (topic == null
+                || !topic.value().startsWith(TopicName.REPLY_PREFIX)
+                || message.publisher() != null
+                || proofAt(topic) >= 0) {
             return message;
         }
         long deadline = Math.max(message.properties().expiresAtMillis(), clock.getAsLong()) / 1_000 + GRACE_SECONDS;
         String signed =
                 topic.value() + '/' + HexFormat.of().toHexDigits(Math.min(deadline, 0xFFFF_FFFFL), DEADLINE_DIGITS);
-        String proven = signed + signatureOf(signed, keys.get(0));
+        String proven = signed + signatureOf(Tenant.of(message.topic()).qualify(signed), keys.get(0));
         return TopicName.fault(proven) != null
                 ? message
                 : message.with(message.properties().withResponseTopic(new TopicName(proven)));

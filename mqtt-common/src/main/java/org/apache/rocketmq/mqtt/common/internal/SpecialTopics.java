@@ -5,8 +5,10 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.DottedFilters;
 import org.apache.rocketmq.mqtt.common.model.SystemTopics;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds topics and filters that mean something special to EMQX or ApsaraMQ for MQTT, but not in this way to the gateway.
  * As ordinary topics they would seem to work, and {@code $SYS/uploadToken} would show credentials to subscribers.
+ * The methods take names of any tenant.
  */
 public final class SpecialTopics {
     /** Devices answer requests of the REST API below this topic. Only gateways subscribe to it. */
@@ -43,6 +46,15 @@ public final class SpecialTopics {
 
     private SpecialTopics() {}
 
+    /** {@link #ALL_API_ANSWERS} in a tenant. */
+    public static TopicFilter apiAnswersOf(Tenant tenant) {
+        return tenant.qualify(ALL_API_ANSWERS);
+    }
+
+    public static boolean isApiAnswer(TopicName topic) {
+        return Tenant.localStartsWith(topic.value(), API_ANSWERS);
+    }
+
     /** Like the next method, but accepts any time in a delayed topic. */
     public static @Nullable String faultOf(TopicName topic) {
         DelayedTopic delayed = DelayedTopic.parse(topic);
@@ -52,12 +64,17 @@ public final class SpecialTopics {
 
     /** Why nobody may publish to a topic; null if it is in order. Cheap for topics without {@code $}. */
     public static @Nullable String faultOf(TopicName topic, InstantSource clock) {
+        String fault = Tenant.faultOfQualified(topic);
+        return fault != null ? fault : faultOfLocal(Tenant.local(topic), clock);
+    }
+
+    private static @Nullable String faultOfLocal(TopicName topic, InstantSource clock) {
         if (!topic.isReserved()) {
             return null;
         }
         if (DelayedTopic.isOne(topic)) {
             String fault = DelayedTopic.fault(topic, clock.millis());
-            return fault != null ? fault : faultOf(DelayedTopic.targetOf(topic), clock);
+            return fault != null ? fault : faultOfLocal(DelayedTopic.targetOf(topic), clock);
         }
         return ReplayFilter.isOne(topic.value())
                 ? topic.firstLevel() + "/ is for subscriptions (expected: the topic without it)"
@@ -70,6 +87,19 @@ public final class SpecialTopics {
      * @param offset see {@link ReplayFilter#fault}
      */
     public static @Nullable String faultOfSubscription(TopicFilter filter, @Nullable String offset) {
+        String fault = Tenant.faultOfQualified(filter);
+        return fault != null ? fault : faultOfLocal(Tenant.local(filter), offset);
+    }
+
+    /** Also refuses a filter of another tenant, which an operator can name, or an earlier release has stored. */
+    public static @Nullable String faultOfSubscription(ClientId client, TopicFilter filter, @Nullable String offset) {
+        String fault = faultOfSubscription(filter, offset);
+        return fault != null || Tenant.of(filter).equals(Tenant.of(client))
+                ? fault
+                : "a filter of another tenant (expected: one of the client's tenant)";
+    }
+
+    private static @Nullable String faultOfLocal(TopicFilter filter, @Nullable String offset) {
         TopicFilter topics = filter.withoutGroup();
         if (topics == null) {
             return "not a shared subscription (expected: $share/NAME/FILTER or $queue/FILTER)";

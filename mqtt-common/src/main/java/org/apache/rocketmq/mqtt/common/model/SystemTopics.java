@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.model;
 
-/** MQTT topics with messages of the gateways themselves. */
+/** MQTT topics with messages of the gateways themselves. The methods take names of any tenant. */
 public final class SystemTopics {
 
     /** Topics with events of clients, which only clients with an access rule for them may see. */
@@ -17,11 +17,11 @@ public final class SystemTopics {
 
     /** Whether a topic belongs to the figures that gateways publish. A client could publish false ones. */
     public static boolean hasFigures(String topic) {
-        return topic.startsWith(FIGURES) && !topic.startsWith(BRIDGES);
+        return Tenant.localStartsWith(topic, FIGURES) && !Tenant.localStartsWith(topic, BRIDGES);
     }
 
     /** Whether a filter or topic names {@link #CLIENTS}. Filters that match them by a wildcard get no events. */
     public static boolean showsClients(String topicOrFilter) {
-        return topicOrFilter.startsWith(CLIENTS);
+        return Tenant.localStartsWith(topicOrFilter, CLIENTS);
     }
 }

@@ -19,7 +19,15 @@ public record Tenant(String name) {
     /** Begins a qualified name. No local name may contain it. */
     public static final String MARK = "$tenant:";
 
-    private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9_-]{0,31}");
+    private static final String DEFAULT_NAME = "default";
+    private static final int LONGEST_NAME = 32;
+
+    /** Stand for names that {@link #admit} cannot qualify. They belong to no tenant, so no check mistakes them for valid. */
+    private static final String FOREIGN = MARK;
+
+    private static final String TOO_LONG = MARK + "...";
+
+    private static final Pattern QUALIFIER = Pattern.compile("\\$tenant:[a-z][a-z0-9_-]*(?:/|(?=\\$))");
 
     public static final Tenant DEFAULT = new Tenant("");
 
@@ -36,10 +44,10 @@ public record Tenant(String name) {
 
     /** Why no tenant can have this name; null if one can. */
     public static @Nullable String fault(String name) {
-        if (name.equals("default")) {
+        if (name.equals(DEFAULT_NAME)) {
             return "default (expected: another name, because this one stands for the clients without a tenant)";
         }
-        return NAME.matcher(name).matches()
+        return !name.isEmpty() && endOfLetters(name, 0) == name.length()
                 ? null
                 : "not a name (expected: 1 to 32 small letters, digits, - and _, beginning with a letter)";
     }
@@ -47,6 +55,28 @@ public record Tenant(String name) {
     /** Why an entrance must refuse a topic, filter, client ID or other name; null if it can be qualified. */
     public static @Nullable String faultOfLocal(String local) {
         return local.contains(MARK) ? MARK + " is for gateways (expected: a name without it)" : null;
+    }
+
+    /** Why a topic is neither one of the default tenant nor a result of {@link #qualify}; null if it is. */
+    public static @Nullable String faultOfQualified(TopicName topic) {
+        return faultOfQualified(PREFIX_OF_TOPIC, topic.value());
+    }
+
+    public static @Nullable String faultOfQualified(TopicFilter filter) {
+        return faultOfQualified(PREFIX_OF_FILTER, filter.value());
+    }
+
+    private static @Nullable String faultOfQualified(Pattern prefixes, String name) {
+        if (!name.contains(MARK)) {
+            return null;
+        } else if (name.equals(TOO_LONG)) {
+            return "too long (expected: fewer bytes)";
+        }
+        String local = local(name);
+        boolean isQualified = !local.isEmpty()
+                && !local.contains(MARK)
+                && of(name).qualifyBehind(prefixes, local).equals(name);
+        return isQualified ? null : faultOfLocal(name);
     }
 
     /** The tenant of any name inside the gateway, also behind a prefix such as that of a shared group. */
@@ -89,18 +119,39 @@ public record Tenant(String name) {
         return client.value().contains(MARK) ? new ClientId(local(client.value())) : client;
     }
 
+    /** A text for clients, such as a reason, with local names. */
+    public static String localIn(String text) {
+        return text.contains(MARK) ? QUALIFIER.matcher(text).replaceAll("") : text;
+    }
+
+    /** Whether the local name starts with a prefix that begins with {@code $}. Allocates no memory. */
+    public static boolean localStartsWith(String qualified, String prefix) {
+        return qualified.startsWith(prefix, qualified.startsWith(MARK) ? endOfName(qualified, 0) : 0);
+    }
+
     /** The index after the tenant's name; -1 if there is none. Names from before the first tenant can contain any text. */
     private static int endOfName(String text, int mark) {
         if (mark < 0) {
             return -1;
         }
         int from = mark + MARK.length();
-        for (int i = from; i < text.length(); i++) {
-            if (text.charAt(i) == '/' || text.charAt(i) == '$') {
-                return fault(text.substring(from, i)) == null ? i : -1;
-            }
+        int end = endOfLetters(text, from);
+        boolean isEnded = end > from && (text.startsWith("/", end) || text.startsWith("$", end));
+        boolean isDefault = end - from == DEFAULT_NAME.length() && text.startsWith(DEFAULT_NAME, from);
+        return isEnded && !isDefault ? end : -1;
+    }
+
+    /** The index after the longest name that begins at an index. It runs for each delivery, so it uses no pattern. */
+    private static int endOfLetters(String text, int from) {
+        int end = from;
+        while (end < Math.min(text.length(), from + LONGEST_NAME) && isLetter(text.charAt(end), end == from)) {
+            end++;
         }
-        return -1;
+        return end;
+    }
+
+    private static boolean isLetter(char c, boolean isFirst) {
+        return (c >= 'a' && c <= 'z') || (!isFirst && ((c >= '0' && c <= '9') || c == '-' || c == '_'));
     }
 
     public boolean isDefault() {
@@ -139,6 +190,30 @@ public record Tenant(String name) {
                 : new ClientId(id.startsWith(TopicFilter.SHARED) ? qualifyBehind(PREFIX_OF_FILTER, id) : qualify(id));
     }
 
+    /**
+     * Qualifies a topic as a client has sent it. If that is not possible, the result has a {@linkplain #faultOfQualified
+     * fault}, so the request is refused in its turn, like those with other unsupported topics.
+     */
+    public TopicName admit(TopicName sent) {
+        String name = admit(PREFIX_OF_TOPIC, sent.value());
+        return name.equals(sent.value()) ? sent : new TopicName(name);
+    }
+
+    public TopicFilter admit(TopicFilter sent) {
+        String name = admit(PREFIX_OF_FILTER, sent.value());
+        return name.equals(sent.value()) ? sent : new TopicFilter(name);
+    }
+
+    private String admit(Pattern prefixes, String sent) {
+        if (sent.contains(MARK)) {
+            return FOREIGN;
+        } else if (isDefault()) {
+            return sent;
+        }
+        String name = qualifyBehind(prefixes, sent);
+        return name.length() > MqttText.MAX_BYTES / 3 && MqttText.fault(name) != null ? TOO_LONG : name;
+    }
+
     private String qualifyBehind(Pattern prefixes, String local) {
         int end = 0;
         if (local.charAt(0) == '$') {
@@ -150,6 +225,6 @@ public record Tenant(String name) {
 
     @Override
     public String toString() {
-        return isDefault() ? "default" : name;
+        return isDefault() ? DEFAULT_NAME : name;
     }
 }

@@ -45,7 +45,7 @@ public record TopicName(String value) implements Comparable<TopicName> {
 
     /** Whether messages go to a waiting RocketMQ producer and are neither stored nor delivered to subscribers. */
     public boolean isReply() {
-        return isReserved() && Tenant.local(value).startsWith(REPLY_PREFIX);
+        return isReserved() && Tenant.localStartsWith(value, REPLY_PREFIX);
     }
 
     /** The client of a point-to-point message: everything after {@code {first}/p2p/}, in the topic's tenant; null for other topics. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.util.List;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.junit.jupiter.api.Test;
@@ -23,6 +24,17 @@ final class FilterLimitsTest {
         assertThat(ages.find(new TopicName("car")).limit()).isEqualTo(7_200_000);
         assertThat(ages.find(new TopicName("aa:bb")).limit()).isEqualTo(604_800_000);
         assertThat(ages.find(new TopicName("bus/1"))).isNull();
+    }
+
+    @Test
+    void appliesToTheLocalNamesOfAllTenants() {
+        FilterLimits counts = FilterLimits.ofCounts(List.of("car/#:10", "#:20"));
+        Tenant acme = new Tenant("acme");
+
+        assertThat(counts.find(acme.qualify(new TopicName("car/1"))).limit()).isEqualTo(10);
+        assertThat(counts.find(acme.qualify(new TopicName("$SYS/x")))).isNull();
+        assertThat(counts.ofAll(acme.qualify(new TopicFilter("#")))).hasSize(2);
+        assertThat(counts.mayLimit(acme.qualify(new TopicFilter("car/+")))).isTrue();
     }
 
     @Test

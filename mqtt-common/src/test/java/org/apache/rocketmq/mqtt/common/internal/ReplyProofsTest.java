@@ -10,6 +10,7 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -43,6 +44,30 @@ final class ReplyProofsTest {
         Message answer = message(delivered(null), null);
         assertThat(gateway("secret").removeFrom(answer, true)).isEqualTo(message(ASKED, null));
         assertThat(gateway("of another cluster").removeFrom(answer, true)).isNull();
+    }
+
+    @Test
+    void aProofIsValidOnlyInTheTenantOfTheRequest() {
+        Tenant acme = new Tenant("acme");
+        Message request =
+                message(acme.qualify(new TopicName("a")), null).with(PublishProperties.NONE.withResponseTopic(ASKED));
+        TopicName shown =
+                Objects.requireNonNull(proofs.addTo(request).properties().responseTopic());
+
+        assertThat(shown.value()).startsWith(ASKED + "/");
+        assertThat(proofs.removeFrom(message(acme.admit(shown), null), true))
+                .isEqualTo(message(acme.qualify(ASKED), null));
+        assertThat(proofs.isGenuine(shown)).isFalse();
+        assertThat(proofs.isGenuine(new Tenant("other").admit(shown))).isFalse();
+        assertThat(proofs.isGenuine(acme.admit(delivered(null)))).isFalse();
+    }
+
+    @Test
+    void aQualifiedResponseTopicGetsNoProof() {
+        Message request = message(new TopicName("a"), null)
+                .with(PublishProperties.NONE.withResponseTopic(new Tenant("acme").qualify(ASKED)));
+
+        assertThat(proofs.addTo(request)).isEqualTo(request);
     }
 
     @Test

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.codec;
 
+import org.apache.rocketmq.mqtt.common.model.Tenant;
+
 /**
  * Controls whether the gateway reads from a client. While there is a {@link HoldReason}, no packet is handed on and the
  * socket is not read. Bytes that were already read stay undecoded: at most those of one read. Event loop only.
@@ -56,6 +58,9 @@ public interface InboundFlow {
 
     /** From now on, each message waits for its turn. */
     void waitFor(PublishTurns turns);
+
+    /** From now on, the topics and filters of packets are names in this tenant. */
+    default void enter(Tenant tenant) {}
 
     /** Lets an MQTT 5.0 client set aliases only for topics up to this length, since each stays in memory. */
     default void limitAliases(int maxTopicLength) {}

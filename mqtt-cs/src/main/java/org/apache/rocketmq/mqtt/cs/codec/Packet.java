@@ -10,6 +10,7 @@ import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties.UserProperty;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.Will;
@@ -23,6 +24,11 @@ public sealed interface Packet {
     long NO_EXPIRY = 0xFFFF_FFFFL;
 
     PacketType type();
+
+    /** The packet with qualified topics and filters. Only the decoder calls this, once. */
+    default Packet in(Tenant tenant) {
+        return this;
+    }
 
     /**
      * @param clientId as sent; may be empty or invalid
@@ -94,6 +100,14 @@ public sealed interface Packet {
             return PacketType.PUBLISH;
         }
 
+        @Override
+        public Packet in(Tenant tenant) {
+            TopicName admitted = tenant.admit(topic);
+            return admitted.equals(topic)
+                    ? this
+                    : new Publish(admitted, payload, qos, dup, retain, packetId, properties);
+        }
+
         public Message message(ClientId publisher) {
             return new Message(topic, payload, qos, retain, publisher, 0, properties);
         }
@@ -116,6 +130,15 @@ public sealed interface Packet {
         public PacketType type() {
             return PacketType.SUBSCRIBE;
         }
+
+        @Override
+        public Packet in(Tenant tenant) {
+            List<Subscription> admitted = requests.stream()
+                    .map(each ->
+                            new Subscription(tenant.admit(each.filter()), each.qos(), each.options(), each.retained()))
+                    .toList();
+            return new Subscribe(packetId, admitted, userProperties);
+        }
     }
 
     /** @param filters at least one, in the order of the packet */
@@ -127,6 +150,11 @@ public sealed interface Packet {
         @Override
         public PacketType type() {
             return PacketType.UNSUBSCRIBE;
+        }
+
+        @Override
+        public Packet in(Tenant tenant) {
+            return new Unsubscribe(packetId, filters.stream().map(tenant::admit).toList());
         }
     }
 

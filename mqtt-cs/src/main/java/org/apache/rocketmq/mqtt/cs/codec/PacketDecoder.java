@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import java.util.Map;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.cs.codec.Packet.Connect;
 import org.apache.rocketmq.mqtt.cs.codec.Packet.UnsupportedConnect;
@@ -23,6 +24,7 @@ public final class PacketDecoder extends InboundDecoder {
 
     private @Nullable Dialect dialect;
     private int awaitedSize;
+    private Tenant tenant = Tenant.DEFAULT;
     /** Null unless the client uses MQTT 5.0. */
     private @Nullable TopicAliases aliases;
 
@@ -40,7 +42,12 @@ public final class PacketDecoder extends InboundDecoder {
         }
     }
 
-    /** The topic aliases that the client has chosen. */
+    @Override
+    public void enter(Tenant ofClient) {
+        tenant = ofClient;
+    }
+
+    /** The topic aliases that the client has chosen, with local names. */
     public Map<Integer, TopicName> aliases() {
         return aliases == null ? Map.of() : aliases.all();
     }
@@ -148,7 +155,7 @@ public final class PacketDecoder extends InboundDecoder {
         } else if (packet instanceof UnsupportedConnect) {
             finish(); // the format of the following bytes is unknown
         }
-        return packet;
+        return packet.in(tenant);
     }
 
     private Fault fail(Fault.Kind kind, String detail) {

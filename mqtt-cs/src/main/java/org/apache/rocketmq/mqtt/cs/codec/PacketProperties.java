@@ -11,6 +11,7 @@ import java.util.Set;
 import org.apache.rocketmq.mqtt.common.model.MqttText;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties.UserProperty;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -129,7 +130,8 @@ public final class PacketProperties {
      *
      * @param otherBytes of the packet, beyond a few
      */
-    public String reasonFor(String reason, int otherBytes) {
+    public String reasonFor(String text, int otherBytes) {
+        String reason = Tenant.localIn(text);
         boolean fits = maxPacketSize() >= SIZE_WITH_LIMITS + otherBytes + 3L * reason.length();
         return fits && number(Property.REQUEST_PROBLEM_INFORMATION, 1) != 0 && MqttText.fault(reason) == null
                 ? reason

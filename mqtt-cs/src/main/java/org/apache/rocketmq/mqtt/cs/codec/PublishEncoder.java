@@ -82,7 +82,7 @@ public final class PublishEncoder {
 
     private static long sizeWithoutAlias(Message message, Qos qos, List<Integer> identifiers) {
         int properties = sizeOfOwnProperties(message, identifiers) + PublishTail.sizeOfProperties(message.properties());
-        int length = length(ByteBufUtil.utf8Bytes(message.topic().value()), qos, properties)
+        int length = length(ByteBufUtil.utf8Bytes(PublishFrame.topicOf(message)), qos, properties)
                 + message.payload().size();
         return 1L + FixedHeader.sizeOfLength(length) + length;
     }
@@ -130,9 +130,9 @@ public final class PublishEncoder {
 
     /** @param room how many bytes of the tail the caller adds to the buffer */
     private ByteBuf encodeUpToTail(Message message, Head head, int tail, int room, ByteBufAllocator allocator) {
-        String topic = message.topic().value();
+        String topic = PublishFrame.topicOf(message);
         Integer known = maxAliases == 0 ? null : aliases.get(topic);
-        int alias = known == null ? newAlias(message, head) : known;
+        int alias = known == null ? newAlias(topic, message, head) : known;
         int topicLength = known == null ? ByteBufUtil.utf8Bytes(topic) : 0;
         int payload = message.payload().size();
 
@@ -159,9 +159,9 @@ public final class PublishEncoder {
      * Sets an alias for a new topic. Returns 0 if the client accepts none, the topic is not longer than an alias, or the
      * packet would be too large.
      */
-    private int newAlias(Message message, Head head) {
+    private int newAlias(String topic, Message message, Head head) {
         if (maxAliases == 0
-                || message.topic().value().length() <= ALIAS_SIZE
+                || topic.length() <= ALIAS_SIZE
                 || !accepts(message, head.qos(), head.identifiers(), LARGEST_GROWTH)) {
             return 0;
         }
@@ -171,7 +171,7 @@ public final class PublishEncoder {
             alias = oldest.getValue();
             aliases.remove(oldest.getKey());
         }
-        aliases.put(message.topic().value(), alias);
+        aliases.put(topic, alias);
         return alias;
     }
 

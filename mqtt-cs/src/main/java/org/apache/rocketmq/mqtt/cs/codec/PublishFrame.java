@@ -6,6 +6,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 
 /**
  * An encoded PUBLISH for clients of MQTT 3.x (MQTT 3.1.1 section 3.3). It is encoded once for all subscribers with the
@@ -49,7 +50,7 @@ public final class PublishFrame implements SharedBytes {
     /** The packet up to its payload, with room for so many further bytes. */
     public static PublishFrame head(
             Message message, Qos qos, boolean dup, boolean retain, ByteBufAllocator allocator, int room) {
-        String topic = message.topic().value();
+        String topic = topicOf(message);
         int topicLength = ByteBufUtil.utf8Bytes(topic);
         int idLength = qos == Qos.AT_MOST_ONCE ? 0 : 2;
         int length = 2 + topicLength + idLength + message.payload().size();
@@ -66,6 +67,11 @@ public final class PublishFrame implements SharedBytes {
         out.writeZero(idLength);
 
         return new PublishFrame(out, idIndex);
+    }
+
+    /** Clients know only the local names of their tenant. */
+    static String topicOf(Message message) {
+        return Tenant.local(message.topic().value());
     }
 
     static int firstByte(Qos qos, boolean dup, boolean retain) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.cs.LogText;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
 import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket;
@@ -71,7 +72,7 @@ final class DisconnectFlow {
         boolean refers = reasonCode == ReasonCode.SERVER_SHUTTING_DOWN && !serverReference.isEmpty();
         if (connection.client().requested().maxPacketSize() >= LARGEST_REASON) {
             properties
-                    .with(Property.REASON_STRING, LogText.of(reason))
+                    .with(Property.REASON_STRING, LogText.of(Tenant.localIn(reason)))
                     .with(Property.SERVER_REFERENCE, refers ? serverReference : null);
         }
         connection.send(new OutgoingPacket.Disconnect(refers ? ReasonCode.USE_ANOTHER_SERVER : reasonCode, properties));

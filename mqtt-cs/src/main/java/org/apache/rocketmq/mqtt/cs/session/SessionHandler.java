@@ -23,6 +23,7 @@ import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Accepted;
@@ -169,6 +170,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         this.keepAlive = client.keepAliveSeconds() == 0
                 ? null
                 : new KeepAlive(this, () -> inbound.isThrottled() || output.isDelayed(), client.keepAliveSeconds());
+        inbound.enter(Tenant.of(client.id()));
         inbound.waitFor(loop.turns());
         inbound.limitAliases(node.settings().clientLimits().maxTopicLength());
     }

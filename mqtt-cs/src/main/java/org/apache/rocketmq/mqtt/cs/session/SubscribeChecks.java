@@ -73,7 +73,7 @@ final class SubscribeChecks {
     Verdict check(ConnectedClient client, Subscription requested, OrderBy order, @Nullable String offset) {
         TopicFilter filter = requested.filter();
         TopicFilter topics = ReplayFilter.topicsOf(filter);
-        String fault = SpecialTopics.faultOfSubscription(filter, offset);
+        String fault = SpecialTopics.faultOfSubscription(client.id(), filter, offset);
         if (fault != null || topics == null) {
             return new Verdict(
                     ReasonCode.TOPIC_FILTER_INVALID,
@@ -168,7 +168,8 @@ final class SubscribeChecks {
     boolean mayResume(ConnectedClient client, TopicFilter filter, Qos qos) {
         TopicFilter topics = ReplayFilter.topicsOf(filter);
         return topics != null
-                && SpecialTopics.faultOfSubscription(filter, null) == null // earlier builds have stored such filters
+                && SpecialTopics.faultOfSubscription(client.id(), filter, null)
+                        == null // earlier builds have stored such filters
                 && (permissions.maySubscribeInPart(client.person(), filter, qos)
                         || permissions.resume(client.person(), topics, qos) == null)
                 && !isGroupDenied(client, filter, qos)

@@ -38,7 +38,7 @@ public record SubscriptionEditor(NodeServices node, EventExecutor loop) implemen
 
     @Override
     public CompletionStage<Void> subscribe(ClientId client, TopicFilter filter, Qos qos, long expirySeconds) {
-        String fault = SpecialTopics.faultOfSubscription(filter, null);
+        String fault = SpecialTopics.faultOfSubscription(client, filter, null);
         if (fault != null) {
             return CompletableFuture.failedStage(new GatewayException(Category.REFUSED, "filter: " + fault));
         }

@@ -14,9 +14,11 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
@@ -137,7 +139,7 @@ final class Subscriptions {
         Person person = context.connection().client().person();
         Permissions permissions = context.loop().node().permissions();
         TopicFilter exact = TopicFilter.exactly(topic);
-        return topic.value().equals("/p2p/" + person.client().value() + '/') // a service has named only the queue
+        return isForOwnQueue(topic, person.client())
                 || person.client().equals(topic.addressee())
                 || (permissions.maySubscribe(person, exact, qos)
                         && (!isReplayed || permissions.mayReplay(person, exact, qos)))
@@ -150,6 +152,11 @@ final class Subscriptions {
                                     && topics.matches(topic)
                                     && permissions.maySubscribe(person, topics, each.wanted.qos());
                         });
+    }
+
+    /** Whether a service has named only the client's queue. */
+    private static boolean isForOwnQueue(TopicName topic, ClientId client) {
+        return Tenant.local(topic.value()).equals("/p2p/" + Tenant.local(client.value()) + '/');
     }
 
     void withdraw(SubscriptionState subscription) {

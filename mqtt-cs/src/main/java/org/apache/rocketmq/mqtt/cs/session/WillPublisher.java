@@ -24,6 +24,8 @@ import org.apache.rocketmq.mqtt.common.internal.Retry;
 import org.apache.rocketmq.mqtt.common.internal.UntriedWills;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
@@ -272,7 +274,7 @@ public final class WillPublisher {
                 .run(failures -> failures == 0
                         ? storeIfDue(will, message, attempts.apply(0), losses)
                         : repeats.run(
-                                message.topic().firstLevel(),
+                                firstLevelOf(message.topic()),
                                 loop,
                                 () -> storeIfDue(will, message, attempts.apply(failures), losses)))
                 .exceptionallyCompose(fault -> {
@@ -287,6 +289,10 @@ public final class WillPublisher {
                             fault);
                     return CompletableFuture.completedStage(true);
                 });
+    }
+
+    private static String firstLevelOf(TopicName topic) {
+        return Tenant.of(topic).qualify(Tenant.local(topic).firstLevel());
     }
 
     private CompletionStage<Boolean> storeIfDue(DueWill will, Message message, Attempt attempt, int losses) {

@@ -17,13 +17,18 @@ import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.SpecialTopics;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.Will;
+import org.apache.rocketmq.mqtt.cs.Bytes5;
 import org.apache.rocketmq.mqtt.cs.codec.Fault.Kind;
 import org.apache.rocketmq.mqtt.cs.codec.InboundFlow.HoldReason;
 import org.junit.jupiter.api.AfterEach;
@@ -77,6 +82,38 @@ final class PacketDecoderTest {
             pieces[i] = new byte[] {all[i]};
         }
         return pieces;
+    }
+
+    @Test
+    void qualifiesEachNameOnceAlsoAfterAMove() {
+        decoder.continueAfterConnect(Dialect.V5, Map.of(1, new TopicName("moved")));
+        decoder.enter(new Tenant("acme"));
+        decoder.limitAliases("moved".length());
+
+        List<Object> packets = read(
+                Bytes5.publish("", "x", Bytes5.topicAlias(1)),
+                Bytes5.publish("other", "x", Bytes5.topicAlias(1)),
+                Bytes5.publish("", "x", Bytes5.topicAlias(1)),
+                Bytes5.subscribe(1, "$share/g/#", 1),
+                Bytes5.unsubscribe(2, "$SYS/#"));
+
+        assertThat(packets.subList(0, 3))
+                .map(each -> ((Packet.Publish) each).topic().value())
+                .containsExactly("$tenant:acme/moved", "$tenant:acme/other", "$tenant:acme/other");
+        assertThat(((Packet.Subscribe) packets.get(3)).requests().get(0).filter())
+                .hasToString("$share/g/$tenant:acme/#");
+        assertThat(((Packet.Unsubscribe) packets.get(4)).filters().get(0)).hasToString("$tenant:acme$SYS/#");
+        assertThat(decoder.aliases()).containsExactly(Map.entry(1, new TopicName("other")));
+    }
+
+    @Test
+    void aClientOfTheDefaultTenantCannotSendAQualifiedName() {
+        decoder.continueAfterConnect(Dialect.V5, Map.of(1, new TopicName("$tenant:acme/a")));
+
+        assertThat(read(Bytes5.publish("", "x", Bytes5.topicAlias(1)), Bytes5.publish("$tenant:acme/a", "x")))
+                .map(each -> SpecialTopics.faultOf(((Packet.Publish) each).topic()))
+                .hasSize(2)
+                .allSatisfy(fault -> assertThat(fault).contains("$tenant: is for gateways"));
     }
 
     @Test

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.cs.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.internal.Host;
@@ -16,6 +17,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.cs.codec.PublishEncoder.Head;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class PublishEncoderTest {
@@ -41,6 +43,37 @@ final class PublishEncoderTest {
         int size = packet.readableBytes();
         packet.release();
         return size;
+    }
+
+    private byte[] bytesOf(ByteBuf packet) {
+        byte[] bytes = ByteBufUtil.getBytes(packet);
+        packet.release();
+        return bytes;
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "topic, $tenant:acme/topic",
+        "a, $tenant:acme/a",
+        "$SYS/x, $tenant:acme$SYS/x",
+        "$sp/p1/a, $sp/p1/$tenant:acme/a"
+    })
+    void aClientOfATenantGetsTheSameBytesAsOthers(String local, String qualified) {
+        Message plain = new Message(new TopicName(local), Payload.ofUtf8("x"), Qos.AT_MOST_ONCE, false, null);
+        Message ofTenant = new Message(new TopicName(qualified), plain.payload(), plain.qos(), false, null);
+        assertThat(bytesOf(PublishFrame.of(ofTenant, plain.qos(), allocator).give(0)))
+                .isEqualTo(
+                        bytesOf(PublishFrame.of(plain, plain.qos(), allocator).give(0)));
+        for (int limit = 5; limit < 30; limit++) {
+            PublishEncoder expected = new PublishEncoder(Host.system(), limit, 1);
+            PublishEncoder actual = new PublishEncoder(Host.system(), limit, 1);
+            assertThat(actual.accepts(ofTenant, plain.qos(), List.of()))
+                    .isEqualTo(expected.accepts(plain, plain.qos(), List.of()));
+            for (int packet = 0; packet < 2; packet++) { // the second one may have only the alias
+                assertThat(bytesOf(actual.encode(ofTenant, HEAD, null, allocator)))
+                        .isEqualTo(bytesOf(expected.encode(plain, HEAD, null, allocator)));
+            }
+        }
     }
 
     /** A new alias can make both length fields longer. */
