@@ -623,7 +623,13 @@ class GatewayBeans {
 
         AmqpSettings amqp =
                 new AmqpSettings(settings.amqp().maxQueues(), settings.amqp().consumerTimeout(), Version.text());
-        AmqpProtocol protocol = new AmqpProtocol(host, amqp, bookmarks, metadata.clients(), ports);
+        AmqpProtocol protocol = new AmqpProtocol(
+                host,
+                amqp,
+                bookmarks,
+                metadata.clients(),
+                deviceFeatures.ports().tenants(),
+                ports);
         server.serve(Listening.forAmqp(settings.amqp()), protocol);
         server.serveQueues(protocol.forQueues(), deviceFeatures.backlogCounter());
         Listening.start(server, settings);

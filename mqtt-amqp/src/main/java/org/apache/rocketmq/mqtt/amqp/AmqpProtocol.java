@@ -6,9 +6,10 @@ import org.apache.rocketmq.mqtt.amqp.channel.AmqpMeters;
 import org.apache.rocketmq.mqtt.amqp.channel.AmqpServices;
 import org.apache.rocketmq.mqtt.amqp.codec.FrameDecoder;
 import org.apache.rocketmq.mqtt.amqp.connection.Handshake;
-import org.apache.rocketmq.mqtt.amqp.topology.Exchanges;
 import org.apache.rocketmq.mqtt.amqp.topology.QueueDirectory;
+import org.apache.rocketmq.mqtt.amqp.topology.TenantExchanges;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.Tenants;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
@@ -24,9 +25,15 @@ public final class AmqpProtocol implements Protocol {
     private final AmqpServices services;
     private final QueueProtocol forQueues;
 
-    public AmqpProtocol(Host host, AmqpSettings settings, Bookmarks bookmarks, ClientDirectory sessions, Ports ports) {
+    public AmqpProtocol(
+            Host host,
+            AmqpSettings settings,
+            Bookmarks bookmarks,
+            ClientDirectory sessions,
+            Tenants tenants,
+            Ports ports) {
         this.services = new AmqpServices(
-                new Exchanges(host, bookmarks, ports.routes(), ports.nodes(), ports.peers()),
+                new TenantExchanges(host, bookmarks, ports.routes(), ports.nodes(), ports.peers(), tenants),
                 new QueueDirectory(host, sessions, settings.maxQueues()),
                 new AmqpMeters(ports.meters()),
                 settings.consumerTimeout(),

@@ -8,20 +8,22 @@ import org.apache.rocketmq.mqtt.amqp.codec.AmqpException;
 import org.apache.rocketmq.mqtt.amqp.mapping.AmqpMessage;
 import org.apache.rocketmq.mqtt.amqp.mapping.DeathHeaders;
 import org.apache.rocketmq.mqtt.amqp.mapping.MessageMapping;
-import org.apache.rocketmq.mqtt.amqp.topology.Exchanges;
 import org.apache.rocketmq.mqtt.amqp.topology.Routed;
+import org.apache.rocketmq.mqtt.amqp.topology.TenantExchanges;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.QueueIds;
 import org.apache.rocketmq.mqtt.common.internal.RoutingNote;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.internal.TenantMessages;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.group.QueueProtocol;
 
 /** Gives queues the priorities of their messages, routes their dead letters, and waits for their publishers. Any thread. */
-record DeadLetterRouting(Exchanges exchanges, Host host) implements QueueProtocol {
+record DeadLetterRouting(TenantExchanges exchanges, Host host) implements QueueProtocol {
     @Override
     public int priorityOf(Message message) {
         return MessageMapping.priorityOf(message);
@@ -34,7 +36,7 @@ record DeadLetterRouting(Exchanges exchanges, Host host) implements QueueProtoco
                 CompletionStage<Void> unused = letter.ended().thenRun(routed.onFinished());
                 for (TopicName each : routed.passedTo()) {
                     if (!letter.mayPublish().test(each)) {
-                        throw refused("the user who declared the queue may not publish to " + each);
+                        throw refused("the user who declared the queue may not publish to " + Tenant.local(each));
                     }
                 }
                 return routed.messages();
@@ -50,24 +52,26 @@ record DeadLetterRouting(Exchanges exchanges, Host host) implements QueueProtoco
 
     /** The queue is the publisher, so that a dead letter does not pass for a message of a device. */
     private CompletionStage<Routed> routed(DeadLetter letter, long nowMillis) {
-        AmqpMessage dead = MessageMapping.toAmqp(letter.message(), letter.source(), nowMillis);
+        AmqpMessage dead = MessageMapping.toAmqp(TenantMessages.local(letter.message()), letter.source(), nowMillis);
         String reason = letter.death().name().toLowerCase(Locale.ROOT);
-        return exchanges.route(
-                DeathHeaders.deadLetterOf(
-                        dead,
-                        RoutingNote.of(letter.message()).keys(),
-                        letter.queue(),
-                        reason,
-                        letter.target(),
-                        nowMillis),
-                QueueIds.sessionOf(letter.queue()),
-                nowMillis,
-                false);
+        return exchanges
+                .of(Tenant.of(letter.queue()))
+                .route(
+                        DeathHeaders.deadLetterOf(
+                                dead,
+                                RoutingNote.of(letter.message()).keys(),
+                                Tenant.local(letter.queue()),
+                                reason,
+                                letter.target(),
+                                nowMillis),
+                        QueueIds.sessionOf(letter.queue()),
+                        nowMillis,
+                        false);
     }
 
     @Override
-    public CompletionStage<Void> awaitPublishers() {
-        return exchanges.awaitPublishers();
+    public CompletionStage<Void> awaitPublishers(Tenant tenant) {
+        return exchanges.of(tenant).awaitPublishers();
     }
 
     private static GatewayException refused(String why) {

@@ -13,9 +13,11 @@ import org.apache.rocketmq.mqtt.common.internal.Binding;
 import org.apache.rocketmq.mqtt.common.internal.ExchangeTopics;
 import org.apache.rocketmq.mqtt.common.internal.FilterComparison;
 import org.apache.rocketmq.mqtt.common.internal.NamedQueues;
+import org.apache.rocketmq.mqtt.common.internal.TenantMessages;
 import org.apache.rocketmq.mqtt.common.model.DottedFilters;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
@@ -24,8 +26,11 @@ import org.apache.rocketmq.mqtt.cs.access.Permissions;
 import org.apache.rocketmq.mqtt.cs.access.Refusal;
 import org.jspecify.annotations.Nullable;
 
-/** Applies the access rules and topic limits to one connection. A refusal is an {@link AmqpException}. */
-record Access(Permissions permissions, Person person) {
+/**
+ * Applies the access rules and topic limits to one connection. What the client names is local; what comes from a queue or from the
+ * routing is qualified. A refusal is an {@link AmqpException}.
+ */
+record Access(Permissions permissions, Person person, Tenant tenant) {
     /** The topic with which the default exchange reaches a queue. The right to subscribe to it is the right to the queue. */
     static TopicFilter topicOfQueue(String queue) {
         return AmqpException.checked(() -> Addresses.filterOf("", false, queue));
@@ -38,8 +43,9 @@ record Access(Permissions permissions, Person person) {
                 message.topic().value());
     }
 
-    boolean mayPublish(TopicName topic) {
-        return permissions.wouldPublish(person, topic, Qos.AT_LEAST_ONCE, false);
+    boolean mayPublish(TopicName local) {
+        return TenantMessages.fits(tenant, local)
+                && permissions.wouldPublish(person, tenant.qualify(local), Qos.AT_LEAST_ONCE, false);
     }
 
     /** @param allowed filters that the rules have allowed; the queue may have had others before, or have others now */
@@ -64,18 +70,22 @@ record Access(Permissions permissions, Person person) {
         } else if (filters.stream().anyMatch(filter -> filter.matches(topic))) {
             return false;
         }
-        read(new TopicFilter(topic.value()));
+        readQualified(new TopicFilter(topic.value()));
         return true;
     }
 
-    void read(TopicFilter filter) {
+    void read(TopicFilter local) {
+        readQualified(tenant.qualify(local));
+    }
+
+    private void readQualified(TopicFilter filter) {
         check(permissions.subscribe(person, filter, Qos.AT_LEAST_ONCE), "subscribe to", filter.value());
     }
 
     void readAll(NamedQueues.Status queue) {
         queue.definition().filters().stream()
                 .filter(each -> !DottedFilters.isOne(each))
-                .forEach(this::read);
+                .forEach(this::readQualified);
     }
 
     boolean mayReadAll(List<TopicFilter> filters) {
@@ -91,13 +101,14 @@ record Access(Permissions permissions, Person person) {
         if (!binding.source().equals(Addresses.TOPIC_EXCHANGE)
                 || !(binding.condition() instanceof Binding.Key key)
                 || key.pattern().startsWith("$")
-                || mayRead(new TopicFilter("#"))) {
+                || mayRead(tenant.qualify(new TopicFilter("#")))) {
             return binding;
         }
         List<TopicFilter> readable = new ArrayList<>();
         for (TopicFilter each : Addresses.areasOf(binding.filter())) {
             if (readable.stream().noneMatch(wider -> FilterComparison.covers(wider, each))
-                    && (each.equals(binding.filter()) || mayRead(each))) { // the caller checks the filter itself
+                    && (each.equals(binding.filter())
+                            || mayRead(tenant.qualify(each)))) { // the caller checks the filter itself
                 readable.add(each);
             }
         }
@@ -112,11 +123,15 @@ record Access(Permissions permissions, Person person) {
         Stream.concat(
                         Stream.of(written),
                         permissions.rightsToCompare(person, person).stream()
-                                .flatMap(named ->
-                                        Stream.ofNullable(FilterComparison.intersection(named.topics(), written))))
+                                .flatMap(named -> Stream.ofNullable(
+                                        FilterComparison.intersection(Tenant.local(named.topics()), written))))
                 .distinct()
-                .forEach(part ->
-                        publish(new TopicName(part.value().replace('+', '~').replace('#', '~')), Qos.AT_LEAST_ONCE));
+                .forEach(part -> publishLocal(
+                        new TopicName(part.value().replace('+', '~').replace('#', '~'))));
+    }
+
+    void publishLocal(TopicName local) {
+        publish(AmqpException.checked(() -> tenant.qualify(local)), Qos.AT_LEAST_ONCE);
     }
 
     void publish(TopicName topic, Qos qos) {
@@ -125,7 +140,7 @@ record Access(Permissions permissions, Person person) {
 
     void use(String queue, QueueAction action) {
         check(
-                permissions.useQueue(person, queue, action),
+                permissions.useQueue(person, tenant.qualify(queue), action),
                 action.name().toLowerCase(Locale.ROOT),
                 "queue '" + queue + "'");
     }
@@ -151,8 +166,9 @@ record Access(Permissions permissions, Person person) {
     private static void check(@Nullable Refusal refusal, String action, String topic) {
         if (refusal != null) {
             throw refusal.kind() == Refusal.Kind.NOT_AUTHORIZED
-                    ? ReplyCode.ACCESS_REFUSED.because("no access rule allows this user to " + action + " " + topic)
-                    : ReplyCode.PRECONDITION_FAILED.because(refusal.detail());
+                    ? ReplyCode.ACCESS_REFUSED.because(
+                            "no access rule allows this user to " + action + " " + Tenant.local(topic))
+                    : ReplyCode.PRECONDITION_FAILED.because(Tenant.local(refusal.detail()));
         }
     }
 }

@@ -74,7 +74,7 @@ public final class AmqpChannel {
         this.connection = connection;
         this.owner = owner;
         this.output = new ChannelOutput(connection.writer(), number);
-        this.exchanges = new ExchangeFlow(connection.queues(), connection.services(), output);
+        this.exchanges = new ExchangeFlow(connection.queues(), output);
         this.queues = new QueueFlow(connection, output);
         this.publishes = new PublishFlow(connection, output, this::proceed, error -> fail(error, null));
         this.deliveries = new Deliveries(connection, output);

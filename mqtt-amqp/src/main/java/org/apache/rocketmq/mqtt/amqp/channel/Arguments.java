@@ -144,7 +144,7 @@ final class Arguments {
         if (!arguments.containsKey(name)) {
             return null;
         } else if (arguments.get(name) instanceof LongString text && text.length() <= LONGEST_NAME) {
-            return text.toString();
+            return Names.requireLocal(text.toString());
         }
         throw invalid(name, arguments.get(name), "a text of at most " + LONGEST_NAME + " bytes");
     }

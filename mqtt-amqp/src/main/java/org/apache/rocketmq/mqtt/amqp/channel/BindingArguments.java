@@ -29,6 +29,7 @@ final class BindingArguments {
             @Nullable String destination,
             String key,
             @Nullable Map<String, Object> sent) {
+        Names.requireLocal(key);
         Exchange exchange = topology.require(source);
         Map<String, Object> arguments = sent == null ? Map.of() : sent;
         if (exchange.type() != Exchange.Type.HEADERS) {

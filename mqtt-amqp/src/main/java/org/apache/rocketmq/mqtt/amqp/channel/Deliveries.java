@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import org.apache.rocketmq.mqtt.amqp.codec.ReplyCode;
 import org.apache.rocketmq.mqtt.amqp.mapping.AmqpMessage;
 import org.apache.rocketmq.mqtt.amqp.mapping.DeathHeaders;
+import org.apache.rocketmq.mqtt.common.internal.TenantMessages;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 import org.apache.rocketmq.mqtt.cs.group.QueueMember;
@@ -85,7 +86,7 @@ final class Deliveries {
                 .host()
                 .toSend(
                         message,
-                        DeniedReplies.redirect(whole, connection.queues().access),
+                        TenantMessages.local(DeniedReplies.redirect(whole, connection.queues().access)),
                         connection.session().host().millis());
         return DeathHeaders.withDeliveryCount(content, message.returns());
     }

@@ -20,7 +20,7 @@ import org.apache.rocketmq.mqtt.common.port.Authorizer.QueueAction;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 
 /** Answers the methods of the class {@code exchange}. */
-record ExchangeFlow(Queues queues, AmqpServices services, ChannelOutput output) {
+record ExchangeFlow(Queues queues, ChannelOutput output) {
     private static final String ALTERNATE = "alternate-exchange";
     private static final int MAX_NAME_BYTES = 255;
 
@@ -31,11 +31,11 @@ record ExchangeFlow(Queues queues, AmqpServices services, ChannelOutput output) 
     }
 
     private CompletionStage<Topology> latest() {
-        return queues.onLoop(services.exchanges().latest());
+        return queues.onLoop(queues.exchanges.latest());
     }
 
     private void requireConditions(String what) {
-        if (!services.exchanges().hasConditions()) {
+        if (!queues.exchanges.hasConditions()) {
             throw ReplyCode.PRECONDITION_FAILED.because(what + " " + Feature.NOT_YET);
         }
     }
@@ -62,7 +62,7 @@ record ExchangeFlow(Queues queues, AmqpServices services, ChannelOutput output) 
                 method.getDurable(),
                 method.getAutoDelete(),
                 method.getInternal(),
-                alternate == null ? null : Names.withoutLineBreaks(alternate.toString()));
+                alternate == null ? null : Names.of(alternate.toString()));
     }
 
     private static Exchange.Type typeOf(String name) {
@@ -100,12 +100,12 @@ record ExchangeFlow(Queues queues, AmqpServices services, ChannelOutput output) 
             requireConditions("an exchange with " + wanted + " is");
         }
         queues.access.declareExchange(name);
-        Map<String, Long> change =
-                topology.declare(name, wanted, services.exchanges().hasConditions());
+        Map<String, Long> change = topology.declare(name, wanted, queues.exchanges.hasConditions());
         if (wanted.alternate() != null) {
             queues.access.link(new Binding(name, wanted.alternate(), new Binding.Unrouted()));
         }
-        return queues.reserve(QuotaKind.EXCHANGES, Topology.bookmarkOf(name)).thenApply(reserved -> change);
+        return queues.reserve(QuotaKind.EXCHANGES, queues.exchanges.bookmarkOf(name))
+                .thenApply(reserved -> change);
     }
 
     CompletionStage<?> delete(AMQImpl.Exchange.Delete method) {
@@ -153,16 +153,14 @@ record ExchangeFlow(Queues queues, AmqpServices services, ChannelOutput output) 
                             : requireRoomBehind(destination).thenApply(checked -> change);
                 })
                 // The gateway that has stored the same link may have failed before it told the others.
-                .thenCompose(stored -> queues.onLoop(services.exchanges().announce()))
+                .thenCompose(stored -> queues.onLoop(queues.exchanges.announce()))
                 .thenRun(() -> output.answer(method.getNowait(), new AMQImpl.Exchange.BindOk()));
     }
 
     /** A queue keeps former links as long as it has messages from their time. It cannot refuse a link that is stored. */
     private CompletionStage<Void> requireRoomBehind(String exchange) {
-        return queues.onLoop(services.queues()
-                        .find(queue -> queue.isFull()
-                                && queue.ways().stream()
-                                        .anyMatch(way -> way.source().equals(exchange))))
+        return queues.findAll(queue -> queue.isFull()
+                        && queue.ways().stream().anyMatch(way -> way.source().equals(exchange)))
                 .thenAccept(full -> {
                     if (!full.isEmpty()) {
                         throw ReplyCode.PRECONDITION_FAILED.because("a queue behind '" + exchange

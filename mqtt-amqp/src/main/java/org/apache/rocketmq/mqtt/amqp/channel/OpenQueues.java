@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.internal.QueueSettings;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.cs.group.QueueMember;
 import org.apache.rocketmq.mqtt.cs.session.ServiceSession;
 
@@ -35,8 +36,9 @@ final class OpenQueues {
     /** To be used at once. */
     QueueMember member(String queue) {
         Open before = open.get(queue);
-        QueueMember member =
-                before == null ? session.join(queue, QueueMember.Role.forRequests(session.id())) : before.member;
+        QueueMember member = before == null
+                ? session.join(Tenant.of(session.id()).qualify(queue), QueueMember.Role.forRequests(session.id()))
+                : before.member;
         open.put(queue, new Open(member, now()));
         return member;
     }

@@ -7,7 +7,6 @@ import com.rabbitmq.client.impl.AMQImpl.Basic;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.amqp.codec.AmqpException;
 import org.apache.rocketmq.mqtt.amqp.codec.Command;
@@ -17,7 +16,8 @@ import org.apache.rocketmq.mqtt.amqp.topology.Exchanges;
 import org.apache.rocketmq.mqtt.amqp.topology.Routed;
 import org.apache.rocketmq.mqtt.amqp.topology.Topology;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
-import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.internal.TenantMessages;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.session.ServiceSession;
 import org.jspecify.annotations.Nullable;
@@ -67,24 +67,20 @@ final class PublishFlow {
      */
     @Nullable
     CompletionStage<?> publish(Basic.Publish method, Command.@Nullable Content content, @Nullable String replyQueue) {
-        return accept(method, content, replyQueue, (sent, routed) -> store(sent, routed, method.getMandatory()));
+        return accept(method, content, replyQueue, publication -> store(publication, method.getMandatory()));
     }
 
     /** Refuses what {@link #publish} refuses, but stores nothing. */
     @Nullable
     CompletionStage<?> check(Basic.Publish method, Command.@Nullable Content content, @Nullable String replyQueue) {
-        return accept(
-                method,
-                content,
-                replyQueue,
-                (sent, routed) -> routed.onFinished().run());
+        return accept(method, content, replyQueue, publication -> {});
     }
 
     private @Nullable CompletionStage<?> accept(
             Basic.Publish method,
             Command.@Nullable Content content,
             @Nullable String replyQueue,
-            BiConsumer<AmqpMessage, Routed> next) {
+            Consumer<Publication> next) {
         if (content == null) {
             throw ReplyCode.PRECONDITION_FAILED.because("message is too large (expected: at most maxPacketSizeInByte="
                     + session.settings().maxPacketSize() + ")");
@@ -92,18 +88,23 @@ final class PublishFlow {
             throw ReplyCode.NOT_IMPLEMENTED.because("immediate=true (expected: the expiration 0)");
         }
         AmqpMessage message = new AmqpMessage(
-                method.getExchange(),
+                Names.requireLocal(method.getExchange()),
                 method.getRoutingKey(),
                 withReplyQueue(withCheckedUser(content.properties()), replyQueue),
                 content.body().bytes());
 
-        Exchanges exchanges = connection.services().exchanges();
+        Exchanges exchanges = connection.queues().exchanges;
         long now = session.host().millis();
         Routed known = AmqpException.checked(() -> connection.host().hasExchanges()
                 ? exchanges.routeNow(message, session.id(), now, method.getMandatory())
-                : new Routed(null, List.of(connection.host().toMessage(message, session.id(), now)), true, List.of()));
+                : new Routed(
+                        null,
+                        List.of(TenantMessages.into(
+                                connection.queues().tenant, connection.host().toMessage(message, session.id(), now))),
+                        true,
+                        List.of()));
         if (known != null) {
-            next.accept(message, allowed(message, known));
+            handle(message, known, next);
             return null;
         }
         return connection
@@ -115,18 +116,18 @@ final class PublishFlow {
                                 ? ReplyCode.PRECONDITION_FAILED.because(String.valueOf(invalid.getMessage()))
                                 : new CompletionException(Stages.causeOf(fault));
                     }
-                    next.accept(message, allowed(message, routed));
+                    handle(message, routed, next);
                     return routed;
                 });
     }
 
-    private Routed allowed(AmqpMessage sent, Routed routed) {
+    private void handle(AmqpMessage sent, Routed routed, Consumer<Publication> next) {
+        Publication publication = new Publication(sent, routed);
         try {
             checkAccess(sent, routed);
-            return routed;
-        } catch (RuntimeException refusal) {
-            routed.onFinished().run();
-            throw refusal;
+            next.accept(publication);
+        } finally {
+            publication.handled();
         }
     }
 
@@ -146,12 +147,12 @@ final class PublishFlow {
     }
 
     private static boolean isDeniedReply(Routed routed) {
-        return routed.messages().get(0).topic().equals(DeniedReplies.TOPIC);
+        return Tenant.local(routed.messages().get(0).topic()).equals(DeniedReplies.TOPIC);
     }
 
     /** Consumers trust {@code user-id}, so that of an anonymous client is removed. */
     private AMQP.BasicProperties withCheckedUser(AMQP.BasicProperties properties) {
-        String user = session.client().person().user();
+        String user = Tenant.local(session.client().person().user());
         if (properties.getUserId() == null || properties.getUserId().equals(user)) {
             return properties;
         } else if (user.isEmpty()) {
@@ -171,18 +172,17 @@ final class PublishFlow {
         return properties.builder().replyTo(replyQueue).build();
     }
 
-    private void store(AmqpMessage sent, Routed routed, boolean isMandatory) {
+    private void store(Publication publication, boolean isMandatory) {
+        AmqpMessage sent = publication.sent;
         long number = confirms ? ++lastNumber : 0;
-        if (isDeniedReply(routed)) {
-            routed.onFinished().run();
+        if (isDeniedReply(publication.routed)) {
             session.permissions()
                     .unsupported(
                             session.id(),
                             DeniedReplies.TOPIC.value(),
                             "this user may not publish to the reply address of the request");
             confirm(number); // many clients close the channel after a nack
-        } else if (isMandatory && !routed.isRouted()) {
-            routed.onFinished().run();
+        } else if (isMandatory && !publication.routed.isRouted()) {
             connection.services().meters().returned.increment();
             if (output.send(new Basic.Return(AMQP.NO_ROUTE, "NO_ROUTE", sent.exchange(), sent.routingKey()), sent)) {
                 confirm(number);
@@ -191,45 +191,22 @@ final class PublishFlow {
             }
         } else {
             storing++;
-            Copies copies = new Copies(number, routed.messages().size(), routed.onFinished());
-            for (Message each : routed.messages()) {
-                session.publish(each, confirms || isTransactional, copies::ended, copies::failed);
-            }
+            publication.store(
+                    (copy, onStored, onFailure) ->
+                            session.publish(copy, confirms || isTransactional, onStored, onFailure),
+                    failure -> answer(number, failure));
         }
     }
 
-    /** Answers a message when the store has finished its copies, one for each routing key. */
-    private final class Copies {
-        private final long number;
-        private final Runnable onFinished;
-        private int left;
-        private @Nullable Throwable failure;
-
-        Copies(long number, int count, Runnable onFinished) {
-            this.onFinished = onFinished;
-            this.number = number;
-            this.left = count;
+    private void answer(long number, @Nullable Throwable failure) {
+        if (failure == null) {
+            confirm(number);
+        } else if (number == 0 && GatewayException.of(failure).quota() != null) {
+            onError.accept(ReplyCode.PRECONDITION_FAILED.because(GatewayException.plainText(failure)));
+        } else {
+            refuse(number);
         }
-
-        void failed(Throwable fault) {
-            failure = fault;
-            ended();
-        }
-
-        void ended() {
-            if (--left > 0) {
-                return;
-            }
-            onFinished.run();
-            if (failure == null) {
-                confirm(number);
-            } else if (number == 0 && GatewayException.of(failure).quota() != null) {
-                onError.accept(ReplyCode.PRECONDITION_FAILED.because(GatewayException.plainText(failure)));
-            } else {
-                refuse(number);
-            }
-            finished();
-        }
+        finished();
     }
 
     /** One for each message, because the SDK of ApsaraMQ for MQTT ignores the flag {@code multiple}. */

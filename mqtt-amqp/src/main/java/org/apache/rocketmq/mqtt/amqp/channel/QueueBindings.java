@@ -113,14 +113,15 @@ record QueueBindings(Queues queues, Exchanges exchanges) {
     }
 
     /** Earlier releases know only filters, and change one at a time. */
-    private static QueueRequest firstStepOf(QueueRequest.Rebind request) {
+    private QueueRequest firstStepOf(QueueRequest.Rebind request) {
         if (request.added().isEmpty()) {
-            return new QueueRequest.Unbind(request.removed().get(0).filter());
+            return new QueueRequest.Unbind(
+                    queues.tenant.qualify(request.removed().get(0).filter()));
         }
         Binding added = request.added().get(0);
         if (!added.equals(Binding.of(added.filter()))) {
             throw new GatewayException(GatewayException.Category.RETRY, "links of exchanges are " + Feature.NOT_YET);
         }
-        return new QueueRequest.Bind(added.filter());
+        return new QueueRequest.Bind(queues.tenant.qualify(added.filter()));
     }
 }

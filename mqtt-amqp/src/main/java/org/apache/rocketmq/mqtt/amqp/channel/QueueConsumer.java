@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.internal.QueueSettings;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
@@ -89,7 +90,7 @@ final class QueueConsumer {
 
     private QueueMember join() {
         return session.join(
-                queue,
+                Tenant.of(session.id()).qualify(queue),
                 new QueueMember.Role(
                         session.id(),
                         prefetch.window(),

@@ -32,7 +32,7 @@ final class QueueFlow {
 
     /** The empty name stands for the queue that was declared last. */
     String resolve(String sent) {
-        String name = Names.withoutLineBreaks(sent);
+        String name = Names.of(sent);
         if (name.isEmpty() && lastDeclared.isEmpty()) {
             throw ReplyCode.NOT_FOUND.because("no previously declared queue");
         }
@@ -48,7 +48,7 @@ final class QueueFlow {
             output.answer(method.getNowait(), new Queue.DeclareOk(DIRECT_REPLIES, 0, 1));
             return CompletableFuture.completedStage(null);
         }
-        boolean isGenerated = Names.withoutLineBreaks(method.getQueue()).isEmpty() && !method.getPassive();
+        boolean isGenerated = Names.of(method.getQueue()).isEmpty() && !method.getPassive();
         String name = isGenerated ? queues.generatedName(GENERATED) : resolve(method.getQueue());
         CompletionStage<NamedQueues.Status> declared = method.getPassive()
                 ? queues.require(name).thenCompose(found -> queues.ask(name, new QueueRequest.Count()))
@@ -78,7 +78,7 @@ final class QueueFlow {
         String name = resolve(method.getQueue());
         String key = keyOf(method.getQueue(), method.getRoutingKey());
         String source = Names.ofExchange(method.getExchange());
-        return queues.onLoop(connection.services().exchanges().latest())
+        return queues.onLoop(queues.exchanges.latest())
                 .thenCompose(topology -> {
                     if (topology.find(source) == null) {
                         return CompletableFuture.completedStage(null);

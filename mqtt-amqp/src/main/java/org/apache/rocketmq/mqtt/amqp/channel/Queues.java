@@ -9,21 +9,22 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.amqp.codec.AmqpException;
 import org.apache.rocketmq.mqtt.amqp.codec.ReplyCode;
 import org.apache.rocketmq.mqtt.amqp.mapping.Addresses;
+import org.apache.rocketmq.mqtt.amqp.topology.Exchanges;
 import org.apache.rocketmq.mqtt.common.internal.Binding;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.NamedQueues.Status;
+import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
 import org.apache.rocketmq.mqtt.common.internal.QueueIds;
 import org.apache.rocketmq.mqtt.common.internal.QueuePolicy;
 import org.apache.rocketmq.mqtt.common.internal.QueueSettings;
 import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
-import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.MqttText;
-import org.apache.rocketmq.mqtt.common.model.Payload;
-import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.QueueAction;
@@ -37,12 +38,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The queues as one connection may use them: checks its rights and the owners of exclusive queues, and deletes what ends
- * automatically. Event loop only; stages complete there, and a refusal is an {@link AmqpException}.
+ * automatically. Names are local. Event loop only; stages complete there, and a refusal is an {@link AmqpException}.
  */
 public final class Queues {
     private final ServiceSession session;
     private final AmqpServices services;
     private final OpenQueues open;
+    final Tenant tenant;
+    final Exchanges exchanges;
     final Access access;
     final QueueBindings bindings;
     final TopologyChanges topology;
@@ -54,10 +57,12 @@ public final class Queues {
     public Queues(ServiceSession session, AmqpServices services) {
         this.session = session;
         this.services = services;
+        this.tenant = Tenant.of(session.id());
+        this.exchanges = services.exchanges().of(tenant);
         this.open = new OpenQueues(session);
-        this.access = new Access(session.permissions(), session.client().person());
-        this.bindings = new QueueBindings(this, services.exchanges());
-        this.topology = new TopologyChanges(this, services);
+        this.access = new Access(session.permissions(), session.client().person(), tenant);
+        this.bindings = new QueueBindings(this, exchanges);
+        this.topology = new TopologyChanges(this);
     }
 
     Executor loop() {
@@ -102,6 +107,11 @@ public final class Queues {
         return member(name).ask(request).thenApply(answer -> statusIn(answer, name));
     }
 
+    /** The names of the tenant's queues that pass a test. */
+    CompletionStage<List<String>> findAll(Predicate<QueueDefinition> test) {
+        return onLoop(services.queues().find(tenant, test));
+    }
+
     /** Empty if there is no such queue. */
     CompletionStage<Optional<Status>> find(String name) {
         access.read(Access.topicOfQueue(name));
@@ -122,7 +132,7 @@ public final class Queues {
     /** The client has rejected or requeued a message of a member. */
     void returned(QueueMember member) {
         if (member.hasDeadLetterExchange()) {
-            unflushed.add(member.queue());
+            unflushed.add(Tenant.local(member.queue()));
         }
     }
 
@@ -187,12 +197,14 @@ public final class Queues {
                     }
                     return found.isPresent()
                             ? CompletableFuture.completedStage(null)
-                            : onLoop(services.queues().reserve(name))
+                            : onLoop(services.queues().reserve(tenant.qualify(name)))
                                     .thenCompose(hasRoom -> reserve(
                                             QuotaKind.QUEUES,
-                                            QueueIds.sessionOf(name).value()));
+                                            QueueIds.sessionOf(tenant.qualify(name))
+                                                    .value()));
                 })
-                .thenCompose(reserved -> ask(name, new QueueRequest.Declare(wanted, Access.topicOfQueue(name))))
+                .thenCompose(reserved ->
+                        ask(name, new QueueRequest.Declare(wanted, tenant.qualify(Access.topicOfQueue(name)))))
                 .thenApply(status -> {
                     requireSame(name, wanted, status.definition().settings());
                     if (wanted.isExclusive()) {
@@ -206,12 +218,7 @@ public final class Queues {
     private void checkDeadLetters(QueuePolicy.@Nullable Target target) {
         String key = target == null ? null : target.routingKey();
         if (target != null && key != null) {
-            access.publish(new Message(
-                    AmqpException.checked(() -> Addresses.topicOf(target.exchange(), key)),
-                    Payload.EMPTY,
-                    Qos.AT_LEAST_ONCE,
-                    false,
-                    null));
+            access.publishLocal(AmqpException.checked(() -> Addresses.topicOf(target.exchange(), key)));
         }
     }
 
@@ -229,7 +236,7 @@ public final class Queues {
     }
 
     CompletionStage<Void> bind(String name, TopicFilter filter) {
-        return onLoop(services.exchanges().latest()).thenCompose(seen -> bindings.bind(seen, name, Binding.of(filter)));
+        return onLoop(exchanges.latest()).thenCompose(seen -> bindings.bind(seen, name, Binding.of(filter)));
     }
 
     /** Checks no rights. */
@@ -246,10 +253,7 @@ public final class Queues {
                     .filter(Binding::isOfQueue)
                     .toList();
             boolean isAwaited = request.only() == null || removed.stream().anyMatch(Binding::mattersToPublishers);
-            return onLoop(
-                            isAwaited
-                                    ? services.exchanges().announceDeletedQueue()
-                                    : CompletableFuture.<Void>completedStage(null))
+            return onLoop(isAwaited ? exchanges.announceDeletedQueue() : CompletableFuture.<Void>completedStage(null))
                     .thenCompose(known -> topology.deleteUnusedSources(removed))
                     .thenApply(done -> answer);
         });

@@ -20,11 +20,11 @@ import org.apache.rocketmq.mqtt.common.internal.Stages;
  * Changes exchanges and their links for one connection, and lets the queues follow. If a gateway fails in between, the
  * next change finishes that work first. Event loop only; stages complete there.
  */
-record TopologyChanges(Queues queues, AmqpServices services) {
+record TopologyChanges(Queues queues) {
 
     /** @param plan chooses the change, which may be empty; it is called again if another change was faster */
     CompletionStage<Void> change(Function<Topology, CompletionStage<Map<String, Long>>> plan) {
-        return queues.onLoop(services.exchanges().inOrder(() -> attempt(plan), queues.loop()));
+        return queues.onLoop(queues.exchanges.inOrder(() -> attempt(plan), queues.loop()));
     }
 
     private CompletionStage<Void> attempt(Function<Topology, CompletionStage<Map<String, Long>>> plan) {
@@ -33,14 +33,14 @@ record TopologyChanges(Queues queues, AmqpServices services) {
                     if (change.isEmpty()) {
                         return CompletableFuture.completedStage(null);
                     }
-                    return queues.onLoop(services.exchanges().save(topology, change))
+                    return queues.onLoop(queues.exchanges.save(topology, change))
                             .thenCompose(isSaved -> isSaved ? settled().thenRun(() -> {}) : attempt(plan));
                 }));
     }
 
     /** Publishers stop counting on a link before the queues leave it, and begin after the queues follow it. */
     private CompletionStage<Topology> settled() {
-        Exchanges exchanges = services.exchanges();
+        Exchanges exchanges = queues.exchanges;
         return queues.onLoop(exchanges.latest()).thenCompose(topology -> {
             if (!topology.isPending()) {
                 return CompletableFuture.completedStage(topology);
@@ -59,27 +59,26 @@ record TopologyChanges(Queues queues, AmqpServices services) {
 
     /** The latest topology, after the declaration of an exchange has finished. */
     CompletionStage<Topology> withDeclared(String exchange) {
-        return queues.onLoop(services.exchanges().latest())
+        return queues.onLoop(queues.exchanges.latest())
                 .thenCompose(seen -> seen.find(exchange) == null || seen.isOpen(exchange)
                         ? CompletableFuture.completedStage(seen)
-                        : queues.onLoop(services.exchanges().inOrder(this::settled, queues.loop())));
+                        : queues.onLoop(queues.exchanges.inOrder(this::settled, queues.loop())));
     }
 
     CompletionStage<List<String>> queuesWith(Predicate<List<Binding>> ways) {
-        return queues.onLoop(services.queues().find(queue -> ways.test(queue.ways())));
+        return queues.findAll(queue -> ways.test(queue.ways()));
     }
 
     /** Lets publishers rely on the listed bindings of {@code amq.direct}, unless a queue has one of an earlier release. */
     CompletionStage<Topology> beforeBindingTo(String source) {
-        Exchanges exchanges = services.exchanges();
+        Exchanges exchanges = queues.exchanges;
         return withDeclared(source).thenCompose(seen -> {
             if (!source.equals(Topology.DIRECT) || seen.isListed(source) || !exchanges.beginListingOfDirect()) {
                 return CompletableFuture.completedStage(seen);
             }
             Predicate<QueueDefinition> isEarlier = queue -> queue.periods().isEmpty()
                     && queue.ways().stream().anyMatch(each -> each.source().equals(source));
-            return change(topology -> services.queues()
-                            .find(isEarlier)
+            return change(topology -> queues.findAll(isEarlier)
                             .thenApply(names -> names.isEmpty() ? Topology.listDirect() : Map.of()))
                     .thenCompose(stored -> exchanges.announce())
                     .thenCompose(known -> queues.onLoop(exchanges.latest()));
@@ -93,7 +92,7 @@ record TopologyChanges(Queues queues, AmqpServices services) {
             return CompletableFuture.completedStage(true);
         }
         return topology.isListed(exchange)
-                ? queues.onLoop(services.exchanges().hasListedQueue(exchange))
+                ? queues.onLoop(queues.exchanges.hasListedQueue(exchange))
                 : queuesWith(ways -> ways.stream().anyMatch(isOfExchange)).thenApply(names -> !names.isEmpty());
     }
 
@@ -127,7 +126,7 @@ record TopologyChanges(Queues queues, AmqpServices services) {
         if (sources.isEmpty()) {
             return CompletableFuture.completedStage(null);
         }
-        return queues.onLoop(services.exchanges().latest())
+        return queues.onLoop(queues.exchanges.latest())
                 .thenCompose(seen -> Stages.all(sources.stream()
                         .filter(name -> isAutoDelete(seen, name))
                         .map(name -> delete(

@@ -9,7 +9,7 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 
-/** The conventions of the clients of one virtual host. All have the same exchanges and queues. Immutable. */
+/** The conventions of the clients of one virtual host. All of one tenant have the same exchanges and queues. Topics are local. Immutable. */
 public interface VirtualHost {
     /** The conventions of RabbitMQ. */
     VirtualHost ROOT = new VirtualHost() {};

@@ -12,6 +12,7 @@ import org.apache.rocketmq.mqtt.common.internal.PercentEscapes;
 import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.internal.SpecialTopics;
 import org.apache.rocketmq.mqtt.common.model.SystemTopics;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,8 @@ public final class Addresses {
      * @throws IllegalArgumentException if the key names a topic to which clients cannot publish
      */
     public static TopicName topicOf(String exchange, String routingKey) {
+        requireLocal(exchange);
+        requireLocal(routingKey);
         if (exchange.equals(TOPIC_EXCHANGE)) {
             String text = namesTopic(routingKey) ? routingKey : routingKey.replace('.', '/');
             return deviceTopic(
@@ -47,6 +50,13 @@ public final class Addresses {
                     routingKey.substring(REPLY_TOPIC.length()).replace('.', '/')));
         }
         return new TopicName(ExchangeTopics.below(exchange, ExchangeTopics.levelsOf(routingKey)));
+    }
+
+    private static void requireLocal(String name) {
+        String fault = Tenant.faultOfLocal(name);
+        if (fault != null) {
+            throw new IllegalArgumentException(fault);
+        }
     }
 
     private static boolean namesTopic(String keyOfDevices) {
@@ -136,7 +146,7 @@ public final class Addresses {
         String key = isPlainQueue
                 ? queue
                 : REPLY_TOPIC + PercentEscapes.escape(topic, ".").replace('/', '.');
-        return ShortStrings.fits(key) ? key : null;
+        return ShortStrings.fits(key) && Tenant.faultOfLocal(key) == null ? key : null;
     }
 
     /** The key with which {@code amq.topic} leads to a topic; null if there is none. */
@@ -148,7 +158,8 @@ public final class Addresses {
 
     /** A refused answer would close the channel of the service. */
     private static boolean takesReplies(TopicName topic) {
-        return SpecialTopics.faultOf(topic) == null
+        return Tenant.faultOfLocal(topic.value()) == null
+                && SpecialTopics.faultOf(topic) == null
                 && !isInOtherExchange(topic)
                 && !SystemTopics.showsClients(topic.value());
     }
@@ -158,6 +169,7 @@ public final class Addresses {
     }
 
     static TopicName deviceTopic(String text) {
+        requireLocal(text);
         TopicName topic = new TopicName(text);
         String fault = SpecialTopics.faultOf(topic);
         if (fault != null) {

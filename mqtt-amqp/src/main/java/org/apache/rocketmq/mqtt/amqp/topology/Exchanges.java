@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.rocketmq.mqtt.amqp.mapping.Addresses;
 import org.apache.rocketmq.mqtt.amqp.mapping.AmqpMessage;
 import org.apache.rocketmq.mqtt.amqp.mapping.MessageMapping;
@@ -25,6 +26,7 @@ import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
@@ -37,8 +39,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the {@link Topology} in the metadata, and a copy for publishers. A gateway that changes it adds a route for a
- * moment. That waits for all gateways, and makes each read the topology before its next message. Any thread.
+ * Keeps the {@link Topology} of one tenant in the metadata, and a copy for publishers. A gateway that changes it adds a route for a
+ * moment. That waits for all gateways, and makes each read the topology before the tenant's next message. Exchanges and keys are local, and topics are qualified. Any thread.
  */
 public final class Exchanges {
     private static final Logger LOG = LoggerFactory.getLogger(Exchanges.class);
@@ -51,6 +53,7 @@ public final class Exchanges {
     /** The other requests to a queue wait as long as it waits for publishers. */
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
+    private final Tenant tenant;
     private final Host host;
     private final Bookmarks bookmarks;
     private final RouteTable routes;
@@ -74,31 +77,24 @@ public final class Exchanges {
      */
     private record Copy(Topology topology, long read, long notices, boolean isVersioned) {}
 
-    public Exchanges(Host host, Bookmarks bookmarks, RouteTable routes, Nodes nodes, Peers peers) {
+    Exchanges(Tenant tenant, Host host, Bookmarks bookmarks, Peers peers, Router router) {
+        this.tenant = tenant;
         this.host = host;
         this.bookmarks = bookmarks;
-        this.routes = routes;
-        this.nodes = nodes;
+        this.routes = router.routes();
+        this.nodes = router.nodes();
         this.peers = peers;
-        this.router = new Router(routes, nodes, new ListedBindings());
+        this.router = router;
         this.refreshedAt = new AtomicLong(host.nanos());
-        routes.listen(new RouteTable.RouteListener() {
-            @Override
-            public void added(TopicFilter filter) {
-                if (filter.value().startsWith(NOTICE)) {
-                    notices.incrementAndGet();
-                    Future<?> unused = host.after(Duration.ZERO, Exchanges.this::refresh);
-                }
-                router.listed().count(filter, 1);
-            }
+    }
 
-            @Override
-            public void removed(TopicFilter filter) {
-                router.listed().count(filter, -1);
-            }
-        });
-        peers.serve(Peers.Service.ROUTED_SENDS, (node, request) -> finishSends());
-        refresh();
+    static boolean isNotice(TopicFilter route) {
+        return route.value().startsWith(NOTICE);
+    }
+
+    void noticeArrived() {
+        notices.incrementAndGet();
+        Future<?> unused = host.after(Duration.ZERO, this::refresh);
     }
 
     /** Whether all gateways know conditions of bindings, and exchanges that are not {@link Exchange#isBasic}. */
@@ -111,7 +107,7 @@ public final class Exchanges {
         return hasConditions() && !hasBegunListing.getAndSet(true);
     }
 
-    private void refresh() {
+    void refresh() {
         CompletionStage<?> unused = latest().whenComplete((read, fault) -> {
             if (fault != null) {
                 LOG.debug("exchanges were not read, the known ones stay", fault);
@@ -126,19 +122,36 @@ public final class Exchanges {
         boolean isVersioned = hasConditions();
         Copy before = Objects.requireNonNull(copy.get());
         CompletionStage<Boolean> isSame = before.isVersioned
-                ? bookmarks
-                        .load(Topology.VERSION)
+                ? load(Topology.VERSION)
                         .thenApply(found ->
                                 found.getOrDefault(Topology.VERSION, -1L) == before.topology.valueOf(Topology.VERSION))
                 : CompletableFuture.completedStage(false);
         return isSame.thenCompose(same -> same
                         ? CompletableFuture.completedStage(before.topology)
-                        : bookmarks.load(Topology.PREFIX).thenApply(Topology::new))
+                        : load(Topology.PREFIX).thenApply(Topology::new))
                 .thenApply(topology -> {
                     Copy next = new Copy(topology, read, noticed, isVersioned);
                     copy.updateAndGet(present -> present != null && present.read > read ? present : next);
                     return topology;
                 });
+    }
+
+    private CompletionStage<Map<String, Long>> load(String prefix) {
+        // Bookmarks of the default tenant can be older than the rule for names.
+        return tenant.isDefault()
+                ? bookmarks.load(prefix)
+                : bookmarks.load(tenant.qualify(prefix)).thenApply(found -> renamed(found, Tenant::local));
+    }
+
+    private static Map<String, Long> renamed(Map<String, Long> all, UnaryOperator<String> rename) {
+        Map<String, Long> result = new TreeMap<>();
+        all.forEach((name, value) -> result.put(rename.apply(name), value));
+        return result;
+    }
+
+    /** The thing that a quota counts. */
+    public String bookmarkOf(String exchange) {
+        return tenant.qualify(Topology.bookmarkOf(exchange));
     }
 
     public CompletionStage<Optional<Exchange>> find(String name) {
@@ -173,7 +186,7 @@ public final class Exchanges {
             return null;
         }
         Message message = MessageMapping.toMessage(sent, publisher, nowMillis);
-        Routed routed = router.route(known.topology, isCurrent, sent, message, isMandatory, batch);
+        Routed routed = router.route(tenant, known.topology, isCurrent, sent, message, isMandatory, batch);
         return routed != null ? routed : routeByCopy(sent, publisher, nowMillis, isMandatory, isJustRead);
     }
 
@@ -196,7 +209,7 @@ public final class Exchanges {
                 .thenCompose(known -> Stages.all(nodes.living().stream()
                         .map(node -> node.name().equals(nodes.self())
                                 ? finishSends()
-                                : peers.ask(node.name(), Peers.Service.ROUTED_SENDS, Payload.EMPTY))
+                                : peers.ask(node.name(), Peers.Service.ROUTED_SENDS, Payload.ofUtf8(tenant.name())))
                         .toList()))
                 .toCompletableFuture();
         Future<?> timer = host.after(
@@ -207,21 +220,21 @@ public final class Exchanges {
         return over.whenComplete((done, fault) -> timer.cancel(false));
     }
 
-    private CompletionStage<Payload> finishSends() {
+    CompletionStage<Payload> finishSends() {
         return latest().thenCompose(read -> sends.finished()).thenApply(done -> Payload.EMPTY);
     }
 
     /** Whether a pending topology can differ from what queues follow. To be asked after {@link #announce}. */
     public boolean mayAffectQueues(Topology pending) {
         return !pending.isPendingOnlyForListed()
-                || router.listed().exchanges().stream().anyMatch(name -> pending.find(name) == null);
+                || router.listed().exchanges(tenant).stream().anyMatch(name -> pending.find(name) == null);
     }
 
     /** Whether any queue is bound to an exchange that {@link Topology#isListed}. */
     public CompletionStage<Boolean> hasListedQueue(String exchange) {
         return RouteLookup.of(routes)
                 .requireLatest()
-                .thenApply(known -> router.listed().exchanges().contains(exchange));
+                .thenApply(known -> router.listed().exchanges(tenant).contains(exchange));
     }
 
     /** Starts the changes of this gateway one after another, so that they need not be repeated for each other. */
@@ -238,12 +251,13 @@ public final class Exchanges {
         all.put(Topology.VERSION, host.newUuid().getLeastSignificantBits() & Long.MAX_VALUE);
         Map<String, Long> expected = new TreeMap<>();
         all.keySet().forEach(name -> expected.put(name, read.valueOf(name)));
-        return bookmarks.saveIf(expected, all);
+        return bookmarks.saveIf(renamed(expected, tenant::qualify), renamed(all, tenant::qualify));
     }
 
     /** Completes when the publishers of all gateways follow the stored topology. */
     public CompletionStage<Void> announce() {
-        TopicFilter notice = new TopicFilter(NOTICE + host.newUuid());
+        TopicFilter notice =
+                new TopicFilter(NOTICE + tenant.qualify(host.newUuid().toString()));
         return routes.add(notice).thenRun(() -> routes.removeForGood(notice));
     }
 

@@ -9,6 +9,7 @@ import org.apache.rocketmq.mqtt.common.internal.Binding;
 import org.apache.rocketmq.mqtt.common.internal.BindingPeriod;
 import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
 import org.apache.rocketmq.mqtt.common.internal.RoutedMessage;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 
@@ -17,7 +18,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
  * has. One thread at a time changes them, and any thread reads.
  */
 final class ListedBindings {
-    private final Map<String, OfExchange> byExchange = new ConcurrentHashMap<>();
+    private final Map<Tenant, Map<String, OfExchange>> byTenant = new ConcurrentHashMap<>();
 
     /** How many marks have each condition. */
     private record OfExchange(Map<String, Integer> plainKeys, Map<Binding, Integer> others) {}
@@ -32,6 +33,8 @@ final class ListedBindings {
             return;
         }
         Binding binding = period.binding();
+        Tenant tenant = Tenant.of(route);
+        Map<String, OfExchange> byExchange = byTenant.computeIfAbsent(tenant, first -> new ConcurrentHashMap<>());
         OfExchange all = byExchange.computeIfAbsent(
                 binding.source(), name -> new OfExchange(new ConcurrentHashMap<>(), new ConcurrentHashMap<>()));
         if (!binding.isChanging()
@@ -44,6 +47,9 @@ final class ListedBindings {
         if (all.plainKeys.isEmpty() && all.others.isEmpty()) {
             byExchange.remove(binding.source());
         }
+        if (byExchange.isEmpty()) {
+            byTenant.remove(tenant);
+        }
     }
 
     private static <K> void add(Map<K, Integer> counts, K key, int more) {
@@ -54,13 +60,14 @@ final class ListedBindings {
     }
 
     /** Those that have a binding. */
-    Set<String> exchanges() {
-        return Collections.unmodifiableSet(byExchange.keySet());
+    Set<String> exchanges(Tenant tenant) {
+        return Collections.unmodifiableSet(
+                byTenant.getOrDefault(tenant, Map.of()).keySet());
     }
 
     /** Whether any queue takes a message from an exchange. */
-    boolean take(String exchange, RoutedMessage message) {
-        OfExchange all = byExchange.get(exchange);
+    boolean take(Tenant tenant, String exchange, RoutedMessage message) {
+        OfExchange all = byTenant.getOrDefault(tenant, Map.of()).get(exchange);
         return all != null
                 && (message.keys().stream().anyMatch(all.plainKeys::containsKey)
                         || all.others.keySet().stream().anyMatch(each -> !each.isChanging() && each.matches(message)));

@@ -18,6 +18,7 @@ import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
 import org.apache.rocketmq.mqtt.common.internal.QueueIds;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
 import org.jspecify.annotations.Nullable;
 
@@ -42,11 +43,11 @@ public final class QueueDirectory {
         this.most = most;
     }
 
-    /** Counts a new queue; fails with an {@link AmqpException} if there are too many. Other gateways count too late. */
+    /** Counts a new queue, by its qualified name, among those of all tenants; fails with an {@link AmqpException} if there are too many. Other gateways count too late. */
     public CompletionStage<Void> reserve(String name) {
         return takeRoom()
                 ? CompletableFuture.completedStage(null)
-                : all(null, new ArrayList<>()).thenAccept(all -> {
+                : all(QueueIds.OF_ALL_TENANTS, null, new ArrayList<>()).thenAccept(all -> {
                     all.remove(QueueIds.sessionOf(name));
                     counted(all.size());
                 });
@@ -65,17 +66,22 @@ public final class QueueDirectory {
         }
     }
 
-    private CompletionStage<List<ClientId>> all(@Nullable String after, List<ClientId> found) {
-        return sessions.list(new ClientDirectory.Selection(QueueIds.PREFIX, null, null), after, PAGE)
+    private CompletionStage<List<ClientId>> all(String prefix, @Nullable String after, List<ClientId> found) {
+        return sessions.list(new ClientDirectory.Selection(prefix, null, null), after, PAGE)
                 .thenCompose(page -> {
-                    page.entries().forEach(entry -> found.add(entry.client()));
-                    return page.next() == null ? CompletableFuture.completedStage(found) : all(page.next(), found);
+                    page.entries().stream()
+                            .map(ClientDirectory.Entry::client)
+                            .filter(QueueIds::isSession)
+                            .forEach(found::add);
+                    return page.next() == null
+                            ? CompletableFuture.completedStage(found)
+                            : all(prefix, page.next(), found);
                 });
     }
 
-    /** The names of the queues that pass a test. Reads all queues, a few at a time. */
-    public CompletionStage<List<String>> find(Predicate<QueueDefinition> test) {
-        return all(null, new ArrayList<>()).thenCompose(all -> {
+    /** The local names of a tenant's queues that pass a test. Reads all its queues, a few at a time. */
+    public CompletionStage<List<String>> find(Tenant tenant, Predicate<QueueDefinition> test) {
+        return all(QueueIds.prefixOf(tenant), null, new ArrayList<>()).thenCompose(all -> {
             Set<String> found = new ConcurrentSkipListSet<>();
             CompletionStage<Void> read = CompletableFuture.completedStage(null);
             for (int from = 0; from < all.size(); from += READ_TOGETHER) {
@@ -93,7 +99,7 @@ public final class QueueDirectory {
         QueueDefinition queue = QueueDefinition.of(session.state());
         String name = QueueIds.nameOf(session.entry().client());
         if (queue != null && name != null && test.test(queue)) {
-            found.add(name);
+            found.add(Tenant.local(name));
         }
     }
 

@@ -7,7 +7,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What to store for a message that is published to an exchange.
+ * What to store for a message that is published to an exchange. Its topics are qualified.
  *
  * @param exchange null if there is no such exchange
  * @param messages to be stored in this order: one for each routing key, and none without an exchange

@@ -16,7 +16,9 @@ import org.apache.rocketmq.mqtt.common.internal.Binding;
 import org.apache.rocketmq.mqtt.common.internal.ExchangeTopics;
 import org.apache.rocketmq.mqtt.common.internal.RoutedMessage;
 import org.apache.rocketmq.mqtt.common.internal.RoutingNote;
+import org.apache.rocketmq.mqtt.common.internal.TenantMessages;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
@@ -31,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 record Router(RouteTable routes, Nodes nodes, ListedBindings listed) {
 
     /**
+     * @param message has a local topic
      * @param isCurrent false if the topology may lack links
      * @param isMandatory whether the caller needs {@link Routed#isRouted}
      * @param batch was current before the topology was read
@@ -38,6 +41,7 @@ record Router(RouteTable routes, Nodes nodes, ListedBindings listed) {
      */
     @Nullable
     Routed route(
+            Tenant tenant,
             Topology topology,
             boolean isCurrent,
             AmqpMessage sent,
@@ -62,12 +66,12 @@ record Router(RouteTable routes, Nodes nodes, ListedBindings listed) {
         // bindings.
         boolean needsAnswer = isMandatory && !origin.equals(Addresses.TOPIC_EXCHANGE) && nodes.isLeaseSure();
         if (!needsAnswer && topology.followedFrom(origin).isEmpty()) {
-            return new Routed(exchange, copiesOf(message, note), true, List.of());
+            return new Routed(exchange, copiesOf(tenant, message, note), true, List.of());
         }
-        Walk walk = new Walk(topology, new RoutedMessage(message, note));
+        Walk walk = new Walk(tenant, topology, new RoutedMessage(message, note));
         walk.run(needsAnswer);
         List<Message> copies =
-                copiesOf(message, new RoutingNote(note.keys(), note.copies(), walk.unrouted, note.headers()));
+                copiesOf(tenant, message, new RoutingNote(note.keys(), note.copies(), walk.unrouted, note.headers()));
         boolean isRouted = walk.hasQueue || !needsAnswer;
         // A queue keeps its binding to the default exchange as long as it exists.
         if (!walk.hasAlternate && (!needsAnswer || origin.isEmpty())) {
@@ -76,13 +80,13 @@ record Router(RouteTable routes, Nodes nodes, ListedBindings listed) {
         return batch.add() ? new Routed(exchange, copies, isRouted, walk.passedTo, batch::remove) : null;
     }
 
-    private static List<Message> copiesOf(Message message, RoutingNote note) {
-        Message first = note.addTo(message);
+    private static List<Message> copiesOf(Tenant tenant, Message message, RoutingNote note) {
+        Message first = TenantMessages.into(tenant, note.addTo(message));
         return note.copies().isEmpty()
                 ? List.of(first)
                 : note.copies().stream()
                         .map(topic -> new Message(
-                                topic,
+                                tenant.qualify(topic),
                                 first.payload(),
                                 first.qos(),
                                 first.retain(),
@@ -99,12 +103,14 @@ record Router(RouteTable routes, Nodes nodes, ListedBindings listed) {
         boolean hasQueue;
         boolean hasAlternate;
 
+        private final Tenant tenant;
         private final Topology topology;
         private final RoutedMessage message;
         private final Set<String> reached = new HashSet<>();
         private final Deque<String> open = new ArrayDeque<>();
 
-        Walk(Topology topology, RoutedMessage message) {
+        Walk(Tenant tenant, Topology topology, RoutedMessage message) {
+            this.tenant = tenant;
             this.topology = topology;
             this.message = message;
         }
@@ -143,14 +149,14 @@ record Router(RouteTable routes, Nodes nodes, ListedBindings listed) {
 
         private List<TopicName> topicsIn(String exchange) {
             return message.keys().stream()
-                    .map(levels -> new TopicName(ExchangeTopics.below(exchange, levels)))
+                    .map(levels -> tenant.qualify(new TopicName(ExchangeTopics.below(exchange, levels))))
                     .toList();
         }
 
         /** Filters that begin with {@code $} have no summary, so no route is assumed for these topics. */
         private boolean hasQueueIn(String exchange) {
             if (topology.isListed(exchange)) {
-                return listed.take(exchange, message);
+                return listed.take(tenant, exchange, message);
             }
             List<TopicFilter> found = new ArrayList<>(1);
             topicsIn(exchange).forEach(topic -> routes.match(topic, found::add));

@@ -127,7 +127,7 @@ public final class Topology {
         return Objects.requireNonNull(link.destination());
     }
 
-    public static String bookmarkOf(String exchange) {
+    static String bookmarkOf(String exchange) {
         return EXCHANGE + exchange;
     }
 

@@ -124,6 +124,7 @@ final class WireGateway implements AutoCloseable {
                 new AmqpSettings(100, Duration.ofSeconds(CONSUMER_TIMEOUT_SECONDS), "2.0"),
                 fakes.metadata,
                 new EmptyDirectory(),
+                node.devices().tenants(),
                 node.ports());
         log.start();
         root.addAppender(log);

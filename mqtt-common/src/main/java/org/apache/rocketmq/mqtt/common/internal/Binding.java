@@ -6,13 +6,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A way from an exchange to a queue or to another exchange, and the condition for messages to take it. A queue reads a
- * {@linkplain #filter filter} that covers the condition, and checks the rest itself. See ADR 044.
+ * {@linkplain #filter filter} that covers the condition, and checks the rest itself. Its names and filters are local: the tenant is that of the queue. See ADR 044.
  *
  * @param destination an exchange; null for the queue that has the binding
  * @param label tells bindings with the same condition apart, such as those of a fanout exchange with different keys
@@ -111,11 +112,12 @@ public record Binding(
 
     /** The binding of a queue that takes exactly the messages of a filter. */
     public static Binding of(TopicFilter filter) {
-        String text = filter.value();
+        TopicFilter local = Tenant.local(filter);
+        String text = local.value();
         return new Binding(
                 ExchangeTopics.exchangeOf(text),
                 null,
-                ExchangeTopics.isOfDevices(text) ? new Topics(filter) : new Key(ExchangeTopics.levelsIn(text)));
+                ExchangeTopics.isOfDevices(text) ? new Topics(local) : new Key(ExchangeTopics.levelsIn(text)));
     }
 
     public boolean isOfQueue() {

@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.internal.MessageRule.Verdict;
 import org.apache.rocketmq.mqtt.common.model.DottedFilters;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 
@@ -40,6 +41,7 @@ public final class BindingGraph {
             return Verdict.OMITTED;
         }
         return note.copies().stream()
+                        .map(copy -> Tenant.of(message.topic()).qualify(copy))
                         .takeWhile(copy -> !copy.equals(message.topic()))
                         .anyMatch(mayHaveRead)
                 ? Verdict.DOUBTFUL
@@ -64,7 +66,7 @@ public final class BindingGraph {
         return false;
     }
 
-    /** The filters that match all messages which bindings lead to their queue, in each exchange on the ways. */
+    /** The local filters that match all messages which bindings lead to their queue, in each exchange on the ways. */
     public static Set<TopicFilter> filtersOf(List<Binding> bindings) {
         Map<String, List<Binding>> bySource = bindings.stream().collect(Collectors.groupingBy(Binding::source));
         Set<TopicFilter> filters = new LinkedHashSet<>();

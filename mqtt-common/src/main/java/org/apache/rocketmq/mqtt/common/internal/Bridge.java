@@ -9,13 +9,14 @@ import org.apache.rocketmq.mqtt.common.file.FileSnapshot;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.tls.Pem;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link Forward} to another MQTT server has besides its URL and its filters.
+ * What a {@link Forward} to another MQTT server has besides its URL and its filters. All its names are local.
  *
  * @param inbound the filters to which the bridge subscribes at the other server
  * @param former the inbound filters of earlier versions, which the session at the other server may still have
@@ -118,12 +119,21 @@ public record Bridge(
 
     /** The message as the other server gets it; null if its topic lacks the prefix. */
     public @Nullable Message toRemote(Message message) {
-        return moved(message, localPrefix, remotePrefix, null);
+        return moved(TenantMessages.local(message), localPrefix, remotePrefix, null);
     }
 
-    /** The message as this cluster stores it; null if no inbound filter chooses it, or its topic lacks the prefix. */
+    /**
+     * The message as this cluster stores it, in the tenant of the publisher. Null if no inbound filter chooses it, or its topic
+     * lacks the prefix, or cannot be qualified.
+     */
     public @Nullable Message toLocal(Message message, ClientId publisher) {
-        return fetches(message.topic()) ? moved(message, remotePrefix, localPrefix, publisher) : null;
+        Message local = fetches(message.topic()) ? moved(message, remotePrefix, localPrefix, publisher) : null;
+        Tenant tenant = Tenant.of(publisher);
+        return local == null
+                        || Tenant.faultOfLocal(local.topic().value()) != null
+                        || !TenantMessages.fits(tenant, local.topic())
+                ? null
+                : TenantMessages.into(tenant, local);
     }
 
     /** @param topic as the other server names it */

@@ -5,11 +5,12 @@ import java.net.URI;
 import java.util.List;
 import java.util.Locale;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An HTTP receiver or another MQTT server, and the topics whose messages it gets.
+ * An HTTP receiver or another MQTT server, and the topics whose messages it gets. Its name and filters are qualified, and the names in a {@link Bridge} are local.
  *
  * @param batchSize most messages in a request
  * @param secret signs the requests; empty: they are not signed
@@ -30,7 +31,7 @@ public record Forward(
         int maxRequests,
         @Nullable Bridge bridge) {
     /** Like the session of a shared group, it is kept from clients. No group has an empty name. */
-    private static final String SESSION = TopicFilter.SHARED + "/forward/";
+    private static final String SESSION = QueueIds.OF_ALL_TENANTS + "forward/";
 
     private static final int BRIDGE_BATCH = 500;
 
@@ -81,6 +82,29 @@ public record Forward(
         return new Forward(name, url, outbound, BRIDGE_BATCH, "", "", version, Mode.BATCHED, 1, bridge);
     }
 
+    public Tenant tenant() {
+        return Tenant.of(name);
+    }
+
+    /**
+     * Qualifies a forward that has local names.
+     *
+     * @throws IllegalArgumentException if a filter becomes too long
+     */
+    public Forward in(Tenant tenant) {
+        return renamed(
+                tenant.qualify(name), filters.stream().map(tenant::qualify).toList());
+    }
+
+    /** The forward as the administrators of its tenant know it. */
+    public Forward local() {
+        return renamed(Tenant.local(name), filters.stream().map(Tenant::local).toList());
+    }
+
+    private Forward renamed(String otherName, List<TopicFilter> otherFilters) {
+        return new Forward(otherName, url, otherFilters, batchSize, secret, token, version, mode, maxRequests, bridge);
+    }
+
     /** Whether only gateways with {@code Feature.FLEETS} can read it. */
     public boolean needsFleets() {
         return mode != Mode.LEGACY || maxRequests > 1 || bridge != null;
@@ -88,11 +112,12 @@ public record Forward(
 
     /** The id of the stored session with the position of a forward, and of its dead letters. */
     public static ClientId sessionOf(String name) {
-        return new ClientId(SESSION + name);
+        return Tenant.of(name).qualify(new ClientId(SESSION + Tenant.local(name)));
     }
 
     public static boolean isSession(ClientId id) {
-        return id.value().startsWith(SESSION);
+        return id.value().startsWith(QueueIds.OF_ALL_TENANTS)
+                && Tenant.local(id.value()).startsWith(SESSION);
     }
 
     /** Omits the secret, the token, and the URL, which may contain one. */

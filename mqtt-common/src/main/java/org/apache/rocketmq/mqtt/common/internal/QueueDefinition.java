@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.model.DottedFilters;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * A named queue as its stored session has it. The filters are subscriptions of the session. The settings, gaps
  * and periods are <i>marks</i>: subscriptions that are never read, so that one write changes them together with the positions.
  *
- * @param filters all that the queue reads: its bindings, and removed bindings with waiting messages
+ * @param filters all that the queue reads, qualified: its bindings, and removed bindings with waiting messages
  * @param periods of the bindings on all ways to the queue; empty if each filter is a binding
  */
 public record QueueDefinition(
@@ -120,7 +121,7 @@ public record QueueDefinition(
         return all.stream().flatMap(each -> Stream.ofNullable(periodIn(each))).toList();
     }
 
-    /** Null if the filter is not the mark of a period. Marks are routes, so each gateway learns of all bindings. */
+    /** Null if the filter is not the mark of a period. Marks are routes, so each gateway learns of all bindings. This one names its tenant. */
     public static @Nullable BindingPeriod periodIn(TopicFilter filter) {
         return filter.value().startsWith(PERIOD) ? PERIOD_FORMAT.decode(contentOf(filter)) : null;
     }
@@ -164,7 +165,18 @@ public record QueueDefinition(
     }
 
     private Stream<TopicFilter> marksOfPeriods() {
-        return periods.stream().map(period -> mark(PERIOD, PERIOD_FORMAT.encode(period)));
+        String prefix = PERIOD + tenant().qualify("");
+        return periods.stream().map(period -> mark(prefix, PERIOD_FORMAT.encode(period)));
+    }
+
+    /** A queue always reads the topic with which the default exchange reaches it. */
+    private Tenant tenant() {
+        return filters.isEmpty() ? Tenant.DEFAULT : Tenant.of(filters.get(0));
+    }
+
+    /** The qualified filters that the queue must read to follow these bindings. */
+    public List<TopicFilter> filtersOf(List<Binding> ways) {
+        return BindingGraph.filtersOf(ways).stream().map(tenant()::qualify).toList();
     }
 
     /** The filters that add new messages to the queue, as users know them. */
@@ -245,7 +257,7 @@ public record QueueDefinition(
             }
         }
         added.forEach(binding -> next.add(new BindingPeriod(binding, from, null)));
-        return reading(BindingGraph.filtersOf(ways), List.copyOf(next), from);
+        return reading(filtersOf(ways), List.copyOf(next), from);
     }
 
     private QueueDefinition reading(Collection<TopicFilter> bound, List<BindingPeriod> nextPeriods, StartPoint from) {

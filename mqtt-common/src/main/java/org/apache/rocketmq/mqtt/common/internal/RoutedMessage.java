@@ -7,7 +7,7 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
 
-/** A message as bindings see it: its exchange, its keys and its headers. Immutable. */
+/** A message as bindings see it: its exchange, its keys and its headers, with local names. Immutable. */
 public final class RoutedMessage {
     /** Begins the value of a header that is text. */
     public static final String TEXT = "s";
@@ -23,8 +23,8 @@ public final class RoutedMessage {
     private final List<String> keys = new ArrayList<>(2);
 
     public RoutedMessage(Message message, RoutingNote note) {
-        String topic = message.topic().value();
-        this.message = message;
+        this.message = TenantMessages.local(message);
+        String topic = this.message.topic().value();
         this.note = note;
         this.exchange = ExchangeTopics.exchangeOf(topic);
         for (String key : note.keys()) {

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * no note.
  *
  * @param keys the routing key, then those of the headers CC and BCC; empty if the topic tells the only key
- * @param copies the topics of all stored copies, in their order; empty if there is only one
+ * @param copies the local topics of all stored copies, in their order; empty if there is only one
  * @param unrouted the exchanges in which no binding matched, and which have an alternate exchange
  * @param headers as {@link Binding.Headers} has them, as far as the user properties do not tell them
  */

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongFunction;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -45,7 +46,13 @@ public record StoredForwards(Bookmarks bookmarks) {
                 bridge);
     }
 
-    /** By name. */
+    /** Those of one tenant, by name. */
+    public CompletionStage<List<Forward>> load(Tenant tenant) {
+        return load().thenApply(all ->
+                all.stream().filter(each -> each.tenant().equals(tenant)).toList());
+    }
+
+    /** Those of all tenants, by name. */
     public CompletionStage<List<Forward>> load() {
         return bookmarks
                 .load(PREFIX)

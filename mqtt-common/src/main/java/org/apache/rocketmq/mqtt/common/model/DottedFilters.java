@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * Filters that match topics by the words of AMQP, in which a dot separates like a slash. {@code $dotted/+/a/b/#} matches
- * {@code a.b/c}, but not the topics of {@code a/b/#} itself. Only queues have such filters. Not for plug-ins.
+ * {@code a.b/c}, but not the topics of {@code a/b/#} itself. They match only in their own tenant. Only queues have such filters. Not for plug-ins.
  */
 public final class DottedFilters {
     private static final String FIRST_LEVEL = "$dotted";
@@ -25,14 +25,20 @@ public final class DottedFilters {
     }
 
     public static boolean isOne(TopicFilter filter) {
-        return filter.value().startsWith(PREFIX);
+        String text = filter.value();
+        return text.startsWith(PREFIX)
+                || (text.startsWith(Tenant.MARK)
+                        && text.contains(PREFIX)
+                        && Tenant.local(text).startsWith(PREFIX));
     }
 
     /** Whether any such filter can match a topic. */
     public static boolean apply(TopicName topic) {
-        return topic.value().indexOf('.') >= 0
-                && !topic.isReserved()
-                && topic.value().length() <= MAX_TOPIC_LENGTH;
+        if (topic.value().indexOf('.') < 0) {
+            return false;
+        }
+        String local = Tenant.local(topic.value());
+        return !local.startsWith("$") && local.length() <= MAX_TOPIC_LENGTH;
     }
 
     /**
@@ -40,18 +46,20 @@ public final class DottedFilters {
      * routing key do not.
      */
     public static List<TopicName> spellingsOf(TopicName topic) {
-        String text = topic.value();
-        TopicName ofDevice = new TopicName(OF_SPELLINGS + text.replace('.', '/'));
+        String text = Tenant.local(topic.value());
+        String prefix = Tenant.of(topic).qualify(OF_SPELLINGS);
+        TopicName ofDevice = new TopicName(prefix + text.replace('.', '/'));
         return text.indexOf('/') < 0
                 ? List.of(ofDevice)
                 : List.of(
                         ofDevice,
-                        new TopicName(OF_SPELLINGS + text.replace("/", "%2F").replace('.', '/')));
+                        new TopicName(prefix + text.replace("/", "%2F").replace('.', '/')));
     }
 
     static boolean matches(TopicFilter filter, TopicName topic) {
         return apply(topic)
-                && !TopicFilter.matchesLevels(filter.value().substring(PREFIX.length()), topic.value())
+                && !TopicFilter.matchesLevels(
+                        Tenant.local(filter.value()).substring(PREFIX.length()), Tenant.local(topic.value()))
                 && spellingsOf(topic).stream()
                         .anyMatch(each -> TopicFilter.matchesLevels(filter.value(), each.value()));
     }

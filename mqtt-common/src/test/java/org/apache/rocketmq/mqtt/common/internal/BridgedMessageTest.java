@@ -14,6 +14,31 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.junit.jupiter.api.Test;
 
 final class BridgedMessageTest {
+    private static Message to(String topic) {
+        return new Message(new TopicName(topic), Payload.EMPTY, Qos.AT_LEAST_ONCE, false, null);
+    }
+
+    @Test
+    void staysInTheTenantOfItsBridge() {
+        Bridge bridge = new Bridge(
+                List.of(new TopicFilter("old/#")),
+                List.of(),
+                "",
+                "old/",
+                Qos.AT_LEAST_ONCE,
+                true,
+                new ClientId("b"),
+                Bridge.Credentials.NONE);
+        ClientId ofAcme = Forward.sessionOf("$tenant:acme/f");
+
+        assertThat(bridge.toLocal(to("old/a"), ofAcme).topic().value()).isEqualTo("$tenant:acme/a");
+        assertThat(bridge.toRemote(to("$tenant:acme/a")).topic().value()).isEqualTo("old/a");
+        assertThat(bridge.toLocal(to("old/$tenant:other/a"), ofAcme)).isNull();
+        assertThat(bridge.toLocal(to("old/$tenant:acme/a"), Forward.sessionOf("f")))
+                .isNull();
+        assertThat(bridge.toLocal(to("old/" + "a".repeat(65_530)), ofAcme)).isNull();
+    }
+
     @Test
     void hasNoHiddenPropertiesInEitherDirection() {
         ClientId id = new ClientId("b");

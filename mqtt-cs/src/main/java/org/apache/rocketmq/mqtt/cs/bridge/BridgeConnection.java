@@ -12,6 +12,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.internal.Bridge;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -35,6 +36,7 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
 
     private final BridgeServices services;
     private final Bridge bridge;
+    private final Tenant tenant;
     private final EventExecutor loop;
     private final RetainedWrites writes;
     private final OutboundMessages outbound;
@@ -58,6 +60,7 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
             BridgeState state) {
         this.services = services;
         this.bridge = bridge;
+        this.tenant = Tenant.of(claim.client());
         this.loop = writes.loop;
         this.writes = writes;
         this.outbound = outbound;
@@ -106,7 +109,11 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
                 state.failed("the server has lost the session of the bridge, with the messages that waited in it");
             }
 
-            PortCall.call(this, () -> services.clients().find(bridge.clientId()), this::subscribe, this::failed);
+            PortCall.call(
+                    this,
+                    () -> services.clients().find(tenant.qualify(bridge.clientId())),
+                    this::subscribe,
+                    this::failed);
         });
     }
 

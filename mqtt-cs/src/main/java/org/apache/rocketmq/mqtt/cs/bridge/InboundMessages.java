@@ -14,6 +14,7 @@ import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SystemTopics;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.PublishHistory;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
@@ -79,10 +80,12 @@ final class InboundMessages {
 
     void received(Message remote, @Nullable String invalid, Runnable done) {
         Message message = bridge.toLocal(remote, session);
+        String fault =
+                invalid != null ? invalid : Tenant.faultOfLocal(remote.topic().value());
         if (isStopped) {
             services.counters().notStored().add(remote.qos() == Qos.AT_MOST_ONCE ? 1 : 0);
-        } else if (message == null && invalid != null) {
-            dropped("topic=" + LogText.of(remote.topic().value()) + " was not stored: " + invalid);
+        } else if (message == null && fault != null) {
+            dropped("topic=" + LogText.of(remote.topic().value()) + " was not stored: " + fault);
             done.run();
         } else if (message == null) {
             services.counters().unwanted().increment();
@@ -171,7 +174,8 @@ final class InboundMessages {
     }
 
     @Nullable
-    String faultOf(TopicName topic) {
+    String faultOf(TopicName qualified) {
+        TopicName topic = Tenant.local(qualified);
         String name = topic.value();
         ClientId addressee = topic.addressee();
         if (addressee != null && Forward.isSession(addressee)) {
@@ -189,7 +193,8 @@ final class InboundMessages {
 
     private void notStored(Inbound inbound, GatewayException fault) {
         Message message = inbound.message;
-        String failure = "topic=" + LogText.of(message.topic().value()) + " was not stored: " + textOf(fault);
+        String failure =
+                "topic=" + LogText.of(Tenant.local(message.topic().value())) + " was not stored: " + textOf(fault);
         if (fault.category() != Category.REFUSED) {
             leave(inbound, failure);
             return;

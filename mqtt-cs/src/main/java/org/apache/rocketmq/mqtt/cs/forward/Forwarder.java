@@ -36,7 +36,7 @@ final class Forwarder implements Duty {
     }
 
     /**
-     * @param forward null if the gateway stops
+     * @param forward null if the gateway stops, or the tenant is suspended. The stored session keeps the messages
      * @return completes when no earlier version runs
      */
     CompletionStage<Void> use(@Nullable Forward forward) {

@@ -13,6 +13,9 @@ import org.apache.rocketmq.mqtt.common.internal.ForwardTarget;
 import org.apache.rocketmq.mqtt.common.internal.Forwarding;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.internal.StoredForwards;
+import org.apache.rocketmq.mqtt.common.internal.TenantEntry;
+import org.apache.rocketmq.mqtt.common.internal.Tenants;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.Duties;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.PortCall;
@@ -20,11 +23,12 @@ import org.apache.rocketmq.mqtt.cs.group.GroupServices;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Starts and stops the forwards of this node. Each has a duty of its own, so they spread over the gateways. Any thread. */
+/** Starts and stops the forwards of this node. Each has a duty of its own, so they spread over the gateways. Those of a tenant run while it is active. Any thread. */
 public final class Forwarders implements Forwarding {
     private static final Logger LOG = LoggerFactory.getLogger(Forwarders.class);
 
     private final StoredForwards stored;
+    private final Tenants tenants;
     private final Duties duties;
     private final Function<Forward, ForwardTarget> targets;
     private final List<GroupServices> loops;
@@ -37,11 +41,25 @@ public final class Forwarders implements Forwarding {
     private boolean isClosed;
 
     public Forwarders(
-            StoredForwards stored, Duties duties, Function<Forward, ForwardTarget> targets, List<GroupServices> loops) {
+            StoredForwards stored,
+            Tenants tenants,
+            Duties duties,
+            Function<Forward, ForwardTarget> targets,
+            List<GroupServices> loops) {
         this.stored = stored;
+        this.tenants = tenants;
         this.duties = duties;
         this.targets = targets;
         this.loops = List.copyOf(loops);
+        tenants.listen(this::tenantsChanged);
+    }
+
+    /** Reads the forwards again, because a new tenant must not inherit those of a deleted one with its name. */
+    private synchronized void tenantsChanged() {
+        if (!isClosed
+                && byName.keySet().stream().anyMatch(name -> !Tenant.of(name).isDefault())) {
+            CompletionStage<Void> unused = reload();
+        }
     }
 
     /** One after the other, so that an older list never replaces a newer one. */
@@ -61,12 +79,16 @@ public final class Forwarders implements Forwarding {
     private synchronized CompletionStage<Void> use(List<Forward> forwards) {
         Map<String, Forward> wanted = new HashMap<>();
         for (Forward forward : isClosed ? List.<Forward>of() : forwards) {
-            wanted.put(forward.name(), forward);
+            TenantEntry tenant = tenants.find(forward.tenant());
+            if (tenant == null || tenant.state() != TenantEntry.State.DELETING) {
+                wanted.put(forward.name(), forward);
+            }
             byName.computeIfAbsent(forward.name(), this::join);
         }
         return Stages.all(byName.entrySet().stream()
                 .map(each -> isClosed || wanted.containsKey(each.getKey())
-                        ? each.getValue().use(wanted.get(each.getKey()))
+                        ? each.getValue()
+                                .use(tenants.isActive(Tenant.of(each.getKey())) ? wanted.get(each.getKey()) : null)
                         : each.getValue().delete())
                 .toList());
     }

@@ -23,6 +23,7 @@ import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -198,7 +199,8 @@ final class DeadLetterPublisher {
         Person author = Objects.requireNonNull(letter.target.author());
         if (!loop.ofQueues().permissions().mayRead(author, message.topic(), Qos.AT_LEAST_ONCE)) {
             throw new GatewayException(
-                    Category.REFUSED, "the user who declared the queue may not subscribe to " + message.topic());
+                    Category.REFUSED,
+                    "the user who declared the queue may not subscribe to " + Tenant.local(message.topic()));
         }
         QueueName direct = loop.ports().queues().peerQueueOf(name.session());
         String queue = Objects.requireNonNull(QueueIds.nameOf(name.session()));
@@ -222,7 +224,8 @@ final class DeadLetterPublisher {
         for (Message each : messages) {
             if (loop.ofQueues().permissions().publish(author, each.topic(), each.qos(), false) != null) {
                 throw new GatewayException(
-                        Category.REFUSED, "the user who declared the queue may not publish to " + each.topic());
+                        Category.REFUSED,
+                        "the user who declared the queue may not publish to " + Tenant.local(each.topic()));
             }
         }
         RetainedStore.Origin origin =

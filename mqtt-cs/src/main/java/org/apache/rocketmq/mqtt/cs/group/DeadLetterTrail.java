@@ -3,10 +3,13 @@ package org.apache.rocketmq.mqtt.cs.group;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.internal.QueueIds;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties.UserProperty;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 
 /**
  * Ends cycles of dead letters that no consumer takes part in. A dead letter names the queues that it has left since it was
@@ -27,8 +30,15 @@ final class DeadLetterTrail {
         return message.publisher() != null && QueueIds.isSession(message.publisher());
     }
 
+    /** Subscribers see the property, so it has the name that the queue would have in the default tenant. */
     private static UserProperty entryOf(QueueName queue) {
-        return new UserProperty(PROPERTY, queue.value());
+        ClientId session = LmqNames.clientOf(queue);
+        return new UserProperty(
+                PROPERTY,
+                (session == null || Tenant.of(session).isDefault()
+                                ? queue
+                                : LmqNames.ofDirectQueue(Tenant.local(session)))
+                        .value());
     }
 
     /** The dead letter of a message as it is stored: with its trail, and never retained. */

@@ -82,9 +82,10 @@ public final class QueueKeeper {
     }
 
     private CompletionStage<Void> search(@Nullable String after, Map<ClientId, Long> found) {
-        return sessions.list(new ClientDirectory.Selection(QueueIds.PREFIX, null, null), after, PAGE)
+        return sessions.list(new ClientDirectory.Selection(QueueIds.OF_ALL_TENANTS, null, null), after, PAGE)
                 .thenComposeAsync(
                         page -> Stages.all(page.entries().stream()
+                                        .filter(entry -> QueueIds.isSession(entry.client()))
                                         .filter(entry -> entry.node() == null
                                                 || nodes.find(entry.node()).isEmpty())
                                         .map(entry -> check(entry, found))

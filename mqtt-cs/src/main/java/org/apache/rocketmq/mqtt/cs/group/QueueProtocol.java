@@ -8,6 +8,7 @@ import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.internal.QueuePolicy;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 
@@ -37,14 +38,15 @@ public interface QueueProtocol {
     CompletionStage<List<Message>> route(DeadLetter letter);
 
     /**
-     * Completes when all gateways know the stored bindings, and have stored the messages that rely on former ones. Fails
+     * Completes when all gateways know the stored bindings, and have stored the tenant's messages that rely on former ones. Fails
      * with RETRY.
      */
-    default CompletionStage<Void> awaitPublishers() {
+    default CompletionStage<Void> awaitPublishers(Tenant tenant) {
         return CompletableFuture.completedStage(null);
     }
 
     /**
+     * @param queue qualified, like all topics here
      * @param mayPublish the rights of the user who declared the queue; any thread
      * @param ended completes when this attempt to store the letter has ended
      */

@@ -18,6 +18,7 @@ import org.apache.rocketmq.mqtt.common.internal.NamedQueues;
 import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
 import org.apache.rocketmq.mqtt.common.internal.RouteLookup;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.PortCall;
@@ -248,7 +249,7 @@ final class QueueRequests implements GroupRules {
         return stored.thenCompose(done -> session.loop
                 .ofQueues()
                 .protocol()
-                .awaitPublishers()
+                .awaitPublishers(Tenant.of(session.name.session()))
                 .handleAsync(
                         (over, fault) -> {
                             if (fault != null) {

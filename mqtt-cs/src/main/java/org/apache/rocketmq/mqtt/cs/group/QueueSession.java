@@ -15,7 +15,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.internal.Binding;
-import org.apache.rocketmq.mqtt.common.internal.BindingGraph;
 import org.apache.rocketmq.mqtt.common.internal.BindingPeriod;
 import org.apache.rocketmq.mqtt.common.internal.Count;
 import org.apache.rocketmq.mqtt.common.internal.QueueBacklog;
@@ -400,7 +399,7 @@ final class QueueSession extends GroupSession {
     /** Follows other bindings from the present end of the logs on. */
     CompletionStage<Void> follow(List<Binding> ways) {
         QueueDefinition before = Objects.requireNonNull(definition());
-        List<TopicFilter> added = BindingGraph.filtersOf(ways).stream()
+        List<TopicFilter> added = before.filtersOf(ways).stream()
                 .filter(filter -> !subscriptions.containsKey(filter))
                 .toList();
         return Stages.all(added.stream()

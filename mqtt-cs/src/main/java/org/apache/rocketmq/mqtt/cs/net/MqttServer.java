@@ -264,6 +264,7 @@ public final class MqttServer implements AutoCloseable {
     public Forwarding forward(StoredForwards stored, Duties duties, Function<Forward, ForwardTarget> targets) {
         Forwarders started = new Forwarders(
                 stored,
+                node.devices().tenants(),
                 duties,
                 targets,
                 loops.values().stream().map(EventLoopServices::forGroups).toList());

@@ -18,8 +18,10 @@ import java.util.regex.Pattern;
 import org.apache.rocketmq.mqtt.common.internal.AmqpProperty;
 import org.apache.rocketmq.mqtt.common.internal.ForwardTarget.Item;
 import org.apache.rocketmq.mqtt.common.internal.PlainText;
+import org.apache.rocketmq.mqtt.common.internal.TenantMessages;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.runtime.Sha256;
 
 /**
@@ -130,11 +132,11 @@ record MessageEvents(String forward, boolean isLegacy) {
 
     /** All but the type of the data. The values are strings, integers and booleans. */
     private Map<String, Object> attributes(Item item, String dataType) {
-        Message message = item.message();
+        Message message = TenantMessages.local(item.message());
         Map<String, Object> all = new LinkedHashMap<>();
         all.put("specversion", "1.0");
         all.put("id", idOf(item));
-        all.put("source", "/forwards/" + forward);
+        all.put("source", "/forwards/" + Tenant.local(forward));
         all.put("type", TYPE);
         all.put("subject", plain(message.topic().value()));
         all.put("time", Instant.ofEpochMilli(item.storedAtMillis()).toString());
