@@ -56,7 +56,12 @@ public final class Api implements AutoCloseable {
         files = new FileDifferences(ports.insight().access(), access.tokens(), calls);
         routes = new Resources(ports, calls).routes(access, people, charts, files);
         pipeline = new HttpPipeline(new ApiRoutes(new Dispatcher(
-                routes, access.tokens(), people == null ? null : people.operators(), access.audit(), threads)));
+                routes,
+                access.tokens(),
+                people == null ? null : people.operators(),
+                ports.devices().ports().tenants(),
+                access.audit(),
+                threads)));
     }
 
     List<Route> routes() {

@@ -62,6 +62,7 @@ import org.apache.rocketmq.mqtt.api.resource.SignInResource;
 import org.apache.rocketmq.mqtt.api.resource.StoredRuleResource;
 import org.apache.rocketmq.mqtt.api.resource.SubscriptionResource;
 import org.apache.rocketmq.mqtt.api.resource.SystemResource;
+import org.apache.rocketmq.mqtt.api.resource.TenantResource;
 import org.apache.rocketmq.mqtt.api.resource.Texts;
 import org.apache.rocketmq.mqtt.api.resource.TopicResource;
 import org.apache.rocketmq.mqtt.api.resource.TraceResource;
@@ -225,6 +226,9 @@ final class Resources {
                 .routes());
         routes.addAll(new QuotaResource(ports.devices().ports().quotas()).routes());
         routes.addAll(new SetupResource(source, calls).routes());
+        routes.addAll(new TenantResource(
+                        ports.devices().ports().tenants(), access.tokens().feed(), barrier, calls)
+                .routes());
     }
 
     private void addPeople(@Nullable People people, AuditLog audit) {

@@ -58,7 +58,7 @@ final class FakeDevices implements Delays, Receipts, Forwarding, ServerSubscript
         this.forwards = new StoredForwards(bookmarks);
     }
 
-    ApiPorts.Devices ports(FakeNamedQueues queues) {
+    ApiPorts.Devices ports(FakeNamedQueues queues, Tenants tenants) {
         return new ApiPorts.Devices(
                 new DevicePorts(
                         this,
@@ -68,7 +68,7 @@ final class FakeDevices implements Delays, Receipts, Forwarding, ServerSubscript
                         DevicePorts.NONE.quotas(),
                         TopicAdmission.ALL,
                         backlogs,
-                        Tenants.none()),
+                        tenants),
                 delayed,
                 new FakeTimetable(),
                 id -> CompletableFuture.completedStage(receipts.getOrDefault(id, List.of())),

@@ -40,6 +40,7 @@ import org.apache.rocketmq.mqtt.api.signin.People;
 import org.apache.rocketmq.mqtt.api.signin.SignInSettings;
 import org.apache.rocketmq.mqtt.common.internal.AccessFeed;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.Tenants;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Connected;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Connection;
@@ -178,7 +179,7 @@ final class TestGateway implements AutoCloseable {
                 history,
                 traces,
                 new ApiPorts.Insight(() -> system, refusals, topics, system, access, charts),
-                devices.ports(queues));
+                devices.ports(queues, Tenants.of(tokens.feed())));
     }
 
     /** Reports connections of a client that all ended for the same reason. */

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param result HTTP status
  * @param count publishes of this token and address, of which this is the last; null for other kinds
  * @param via how the person signs in; null for a token
+ * @param tenant within which the request was made; null for the whole cluster
  */
 public record AuditEntry(
         Instant at,
@@ -28,7 +29,8 @@ public record AuditEntry(
         int result,
         @Nullable String reason,
         @Nullable Long count,
-        Caller.@Nullable Via via) {
+        Caller.@Nullable Via via,
+        @Nullable String tenant) {
 
     /** Each kind has its own room, so that one cannot displace another. */
     public enum Kind {
@@ -61,7 +63,7 @@ public record AuditEntry(
             int result,
             @Nullable String reason,
             @Nullable Long count) {
-        this(at, gateway, kind, who, role, address, action, result, reason, count, null);
+        this(at, gateway, kind, who, role, address, action, result, reason, count, null, null);
     }
 
     /** A text that grows with the time, and is different for each entry of the cluster. */
@@ -70,6 +72,6 @@ public record AuditEntry(
     }
 
     AuditEntry counted(long publishes) {
-        return new AuditEntry(at, gateway, kind, who, role, address, action, result, reason, publishes, via);
+        return new AuditEntry(at, gateway, kind, who, role, address, action, result, reason, publishes, via, tenant);
     }
 }

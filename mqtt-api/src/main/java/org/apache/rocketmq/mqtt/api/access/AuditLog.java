@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.rocketmq.mqtt.api.access.AuditEntry.Kind;
 import org.apache.rocketmq.mqtt.common.internal.PlainText;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,6 +70,18 @@ public final class AuditLog {
     /** @param caller null without a valid token */
     public void add(
             Kind kind, @Nullable Caller caller, String address, String action, int result, @Nullable String reason) {
+        add(kind, caller, caller == null ? Tenant.DEFAULT : caller.tenant(), address, action, result, reason);
+    }
+
+    /** @param tenant whose admins may see the entry */
+    public void add(
+            Kind kind,
+            @Nullable Caller caller,
+            Tenant tenant,
+            String address,
+            String action,
+            int result,
+            @Nullable String reason) {
         AuditEntry entry = new AuditEntry(
                 nextTime(),
                 gateway,
@@ -80,7 +93,8 @@ public final class AuditLog {
                 result,
                 reason == null ? null : printable(reason),
                 null,
-                caller == null ? null : caller.via());
+                caller == null ? null : caller.via(),
+                nameOf(tenant));
         switch (kind) {
             case CHANGE -> addChange(entry);
             case PUBLISH -> addPublish(entry);
@@ -101,7 +115,12 @@ public final class AuditLog {
                 result,
                 "wrong password",
                 null,
-                Caller.Via.PASSWORD));
+                Caller.Via.PASSWORD,
+                nameOf(Tenant.of(name))));
+    }
+
+    private static @Nullable String nameOf(Tenant tenant) {
+        return tenant.isDefault() ? null : tenant.name();
     }
 
     /** Pages of the log need a different time for each entry. */
@@ -130,7 +149,8 @@ public final class AuditLog {
     }
 
     private synchronized void addPublish(AuditEntry entry) {
-        String publisher = entry.who() + " " + entry.via() + " " + entry.address() + " " + entry.result();
+        String publisher =
+                entry.who() + " " + entry.via() + " " + entry.address() + " " + entry.result() + " " + entry.tenant();
         Publishes before = publishes.get(publisher);
         long count = before == null ? 1 : before.count + 1;
         Instant loggedAt = before == null ? Instant.MIN : before.loggedAt;

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.api.access;
 
 import com.google.gson.annotations.SerializedName;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,8 +24,13 @@ public record Caller(String name, Role role, @Nullable Via via) {
         this(name, role, null);
     }
 
+    /** The default one for a caller of the whole cluster. */
+    public Tenant tenant() {
+        return Tenant.of(name);
+    }
+
     /** The name for access rules. A person may choose the name at a provider, so it must not equal that of a client or token. */
     public String user() {
-        return via == Via.PROVIDER ? "oidc:" + name : name;
+        return via == Via.PROVIDER ? tenant().qualify("oidc:" + Tenant.local(name)) : name;
     }
 }

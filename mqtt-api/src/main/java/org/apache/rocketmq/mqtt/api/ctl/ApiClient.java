@@ -23,9 +23,21 @@ import org.jspecify.annotations.Nullable;
  * @param server such as {@code http://127.0.0.1:9090}
  * @param certificate file of the only certificate to accept; null: those that the JDK trusts
  */
-record ApiClient(String server, String token, @Nullable Path certificate) {
-
+record ApiClient(
+        String server,
+        String token,
+        @Nullable Path certificate,
+        @Nullable String tenant) {
     private static final int PATIENCE_MILLIS = 30_000;
+
+    ApiClient(String server, String token, @Nullable Path certificate) {
+        this(server, token, certificate, null);
+    }
+
+    /** @param other null: that of the token */
+    ApiClient within(@Nullable String other) {
+        return new ApiClient(server, token, certificate, other);
+    }
 
     /** @param status HTTP status */
     record Answer(int status, JsonObject body) {}
@@ -41,8 +53,9 @@ record ApiClient(String server, String token, @Nullable Path certificate) {
 
     /** @param waitSeconds how long the gateway may hold its answer back on purpose */
     Answer send(String method, String path, @Nullable String body, int waitSeconds) throws IOException {
+        String scope = tenant == null ? "" : (path.contains("?") ? "&" : "?") + "tenant=" + encode(tenant);
         HttpURLConnection connection = (HttpURLConnection)
-                URI.create(server + "/api/v1" + path).toURL().openConnection(Proxy.NO_PROXY);
+                URI.create(server + "/api/v1" + path + scope).toURL().openConnection(Proxy.NO_PROXY);
         if (connection instanceof HttpsURLConnection encrypted && certificate != null) {
             trust(encrypted, certificate);
         }

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.api.ctl;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The command line.
@@ -12,9 +13,15 @@ import java.util.Map;
  * @param options by name, without dashes; flags have the value {@code true}
  * @param output table, json or jsonl
  * @param isConfirmed whether questions are answered with yes
+ * @param tenant within which the command works; null: that of the caller
  */
 record Arguments(
-        Command command, List<String> values, Map<String, String> options, String output, boolean isConfirmed) {
+        Command command,
+        List<String> values,
+        Map<String, String> options,
+        String output,
+        boolean isConfirmed,
+        @Nullable String tenant) {
 
     static final List<String> OUTPUTS = List.of("table", "json", "jsonl");
 
@@ -39,11 +46,12 @@ record Arguments(
         boolean isConfirmed = options.containsKey("yes");
         options.remove("output");
         options.remove("yes");
+        String tenant = options.remove("tenant");
         for (String name : options.keySet()) {
             if (!command.options().contains(name)) {
                 throw new UsageException("--" + name + " (expected: mqttctl " + command.usage() + ")");
             }
         }
-        return new Arguments(command, values, options, output, isConfirmed);
+        return new Arguments(command, values, options, output, isConfirmed, tenant);
     }
 }

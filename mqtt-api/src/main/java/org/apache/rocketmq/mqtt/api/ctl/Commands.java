@@ -439,6 +439,7 @@ final class Commands {
                     DeviceCommands.ALL,
                     QueueCommands.ALL,
                     QuotaCommands.ALL,
+                    TenantCommands.ALL,
                     OperatorCommands.ALL)
             .flatMap(List::stream)
             .toList();

@@ -76,7 +76,9 @@ public final class Ctl {
             if (arguments.command().addition() == Command.Addition.OTHER_GATEWAYS) {
                 new OtherGateways(api).warn(arguments.values().get(0), messages);
             }
-            return isConfirmed(arguments) ? run(arguments) : FAILED;
+            return isConfirmed(arguments)
+                    ? new Ctl(api.within(arguments.tenant()), login, out, messages, confirmation).run(arguments)
+                    : FAILED;
         } catch (UsageException e) {
             messages.println("mqttctl: " + Printer.printable(String.valueOf(e.getMessage())));
             return WRONG_USAGE;

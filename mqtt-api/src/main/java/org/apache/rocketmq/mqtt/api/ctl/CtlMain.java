@@ -69,6 +69,7 @@ public final class CtlMain {
 
             options:  -o table|json|jsonl   format of the output
                       --yes                 answers questions with yes
+                      --tenant NAME         works within a tenant, with the names that its clients use
                       --                    all that follows are arguments
             VALUE:    follows a space or "=", as in --limit=5
             BODY:     - stands for the standard input, also as PASSWORD, URL, --secretFile or --tokenFile

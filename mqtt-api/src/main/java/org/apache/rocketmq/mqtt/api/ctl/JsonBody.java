@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.file.EncodingException;
 import org.apache.rocketmq.mqtt.common.file.FileText;
 
@@ -97,7 +98,14 @@ final class JsonBody {
     }
 
     private void addOption(String name, String value) {
-        if (name.endsWith(FILE)) {
+        if (name.equals("serverNames")) {
+            JsonArray names = new JsonArray();
+            Stream.of(value.split(",", -1))
+                    .map(String::strip)
+                    .filter(each -> !each.isEmpty())
+                    .forEach(names::add);
+            json.add(name, names);
+        } else if (name.endsWith(FILE)) {
             json.addProperty(name.substring(0, name.length() - FILE.length()), firstLine(value));
         } else {
             json.addProperty(name, value);

@@ -40,7 +40,8 @@ record Login(Path file, @Nullable String override) {
     Answer run(Arguments arguments, ApiClient gateway, PrintStream messages) throws IOException {
         Command command = arguments.command();
         boolean isLogin = command.equals(OperatorCommands.LOGIN);
-        ApiClient api = new ApiClient(gateway.server(), isLogin ? "" : secret(), gateway.certificate());
+        ApiClient api =
+                new ApiClient(gateway.server(), isLogin ? "" : secret(), gateway.certificate(), gateway.tenant());
         if (command.equals(OperatorCommands.LOGOUT)) {
             return forget(api.send(command.method(), command.path(), null));
         }

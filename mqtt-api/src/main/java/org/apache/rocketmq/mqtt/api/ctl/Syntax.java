@@ -19,7 +19,7 @@ final class Syntax {
 
     private static final String PROGRAM = "mqttctl";
     private static final String END_OF_OPTIONS = "--";
-    private static final List<String> OF_ALL_COMMANDS = List.of("output", "yes");
+    private static final List<String> OF_ALL_COMMANDS = List.of("output", "yes", "tenant");
 
     private Syntax() {}
 

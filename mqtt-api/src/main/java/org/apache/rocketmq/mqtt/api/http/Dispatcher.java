@@ -24,6 +24,7 @@ import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.access.Tokens;
 import org.apache.rocketmq.mqtt.api.http.ApiException.Code;
 import org.apache.rocketmq.mqtt.api.http.Router.Match;
+import org.apache.rocketmq.mqtt.common.internal.Tenants;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,16 +40,23 @@ public final class Dispatcher {
 
     private final Router router;
     private final Callers callers;
+    private final Scopes scopes;
     private final AuditLog audit;
     private final Executor threads;
 
     Dispatcher(List<Route> routes, Tokens tokens, AuditLog audit, Executor threads) {
-        this(routes, tokens, null, audit, threads);
+        this(routes, tokens, null, Tenants.none(), audit, threads);
     }
 
     /** @param operators null if only tokens are accepted */
     public Dispatcher(
-            List<Route> routes, Tokens tokens, @Nullable Operators operators, AuditLog audit, Executor threads) {
+            List<Route> routes,
+            Tokens tokens,
+            @Nullable Operators operators,
+            Tenants tenants,
+            AuditLog audit,
+            Executor threads) {
+        this.scopes = new Scopes(tenants);
         this.router = new Router(routes);
         this.callers = new Callers(tokens, operators);
         this.audit = audit;
@@ -174,14 +182,11 @@ public final class Dispatcher {
         String action = (call.described() + " " + body).strip();
         CompletableFuture<Void> unused = CompletableFuture.completedFuture(match)
                 .thenCompose(found -> handle(call, found))
-                .handleAsync(
-                        (result, fault) -> fault == null ? Response.of(result) : Response.of(Problem.of(fault)),
-                        threads)
                 .exceptionally(fault -> Response.of(Problem.of(fault)))
                 .thenAccept(response -> finish(call, kindOf(match.route(), response), action, response, answer));
     }
 
-    private static CompletionStage<?> handle(Call call, Match match) {
+    private CompletionStage<Response> handle(Call call, Match match) {
         Route route = match.route();
         if (call.caller != null && !route.allows(call.caller)) {
             throw new ApiException(
@@ -190,9 +195,15 @@ public final class Dispatcher {
                             + route.role().text() + ")");
         }
         Map<String, List<String>> query = Request.parse("query", call.uri, UriText::parameters, "text");
+        Request local = new Request(call.caller, call.address, match.values(), query, call::header, call.body);
+        Scope scope = scopes.of(route, local);
         match.check(query);
-        return route.handler()
-                .handle(new Request(call.caller, call.address, match.values(), query, call::header, call.body));
+        return CompletableFuture.completedFuture(scope.enter(local))
+                .thenCompose(request -> route.handler().handle(request))
+                .handleAsync(
+                        (result, fault) ->
+                                scope.leave(fault == null ? Response.of(result) : Response.of(Problem.of(fault))),
+                        threads);
     }
 
     private static Kind kindOf(Route route, Response response) {
@@ -204,17 +215,25 @@ public final class Dispatcher {
 
     private void finish(Call call, Kind kind, String action, Response response, Consumer<Response> answer) {
         if (call.caller != null && (!call.method.equals("GET") || response.status() == Code.FORBIDDEN.status)) {
-            audit.add(kind, call.caller, call.address, action, response.status(), reasonOf(call.uri));
+            Map<String, List<String>> query = queryOf(call.uri);
+            List<String> reasons = query.getOrDefault("reason", List.of());
+            audit.add(
+                    kind,
+                    call.caller,
+                    Scopes.wanted(call.caller, query),
+                    call.address,
+                    action,
+                    response.status(),
+                    reasons.isEmpty() ? null : String.join("; ", reasons));
         }
         answer.accept(response);
     }
 
-    private static @Nullable String reasonOf(String uri) {
+    private static Map<String, List<String>> queryOf(String uri) {
         try {
-            List<String> reasons = UriText.parameters(uri).getOrDefault("reason", List.of());
-            return reasons.isEmpty() ? null : String.join("; ", reasons);
+            return UriText.parameters(uri);
         } catch (IllegalArgumentException | ApiException e) {
-            return null; // the answer names the mistake in the query
+            return Map.of(); // the answer names the mistake in the query
         }
     }
 }

@@ -52,7 +52,11 @@ public final class Json {
 
     /** Reads what a user has written. @throws ApiException if it is not valid, or has an unknown property */
     static <T extends Record> T readStrictly(byte[] json, Class<T> type) {
-        return convert(object(text(json)), type);
+        return readStrictly(json, type, Scope.CLUSTER);
+    }
+
+    static <T extends Record> T readStrictly(byte[] json, Class<T> type, Scope scope) {
+        return convert(scope.enter(object(text(json))), type);
     }
 
     /** Bytes that are not UTF-8 become lone surrogates, which the reader refuses with their place. */

@@ -26,13 +26,24 @@ public record Request(
         Map<String, String> path,
         Map<String, List<String>> query,
         UnaryOperator<@Nullable String> header,
-        byte[] body) {
-
+        byte[] body,
+        Scope scope) {
     private static final int DEFAULT_LIMIT = 100;
     private static final int MAX_LIMIT = 1_000;
 
     /** In the path, for a value that is a query parameter instead: some proxies change an encoded slash. */
     static final String IN_QUERY = "-";
+
+    /** A request that concerns the whole cluster. */
+    public Request(
+            @Nullable Caller sender,
+            String address,
+            Map<String, String> path,
+            Map<String, List<String>> query,
+            UnaryOperator<@Nullable String> header,
+            byte[] body) {
+        this(sender, address, path, query, header, body, Scope.CLUSTER);
+    }
 
     public Caller caller() {
         return Objects.requireNonNull(sender, "this route has no caller");
@@ -113,6 +124,6 @@ public record Request(
     }
 
     public <T extends Record> T body(Class<T> type) {
-        return Json.readStrictly(body, type);
+        return Json.readStrictly(body, type, scope);
     }
 }

@@ -3,11 +3,13 @@ package org.apache.rocketmq.mqtt.api.http;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.rocketmq.mqtt.api.access.AuditLog;
 import org.apache.rocketmq.mqtt.api.access.Caller;
 import org.apache.rocketmq.mqtt.api.access.Role;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An operation of the API.
@@ -16,6 +18,7 @@ import org.apache.rocketmq.mqtt.api.access.Role;
  * @param role the least role that may use it
  * @param auditedBody what the audit log shows of a body, which must be neither a message nor a password
  * @param parameters names of the query parameters that it knows; others are refused
+ * @param tenantNames the names in a request within a tenant; null if the route is closed to tenants
  */
 public record Route(
         String method,
@@ -24,7 +27,8 @@ public record Route(
         Audience audience,
         Handler handler,
         Function<byte[], String> auditedBody,
-        List<String> parameters) {
+        List<String> parameters,
+        @Nullable Map<String, NameKind> tenantNames) {
 
     private static final int MAX_AUDITED_BYTES = 4 * AuditLog.MAX_TEXT;
 
@@ -39,7 +43,7 @@ public record Route(
     }
 
     private Route(String method, String path, Role role, Handler handler) {
-        this(method, path, role, Audience.ROLE, handler, body -> "", List.of());
+        this(method, path, role, Audience.ROLE, handler, body -> "", List.of(), null);
     }
 
     /** Answers requests. Called by a thread of the API; must not block for long. */
@@ -71,7 +75,7 @@ public record Route(
     }
 
     public Route openTo(Audience other) {
-        return new Route(method, path, role, other, handler, auditedBody, parameters);
+        return new Route(method, path, role, other, handler, auditedBody, parameters, tenantNames);
     }
 
     boolean allows(Caller caller) {
@@ -84,14 +88,18 @@ public record Route(
     }
 
     public Route withAuditedBody(Function<byte[], String> shown) {
-        return new Route(method, path, role, audience, handler, shown, parameters);
+        return new Route(method, path, role, audience, handler, shown, parameters, tenantNames);
     }
 
     public Route withHandler(Handler other) {
-        return new Route(method, path, role, audience, other, auditedBody, parameters);
+        return new Route(method, path, role, audience, other, auditedBody, parameters, tenantNames);
     }
 
     public Route withParameters(List<String> names) {
-        return new Route(method, path, role, audience, handler, auditedBody, names);
+        return withParameters(names, tenantNames);
+    }
+
+    public Route withParameters(List<String> names, @Nullable Map<String, NameKind> inTenant) {
+        return new Route(method, path, role, audience, handler, auditedBody, names, inTenant);
     }
 }

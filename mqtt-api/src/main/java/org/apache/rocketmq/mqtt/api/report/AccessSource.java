@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,12 @@ public interface AccessSource {
     List<Setting> settings();
 
     Rules rules();
+
+    /** The stored rules of a tenant; for the default one, all of {@link #rules()}. */
+    default Rules rules(Tenant tenant) {
+        Rules all = rules();
+        return tenant.isDefault() ? all : new Rules(all.kind(), null, all.allowsOtherwise(), List.of());
+    }
 
     /** @throws IllegalArgumentException with the lines that keep this text from being stored as rules */
     void checkRules(String text);

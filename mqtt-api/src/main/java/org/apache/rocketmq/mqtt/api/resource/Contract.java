@@ -10,15 +10,19 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.apache.rocketmq.mqtt.api.access.Role;
+import org.apache.rocketmq.mqtt.api.http.NameKind;
 import org.apache.rocketmq.mqtt.api.http.Response;
 import org.apache.rocketmq.mqtt.api.http.Route;
+import org.jspecify.annotations.Nullable;
 
-/** The OpenAPI document, a resource of this module. It also declares which query parameters each route knows. */
+/** The OpenAPI document, a resource of this module. It also declares which query parameters each route knows, and which routes are open to tenants. */
 public final class Contract {
 
     private static final String DOCUMENT = "/org/apache/rocketmq/mqtt/api/openapi.json";
@@ -57,8 +61,21 @@ public final class Contract {
     public static List<Route> withParameters(List<Route> routes) {
         JsonObject paths = part("paths");
         return routes.stream()
-                .map(route -> route.withParameters(parameters(operation(paths, route))))
+                .map(route ->
+                        route.withParameters(parameters(operation(paths, route)), tenantNames(operation(paths, route))))
                 .toList();
+    }
+
+    /** Null unless the operation is open to tenants. */
+    private static @Nullable Map<String, NameKind> tenantNames(JsonObject operation) {
+        if (!(operation.get("x-tenant") instanceof JsonObject declared)) {
+            return null;
+        }
+        Map<String, NameKind> names = new HashMap<>();
+        declared.asMap()
+                .forEach((name, kind) ->
+                        names.put(name, NameKind.valueOf(kind.getAsString().toUpperCase(Locale.ROOT))));
+        return Map.copyOf(names);
     }
 
     private static JsonObject operation(JsonObject paths, Route route) {

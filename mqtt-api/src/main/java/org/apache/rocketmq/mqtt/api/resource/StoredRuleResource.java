@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 /** The rules in the metadata. They are one text, because their order decides. */
 public record StoredRuleResource(AccessSource source, AccessStore store, AccessBarrier barrier) {
     private static final int MAX_BYTES = 3 << 20;
+    /** The rules of all tenants share the memory of a gateway. */
+    private static final int MAX_BYTES_OF_TENANT = 64 << 10;
+
     private static final int MAX_WARNINGS = 100;
 
     record RuleText(@Nullable String text, @Nullable Long revision) {}
@@ -37,18 +40,25 @@ public record StoredRuleResource(AccessSource source, AccessStore store, AccessB
                 Route.get(
                         "/rules/stored",
                         Role.VIEWER,
-                        request -> read().thenApply(row -> describe(row.value(), row.revision(), null))),
+                        request ->
+                                read(request).thenApply(row -> describe(request, row.value(), row.revision(), null))),
                 Route.put("/rules/stored", Role.ADMIN, this::put).withAuditedBody());
     }
 
-    private CompletionStage<Row> read() {
-        return store.find(AccessStore.RULES, List.of(AccessStore.RULES))
-                .thenApply(rows -> rows.isEmpty() ? new Row(AccessStore.RULES, "", Edit.ABSENT) : rows.get(0));
+    /** Each tenant has its own row. */
+    private static String nameOf(Request request) {
+        return request.scope().tenant().qualify(AccessStore.RULES);
+    }
+
+    private CompletionStage<Row> read(Request request) {
+        return store.find(AccessStore.RULES, List.of(nameOf(request)))
+                .thenApply(rows -> rows.isEmpty() ? new Row(nameOf(request), "", Edit.ABSENT) : rows.get(0));
     }
 
     /** The warnings include those about the file, whose rules a stored one can hide. */
-    private StoredRules describe(@Nullable String text, long revision, @Nullable List<Unreached> unreached) {
-        AccessSource.Rules used = source.rules();
+    private StoredRules describe(
+            Request request, @Nullable String text, long revision, @Nullable List<Unreached> unreached) {
+        AccessSource.Rules used = source.rules(request.scope().tenant());
         return new StoredRules(
                 text,
                 revision,
@@ -64,13 +74,13 @@ public record StoredRuleResource(AccessSource source, AccessStore store, AccessB
 
     private CompletionStage<StoredRules> put(Request request) {
         RuleText wanted = request.body(RuleText.class);
-        String text = checked(wanted.text);
+        String text = checked(wanted.text, request.scope().isCluster() ? MAX_BYTES : MAX_BYTES_OF_TENANT);
         if (wanted.revision != null && wanted.revision < 0) {
             throw ApiException.invalid("revision", wanted.revision, "that of GET /rules/stored");
         }
-        Edit edit = new Edit(AccessStore.RULES, text, Objects.requireNonNullElse(wanted.revision, Edit.ANY));
+        Edit edit = new Edit(nameOf(request), text, Objects.requireNonNullElse(wanted.revision, Edit.ANY));
         CompletionStage<Row> written = store.write(AccessStore.RULES, List.of(edit))
-                .thenCompose(isDone -> read().thenApply(row -> {
+                .thenCompose(isDone -> read(request).thenApply(row -> {
                     // The caller must not get the revision of a text that it has not seen.
                     if (!isDone || !row.value().equals(text)) {
                         throw new ApiException(
@@ -81,10 +91,10 @@ public record StoredRuleResource(AccessSource source, AccessStore store, AccessB
                     return row;
                 }));
         return barrier.after(written)
-                .thenCombine(written, (unreached, row) -> describe(null, row.revision(), unreached));
+                .thenCombine(written, (unreached, row) -> describe(request, null, row.revision(), unreached));
     }
 
-    private String checked(@Nullable String text) {
+    private String checked(@Nullable String text, int most) {
         AccessSource.Rules used = source.rules();
         if (used.kind().equals("plugin")) {
             throw new ApiException(
@@ -95,9 +105,9 @@ public record StoredRuleResource(AccessSource source, AccessStore store, AccessB
                     "text", text == null ? "missing" : "not Unicode", "rules, or an empty text for none");
         }
         int bytes = text.getBytes(StandardCharsets.UTF_8).length;
-        if (bytes > MAX_BYTES) {
+        if (bytes > most) {
             throw new ApiException(
-                    ApiException.Code.TOO_LARGE, "text: " + bytes + " bytes (expected: at most " + MAX_BYTES + ")");
+                    ApiException.Code.TOO_LARGE, "text: " + bytes + " bytes (expected: at most " + most + ")");
         }
         try {
             source.checkRules(text);

@@ -26,6 +26,7 @@ import org.apache.rocketmq.mqtt.common.internal.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore.Edit;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore.Row;
 import org.apache.rocketmq.mqtt.common.internal.StoredUser;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.jspecify.annotations.Nullable;
 
 /** The users of {@code auth=file}. Changes go to the metadata or to {@link UpgradeFiles}. Owns the threads {@code mqtt-api-users}. */
@@ -172,7 +173,10 @@ public final class UserResource {
         return withStored(List.of(name), stored -> {
             Row row = stored.get(name);
             String hash = Request.parse(
-                    "name", name, user -> users().hashOf(user, password, isForScram, hashIn(row)), "a user name");
+                    "name",
+                    name,
+                    user -> users().hashOf(Tenant.local(user), password, isForScram, hashIn(row)),
+                    "a user name");
             boolean existed = exists(name, row);
             return setHashes(
                     List.of(StoredUser.edit(name, hash, row)),
@@ -270,12 +274,16 @@ public final class UserResource {
 
     private String hashOf(String name, NewUser user, @Nullable Row stored) {
         if (user.hash == null) {
-            return users().hashOf(name, checked("password", user.password, MAX_PASSWORD), false, hashIn(stored));
+            return users().hashOf(
+                            Tenant.local(name),
+                            checked("password", user.password, MAX_PASSWORD),
+                            false,
+                            hashIn(stored));
         }
         if (user.password != null) {
             throw ApiException.invalid("password", "set beside hash", "one of them");
         }
-        users().check(name, user.hash);
+        users().check(Tenant.local(name), user.hash);
         return user.hash;
     }
 }

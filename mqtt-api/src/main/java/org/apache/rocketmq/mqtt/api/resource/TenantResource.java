@@ -1,0 +1,187 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.api.resource;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
+import org.apache.rocketmq.mqtt.api.access.Role;
+import org.apache.rocketmq.mqtt.api.cluster.AccessBarrier;
+import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
+import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
+import org.apache.rocketmq.mqtt.api.http.ApiException;
+import org.apache.rocketmq.mqtt.api.http.ApiException.Code;
+import org.apache.rocketmq.mqtt.api.http.Request;
+import org.apache.rocketmq.mqtt.api.http.Route;
+import org.apache.rocketmq.mqtt.common.internal.AccessFeed;
+import org.apache.rocketmq.mqtt.common.internal.TenantEntry;
+import org.apache.rocketmq.mqtt.common.internal.TenantEntry.State;
+import org.apache.rocketmq.mqtt.common.internal.Tenants;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+import org.jspecify.annotations.Nullable;
+
+/** Creates, suspends and deletes tenants. */
+public record TenantResource(Tenants tenants, AccessFeed feed, AccessBarrier barrier, GatewayCalls calls) {
+    private static final int MAX_TENANTS = 10_000;
+    private static final int MAX_SERVER_NAMES = 20;
+    private static final int MAX_SERVER_NAME = 253;
+    private static final String LABEL = "[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?";
+    private static final Pattern SERVER_NAME = Pattern.compile("(?![0-9.]+$)" + LABEL + "(\\." + LABEL + ")*");
+
+    /** @param serverNames null: as before */
+    record Wanted(@Nullable List<@Nullable String> serverNames) {}
+
+    /** @param unreached only after a change */
+    record Shown(
+            String name,
+            String state,
+            Instant createdAt,
+            List<String> serverNames,
+            @Nullable List<Unreached> unreached) {
+        static Shown of(TenantEntry entry, @Nullable List<Unreached> unreached) {
+            return new Shown(
+                    entry.tenant().name(),
+                    entry.state().name().toLowerCase(Locale.ROOT),
+                    Instant.ofEpochMilli(entry.createdAtMillis()),
+                    entry.serverNames(),
+                    unreached);
+        }
+    }
+
+    record TenantPage(List<Shown> items, @Nullable String next) {}
+
+    /** Makes the next state of a tenant from the present one, which is null if there is none. May be called again. */
+    @FunctionalInterface
+    private interface Change {
+        TenantEntry of(@Nullable TenantEntry present);
+    }
+
+    public List<Route> routes() {
+        return List.of(
+                Route.get("/tenants", Role.VIEWER, request -> feed.catchUp().thenApply(done -> page(request))),
+                Route.get("/tenants/{name}", Role.VIEWER, this::show),
+                Route.put("/tenants/{name}", Role.ADMIN, this::save).withAuditedBody(),
+                Route.delete("/tenants/{name}", Role.ADMIN, request -> enter(State.DELETING, request)),
+                Route.put("/tenants/{name}/suspension", Role.ADMIN, request -> enter(State.SUSPENDED, request)),
+                Route.delete("/tenants/{name}/suspension", Role.ADMIN, request -> enter(State.ACTIVE, request)));
+    }
+
+    private TenantPage page(Request request) {
+        String after = Objects.requireNonNullElse(request.query("after"), "");
+        int most = request.limit();
+        List<Shown> found = tenants.all().stream()
+                .filter(each -> each.tenant().name().compareTo(after) > 0)
+                .limit(most + 1L)
+                .map(each -> Shown.of(each, null))
+                .toList();
+        return found.size() > most
+                ? new TenantPage(found.subList(0, most), found.get(most - 1).name)
+                : new TenantPage(found, null);
+    }
+
+    private static Tenant tenantOf(Request request) {
+        String name = request.path("name");
+        if (Tenant.fault(name) != null) {
+            throw new ApiException(Code.INVALID_REQUEST, "name: " + Tenant.fault(name));
+        }
+        Tenant tenant = new Tenant(name);
+        if (!request.scope().has(tenant.qualify(""))) {
+            throw new ApiException(
+                    Code.FORBIDDEN,
+                    "tenant: not yours (expected: " + request.scope().tenant() + ")");
+        }
+        return tenant;
+    }
+
+    private static TenantEntry existing(Tenant tenant, @Nullable TenantEntry entry) {
+        if (entry == null) {
+            throw new ApiException(Code.NOT_FOUND, "tenant: " + tenant + " (expected: one of /tenants)");
+        }
+        return entry;
+    }
+
+    private CompletionStage<Shown> show(Request request) {
+        Tenant tenant = tenantOf(request);
+        return feed.catchUp().thenApply(done -> Shown.of(existing(tenant, tenants.find(tenant)), null));
+    }
+
+    private CompletionStage<Shown> save(Request request) {
+        Tenant tenant = tenantOf(request);
+        List<@Nullable String> given = request.body().length == 0 ? null : request.body(Wanted.class).serverNames;
+        List<String> names = given == null ? null : serverNames(given);
+        if (!calls.nodes().allSupport(Feature.FLEETS)) {
+            throw new ApiException(Code.CONFLICT, "tenants are " + Feature.NOT_YET);
+        }
+        return change(tenant, present -> {
+            if (present == null && tenants.all().size() >= MAX_TENANTS) {
+                throw new ApiException(Code.CONFLICT, "tenants: " + MAX_TENANTS + " (expected: fewer)");
+            }
+            TenantEntry before = present == null
+                    ? new TenantEntry(tenant, State.ACTIVE, calls.host().millis(), List.of())
+                    : kept(present);
+            if (names == null) {
+                return before;
+            }
+            names.forEach(name -> requireFree(name, tenant));
+            return new TenantEntry(tenant, before.state(), before.createdAtMillis(), names);
+        });
+    }
+
+    private static List<String> serverNames(List<@Nullable String> given) {
+        if (given.size() > MAX_SERVER_NAMES) {
+            throw ApiException.invalid("serverNames", given.size() + " names", "at most " + MAX_SERVER_NAMES);
+        }
+        List<String> names = new ArrayList<>();
+        for (String each : given) {
+            String name = Objects.requireNonNullElse(each, "").toLowerCase(Locale.ROOT);
+            if (name.length() > MAX_SERVER_NAME || !SERVER_NAME.matcher(name).matches()) {
+                throw ApiException.invalidText(
+                        "serverNames", name, "a DNS name without wildcards, such as acme.mqtt.example");
+            }
+            names.add(name);
+        }
+        return names.stream().distinct().toList();
+    }
+
+    private void requireFree(String serverName, Tenant tenant) {
+        Tenant owner = tenants.ofServerName(serverName);
+        if (owner != null && !owner.equals(tenant)) {
+            throw new ApiException(
+                    Code.CONFLICT,
+                    "serverNames: " + serverName + " belongs to the tenant " + owner + " (expected: a free one)");
+        }
+    }
+
+    private static TenantEntry kept(TenantEntry entry) {
+        if (entry.state() == State.DELETING) {
+            throw new ApiException(
+                    Code.CONFLICT,
+                    "the tenant " + entry.tenant() + " is being deleted (expected: wait until /tenants lacks it)");
+        }
+        return entry;
+    }
+
+    private CompletionStage<Shown> enter(State state, Request request) {
+        Tenant tenant = tenantOf(request);
+        return change(tenant, present -> {
+            TenantEntry entry = existing(tenant, present);
+            return entry.state() == state ? entry : kept(entry).with(state);
+        });
+    }
+
+    /** Starts over if another request has changed the tenant meanwhile. */
+    private CompletionStage<Shown> change(Tenant tenant, Change change) {
+        return feed.catchUp().thenCompose(current -> {
+            TenantEntry present = tenants.find(tenant);
+            TenantEntry next = change.of(present);
+            CompletionStage<Boolean> written = tenants.replace(tenant, present, next);
+            return written.thenCompose(isDone -> isDone
+                    ? barrier.after(written).thenApply(unreached -> Shown.of(next, unreached))
+                    : change(tenant, change));
+        });
+    }
+}
