@@ -263,6 +263,7 @@ class GatewayBeans {
             PauseDetector stalls,
             Traces traces,
             Metadata metadata,
+            Tenants tenants,
             Meters meters,
             Host host,
             BrokerNetwork brokerNetwork) {
@@ -274,6 +275,7 @@ class GatewayBeans {
                 host, brokerNetwork.sockets(), settings.store(), stored, scheduler, stalls, traces, meters);
         server.openReceipts(
                 metadata.timetable(ReceiptDesk.TIMETABLE), settings.devices().receipts());
+        server.serveTenants(tenants);
         server.limitBacklogs(settings.devices().backlogs());
         server.eventLoops().use(clientLoops.group(), clientLoops.network()::newSocket);
         Launch.step(

@@ -21,6 +21,7 @@ import org.apache.rocketmq.mqtt.common.internal.MessageSearch;
 import org.apache.rocketmq.mqtt.common.internal.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.RouteCopy;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.internal.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.internal.TopicAdmission;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -71,6 +72,7 @@ import org.apache.rocketmq.mqtt.ds.directory.TopicQuota;
 import org.apache.rocketmq.mqtt.ds.event.EventPublisher;
 import org.apache.rocketmq.mqtt.ds.event.ReceiptDesk;
 import org.apache.rocketmq.mqtt.ds.fetch.RecentBursts;
+import org.apache.rocketmq.mqtt.ds.format.Namespaces;
 import org.apache.rocketmq.mqtt.ds.inspect.MessageFinder;
 import org.apache.rocketmq.mqtt.ds.inspect.MessageHistory;
 import org.apache.rocketmq.mqtt.ds.inspect.QueueInspector;
@@ -215,9 +217,11 @@ public final class DataServer implements AutoCloseable {
                 metadata.bookmarks(),
                 scheduler,
                 meters);
+        Set<String> closed = settings.topicAccess().closed();
         Set<String> reserved = new HashSet<>(settings.reservedTopics());
+        reserved.removeAll(closed);
         reserved.addAll(List.of(settings.dispatchTopic(), settings.retryTopic(), settings.notifyRetryTopic()));
-        parents = new ParentTopics(settings.defaultParentTopic(), reserved);
+        parents = new ParentTopics(settings.defaultParentTopic(), reserved, closed);
         topics = new TopicDirectory(
                 cluster,
                 settings.forTopics(),
@@ -376,6 +380,14 @@ public final class DataServer implements AutoCloseable {
 
     /** Waits up to {@code patience} for a name server that lists a broker, or throws a FATAL exception. */
     public void start(Duration patience) {
+        for (String topic : settings.ownTopics()) {
+            if (Namespaces.isOfTenant(topic)) {
+                throw new GatewayException(
+                        Category.FATAL,
+                        "topic " + topic
+                                + " of the gateway: its namespace can be that of a tenant (expected: a name without a namespace)");
+            }
+        }
         long refreshMillis = settings.refreshInterval().toMillis();
         buckets.start();
         try {
@@ -568,6 +580,12 @@ public final class DataServer implements AutoCloseable {
     /** Tells a listener the topic of each message of a backend service that this gateway reads. It must be quick. */
     public void observeServices(Consumer<TopicName> listener) {
         dispatcher.observe(listener);
+    }
+
+    /** Without this call, no messages of services are read in namespaces. To be called before the start. */
+    public void serveTenants(Tenants tenants) {
+        topics.serve(tenants);
+        tenants.listen(backend::onTenantsChanged);
     }
 
     /** The maximum age of a service's message counts from its send. To be called before the start. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.ds.send.BrokerChoice;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,19 @@ final class BrokerChoiceTest {
                 .isEqualTo(hash(BrokerChoice.FIRST_LEVEL, "a/2/x", "other"))
                 .isEqualTo(hash(BrokerChoice.FIRST_LEVEL, "a", null))
                 .isNotEqualTo(hash(BrokerChoice.FIRST_LEVEL, "b/1", "one"));
+    }
+
+    @Test
+    void usesTheLocalLevelsOfATenant() {
+        Tenant acme = new Tenant("acme");
+        assertThat(hash(BrokerChoice.FIRST_LEVEL, acme.qualify("a/1"), null))
+                .isEqualTo(hash(BrokerChoice.FIRST_LEVEL, acme.qualify("a/2"), null))
+                .isNotEqualTo(hash(BrokerChoice.FIRST_LEVEL, acme.qualify("b/1"), null));
+        BrokerChoice choice = byDevice("2", "sp:3");
+        assertThat(hash(choice, acme.qualify("up/car-7/speed"), null))
+                .isEqualTo(hash(choice, acme.qualify("down/p2p/car-7"), null))
+                .isEqualTo(hash(choice, acme.qualify("sp/plant/car-7"), null))
+                .isNotEqualTo(hash(choice, acme.qualify("up/car-8/speed"), null));
     }
 
     @Test

@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import org.apache.rocketmq.mqtt.common.internal.MemoryAccessStore;
+import org.apache.rocketmq.mqtt.common.internal.Tenants;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
@@ -24,6 +26,8 @@ import org.apache.rocketmq.mqtt.embedded.SharedRocketMq;
  * Data servers of several gateway nodes on the broker of the test JVM. Connections, routes and metadata are in memory.
  */
 final class TestGateways implements AutoCloseable {
+
+    final Tenants tenants = Tenants.of(new MemoryAccessStore().newFeed());
 
     private final InMemoryCluster cluster = new InMemoryCluster();
     private final InMemoryMetadata metadata = new InMemoryMetadata(new InMemoryRoutes());
@@ -120,6 +124,7 @@ final class TestGateways implements AutoCloseable {
         gateways.values()
                 .forEach(other -> other.subscribed.forEach(filter -> gateway.routes.addElsewhere(filter, other.name)));
         gateways.put(gateway.name, gateway);
+        gateway.server.serveTenants(tenants);
         gateway.server.start(Duration.ofSeconds(20));
         return gateway;
     }

@@ -95,6 +95,7 @@ public final class GatewayParts {
                     pauses,
                     traces,
                     metadata,
+                    tenants,
                     meters,
                     host,
                     around.brokers)));

@@ -394,7 +394,9 @@ public record Settings(
             checked.warn(checked.where(AclKeys.OPEN_TOPICS)
                     + ": has no effect, because all topics are open (expected: otherTopics=closed)");
         }
-        return new TopicAccess(others, open, checked.get(AclKeys.CLOSED_TOPICS));
+        Set<String> closed = new HashSet<>(checked.get(AclKeys.CLOSED_TOPICS));
+        closed.remove(checked.get(EventKeys.CLIENT_EVENTS_TOPIC)); // it is reserved in all namespaces
+        return new TopicAccess(others, open, closed);
     }
 
     static ConnectSettings connect(Validation checked, List<Listener> listeners) {

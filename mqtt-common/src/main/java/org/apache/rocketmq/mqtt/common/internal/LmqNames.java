@@ -7,6 +7,7 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.runtime.Sha256;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>escaped</b>, for other filters: {@code %LMQ%~e%}, then the same with {@code ~XX} for each UTF-8 byte that is
  *       not plain, and no final {@code %}: {@code a/b/} is {@code %LMQ%~e%a%b%}, {@code é} is {@code %LMQ%~e%~C3~A9}.
  *   <li><b>hashed</b>, if the name would be too long for a broker: {@code %LMQ%~h%} and the filter's SHA-256 in hex.
+ *       That of a tenant has the escaped prefix of the tenant before the hash.
  * </ul>
  *
  * <p>The direct queue of a client is {@code %LMQ%%p2p%{clientId}%}, its retry queue {@code %LMQ%%retry%{clientId}%},
@@ -64,6 +66,9 @@ public final class LmqNames {
     public static final int BUCKETS = BUCKETS_OF_FILTERS + BUCKETS_OF_CLIENTS;
 
     private static final String HASHED_ID = "~h%";
+    /** {@link Tenant#MARK}, escaped. */
+    private static final String TENANT = "~24" + Tenant.MARK.substring(1);
+
     private static final char ESCAPE = '~';
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
@@ -74,7 +79,7 @@ public final class LmqNames {
         String name = isPlain(filter)
                 ? PREFIX + filter.replace('/', '%') + (filter.indexOf('/') < 0 ? "" : "%")
                 : ESCAPED + escape(filter);
-        return new QueueName(name.length() <= QueueName.MAX_LENGTH ? name : HASHED + sha256(filter));
+        return new QueueName(name.length() <= QueueName.MAX_LENGTH ? name : HASHED + hashOf(filter));
     }
 
     /** The queue of messages addressed to one client ({@code {first}/p2p/{clientId}}). */
@@ -136,7 +141,8 @@ public final class LmqNames {
 
     /** A guess: such a filter has too few digits to name one device of a fleet. */
     private static boolean spansDevices(String queue) {
-        String filter = queue.indexOf('+') < 0 && queue.indexOf('#') < 0 ? null : textOf(queue);
+        String text = queue.indexOf('+') < 0 && queue.indexOf('#') < 0 ? null : textOf(queue);
+        String filter = text == null ? null : Tenant.local(text);
         return filter != null
                 && filter.chars().filter(c -> c >= '0' && c <= '9').count() < 3
                 && INNER_WILDCARD.matcher(filter).find();
@@ -150,7 +156,22 @@ public final class LmqNames {
 
     private static QueueName ofOwner(String kind, String owner) {
         String name = kind + escape(owner) + "%";
-        return new QueueName(name.length() <= QueueName.MAX_LENGTH ? name : kind + HASHED_ID + sha256(owner) + "%");
+        return new QueueName(name.length() <= QueueName.MAX_LENGTH ? name : kind + HASHED_ID + hashOf(owner) + "%");
+    }
+
+    private static String hashOf(String name) {
+        Tenant tenant = Tenant.of(name);
+        return escape(tenant.qualify("")) + sha256(name);
+    }
+
+    /** The tenant of the filter or client, also if the name is a hash. Feeds and buckets have the default one. */
+    public static Tenant tenantOf(String queue) {
+        int mark = queue.indexOf(TENANT);
+        if (mark < 0) {
+            return Tenant.DEFAULT;
+        }
+        String rest = queue.substring(mark + TENANT.length());
+        return Tenant.of(Tenant.MARK + rest.replace('%', '/').replace("~24", "$"));
     }
 
     /** Whether the filter or client cannot be derived from the queue's name. */

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
+import org.apache.rocketmq.mqtt.ds.format.Namespaces;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,11 +17,20 @@ import org.jspecify.annotations.Nullable;
  */
 record AgreedStartPoints(Bookmarks bookmarks) {
 
-    /** Stands for all topics: the key of filters that start with a wildcard. */
+    /** Stands for all topics of a namespace: the local key of filters that start with a wildcard. */
     static final String ALL = "*";
 
     private static final String PREFIX = "feed/from/";
     private static final long ABSENT = -1;
+
+    /** The key for all topics in the namespace of a topic. */
+    static String allBeside(String topic) {
+        return Namespaces.beside(topic, ALL);
+    }
+
+    static boolean isAll(String key) {
+        return key.endsWith(ALL);
+    }
 
     /** Counts this use. The proposal becomes the start point if there is none. Fails if the metadata is away. */
     CompletionStage<StartPoint> agree(String handler, String topic, StartPoint proposal) {
@@ -57,7 +67,7 @@ record AgreedStartPoints(Bookmarks bookmarks) {
     CompletionStage<Boolean> delete(
             String handler, String topic, Map<String, Long> loaded, Collection<String> checkpoints) {
         Map<String, Long> expected = new HashMap<>();
-        expected.put(prefix(handler, ALL), ABSENT);
+        expected.put(prefix(handler, allBeside(topic)), ABSENT);
         String counter = prefix(handler, topic);
         expected.put(counter, loaded.getOrDefault(counter, ABSENT));
         Map<String, Long> removals = new HashMap<>();

@@ -15,6 +15,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.Duties;
@@ -51,6 +52,7 @@ public final class BackendReader implements RouteListener, AutoCloseable {
 
     private final BackendContext context;
     private final ParentTopics parents;
+    private final TopicDirectory directory;
     private final ServiceReceipts receipts;
     private final SubscribedLevels levels;
     private final NewTopicStart newTopicStart;
@@ -74,6 +76,7 @@ public final class BackendReader implements RouteListener, AutoCloseable {
             Scheduler scheduler,
             Meters meters) {
         this.parents = parents;
+        this.directory = topics;
         this.receipts = new ServiceReceipts(scheduler, meters);
         Executor owner = task -> scheduler.after(0, task);
         AgreedStartPoints starts = new AgreedStartPoints(bookmarks);
@@ -100,7 +103,7 @@ public final class BackendReader implements RouteListener, AutoCloseable {
                 owner,
                 new SubscribedTopics(cluster, starts, owner),
                 starts,
-                parents::isOpen,
+                topic -> parents.isOpen(topic) && topics.isServed(topic),
                 serviceTopics::isFeedTopic,
                 routed,
                 new DirectMessageHandler(
@@ -189,6 +192,11 @@ public final class BackendReader implements RouteListener, AutoCloseable {
         context.owner().execute(this::moveNewTopicStart); // after the tasks for the topics that were found
     }
 
+    /** The topics of a new tenant may be listed already. */
+    public void onTenantsChanged() {
+        context.owner().execute(() -> shards.forEach(shard -> shard.ifAssigned(ShardReader::discoverTopics)));
+    }
+
     private void moveNewTopicStart() {
         Cluster cluster = context.cluster();
         if (cluster.answering().containsAll(cluster.expected())) {
@@ -203,7 +211,10 @@ public final class BackendReader implements RouteListener, AutoCloseable {
     public CompletionStage<Void> startReading(TopicFilter filter) {
         Set<String> topics = topicsOf(filter);
         topics.forEach(context.cluster().openTopics()::onUse);
-        return levels.check(topics.iterator().next()).thenCompose(checked -> agreeOnStarts(topics));
+        return Stages.all(topics.stream().map(levels::check).toList()).thenCompose(checked -> {
+            directory.prepareNamespace(topics.iterator().next());
+            return agreeOnStarts(topics);
+        });
     }
 
     private CompletionStage<Void> agreeOnStarts(Set<String> topics) {
@@ -258,15 +269,16 @@ public final class BackendReader implements RouteListener, AutoCloseable {
 
     private void forEachReaderOf(String topic, Consumer<ShardReader> action) {
         shards.stream()
-                .filter(shard -> topic.equals(AgreedStartPoints.ALL) || shard.has(topic))
+                .filter(shard -> AgreedStartPoints.isAll(topic) || shard.has(topic))
                 .forEach(shard -> shard.ifAssigned(action));
     }
 
     /** Always includes the default topic, which has the messages of missing topics: a topic may be created later. */
     private Set<String> topicsOf(TopicFilter filter) {
-        return filter.startsWithWildcard()
-                ? Set.of(AgreedStartPoints.ALL)
-                : new LinkedHashSet<>(List.of(parents.of(filter.firstLevel()), parents.defaultTopic()));
+        String parent = parents.of(filter.value());
+        return Tenant.local(filter).startsWithWildcard()
+                ? Set.of(AgreedStartPoints.allBeside(parent))
+                : new LinkedHashSet<>(List.of(parent, parents.defaultBeside(parent)));
     }
 
     /** Ends all assignments and waits a short time for messages that are being handled. */

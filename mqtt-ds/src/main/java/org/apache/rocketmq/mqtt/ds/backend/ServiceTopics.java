@@ -8,22 +8,28 @@ import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.sysflag.MessageSysFlag;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
+import org.apache.rocketmq.mqtt.ds.format.Namespaces;
 
 /**
  * Decides which of the two readers of a RocketMQ topic delivers a message to subscribers. Subscriptions start readers
  * only for their parent topics. But RocketMQ 5 wants delayed, transactional and FIFO messages in topics of their own.
  *
- * @param feedTopics those that are read without subscriptions; empty for all
+ * @param feedTopics those that are read without subscriptions; empty for all. The topics of tenants are always read
  */
 record ServiceTopics(ParentTopics parents, Set<String> feedTopics) {
 
     boolean isFeedTopic(String topic) {
-        return feedTopics.isEmpty() || feedTopics.contains(topic);
+        return readsAllBeside(topic) || feedTopics.contains(topic);
+    }
+
+    private boolean readsAllBeside(String topic) {
+        return feedTopics.isEmpty() || Namespaces.isOfTenant(topic);
     }
 
     /**
@@ -33,16 +39,19 @@ record ServiceTopics(ParentTopics parents, Set<String> feedTopics) {
     boolean isRoutedOutsideItsParent(MessageExt stored) {
         String topic = stored.getUserProperty(MessageProperties.TOPIC);
         return topic != null
-                && !parents.mayStore(stored.getTopic(), topic.split("/", 2)[0])
-                && (feedTopics.isEmpty() ? needsOwnTopic(stored) : feedTopics.contains(stored.getTopic()));
+                && !parents.mayStore(
+                        stored.getTopic(), Namespaces.tenantOf(stored).qualify(topic))
+                && (feedTopics.contains(stored.getTopic())
+                        || (readsAllBeside(stored.getTopic()) && needsOwnTopic(stored)));
     }
 
     /**
-     * Whether a boundary hides the broker's entries of a message that {@linkplain #namesForeignQueue names a foreign
+     * Whether a boundary or a local name hides the broker's entries of a message that {@linkplain #namesForeignQueue names a foreign
      * queue}. The reader of all topics then routes it. The answer depends on no route, so both readers agree on it.
      */
     boolean needsReaderOfAllTopics(Broker broker, MessageExt stored) {
-        return !broker.countsEntriesOf(stored) && namesForeignQueue(stored);
+        return (!broker.countsEntriesOf(stored) || MessageCodec.hasLocalQueueNames(stored))
+                && namesForeignQueue(stored);
     }
 
     /** Whether a message names the queue of a filter whose subscription may start no reader for its RocketMQ topic. */
@@ -58,7 +67,7 @@ record ServiceTopics(ParentTopics parents, Set<String> feedTopics) {
         }
         TopicFilter filter = LmqNames.filterOf(queue);
         return filter == null
-                || !(filter.startsWithWildcard() || parents.mayStore(stored.getTopic(), filter.firstLevel()));
+                || !(Tenant.local(filter).startsWithWildcard() || parents.mayStore(stored.getTopic(), filter.value()));
     }
 
     /** A message that a consumer has received and sent again keeps the type of the original. */

@@ -123,7 +123,7 @@ final class ShardReader implements ShardAssignment {
         long longAgo = context.cluster().host().nanos() - KEEP_NANOS; // forget them at once: nothing reads them now
         known.stream().filter(topic -> !isSubscribed(topic)).forEach(topic -> unsubscribedSince.put(topic, longAgo));
         subscribed.topics().stream()
-                .filter(topic -> topic.equals(AgreedStartPoints.ALL) || inShard.test(topic))
+                .filter(topic -> AgreedStartPoints.isAll(topic) || inShard.test(topic))
                 .forEach(this::subscribed);
         direct.readAll(directFrom);
         discoverTopics();
@@ -134,25 +134,26 @@ final class ShardReader implements ShardAssignment {
                 || context.levels().demandOf(topic) != null // its task has not run yet
                 || (context.cluster().routes().mayExist(topic)
                         && context.levels().isWaiting(topic))
-                || (subscribed.has(AgreedStartPoints.ALL) && context.allowed().test(topic));
+                || (subscribed.has(AgreedStartPoints.allBeside(topic))
+                        && context.allowed().test(topic));
     }
 
     private void unsubscribedNow(String topic) {
         unsubscribedSince.put(topic, context.cluster().host().nanos());
     }
 
-    /** A topic of the shard, or all topics, got the first subscription. */
+    /** A topic of the shard, or all topics of a namespace, got the first subscription. */
     void subscribed(String topic) {
         if (!loaded || over) {
             return;
         }
-        if (topic.equals(AgreedStartPoints.ALL)) {
+        if (AgreedStartPoints.isAll(topic)) {
             unsubscribedSince.keySet().removeIf(this::isSubscribed);
         } else {
             unsubscribedSince.remove(topic);
             stored.add(topic);
         }
-        CompletionStage<Void> forgotten = topic.equals(AgreedStartPoints.ALL)
+        CompletionStage<Void> forgotten = AgreedStartPoints.isAll(topic)
                 ? Stages.all(forgetting.values())
                 : forgetting.getOrDefault(topic, CompletableFuture.completedFuture(null));
         forgotten.thenCompose(done -> subscribed.start(topic)).whenComplete((from, fault) -> {
@@ -173,24 +174,26 @@ final class ShardReader implements ShardAssignment {
         if (over || !subscribed.has(topic)) {
             return;
         }
-        if (topic.equals(AgreedStartPoints.ALL)) {
-            routed.readAll(from);
+        if (AgreedStartPoints.isAll(topic)) {
+            routed.readNamespace(topic, from);
             discoverTopics();
         } else {
             routed.read(topic, from);
         }
     }
 
-    /** A topic of the shard, or all topics, lost the last subscription. */
+    /** A topic of the shard, or all topics of a namespace, lost the last subscription. */
     void unsubscribed(String topic) {
         if (!loaded || over) {
             return;
         }
-        if (topic.equals(AgreedStartPoints.ALL)) {
-            routed.stopReadingAll();
+        if (AgreedStartPoints.isAll(topic)) {
+            routed.stopReadingNamespace(topic);
             Set<String> known = new HashSet<>(routed.topics());
             known.addAll(checkpoints.topics(routed.name()));
-            known.stream().filter(each -> !isSubscribed(each)).forEach(this::unsubscribedNow);
+            known.stream()
+                    .filter(each -> AgreedStartPoints.allBeside(each).equals(topic) && !isSubscribed(each))
+                    .forEach(this::unsubscribedNow);
         }
         if (inShard.test(topic) && !isSubscribed(topic)) {
             unsubscribedNow(topic);
@@ -217,7 +220,7 @@ final class ShardReader implements ShardAssignment {
     }
 
     private boolean mayHaveEntries(String topic) {
-        return topic.equals(AgreedStartPoints.ALL)
+        return AgreedStartPoints.isAll(topic)
                 || stored.contains(topic)
                 || routed.startOf(topic) != null
                 || context.cluster().routes().mayExist(topic);
@@ -262,7 +265,7 @@ final class ShardReader implements ShardAssignment {
                                             (deleted, fault) -> {
                                                 if (fault != null || !deleted) {
                                                     checkpoints.restore(taken);
-                                                    if (start != null && !topic.equals(AgreedStartPoints.ALL)) {
+                                                    if (start != null && !AgreedStartPoints.isAll(topic)) {
                                                         routed.read(topic, start);
                                                     }
                                                 }

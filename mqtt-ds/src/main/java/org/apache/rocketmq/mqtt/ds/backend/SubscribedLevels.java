@@ -108,7 +108,7 @@ final class SubscribedLevels {
         Integer filters = missing.get(hash);
         if (filters != null) {
             missing.put(hash, Integer.valueOf(filters + 1));
-        } else if (level.equals(AgreedStartPoints.ALL)) {
+        } else if (AgreedStartPoints.isAll(level)) {
             expectTopic();
             report(level, 1, false);
         } else if (isListed.test(level)) {

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.ds.backend;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -9,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
@@ -20,12 +22,13 @@ import org.apache.rocketmq.mqtt.common.runtime.Scheduler.RepeatingTask;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.pull.ConsumeQueue;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
+import org.apache.rocketmq.mqtt.ds.format.Namespaces;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads one topic for a handler, on one node at a time. Each message is handled at least once, those of a queue in order.
+ * Reads one topic, and those of its name in the namespaces of tenants, for a handler, on one node at a time. Each message is handled at least once, those of a queue in order.
  * Starts with the messages that are stored after its first node has started, and continues after every interruption.
  * The scheduler's thread owns the state; begin and end hand over.
  */
@@ -96,6 +99,11 @@ public final class TopicFollower implements Duty {
                 owner);
     }
 
+    private boolean hasName(String other) {
+        return other.endsWith(topic)
+                && (other.equals(topic) || Namespaces.local(other).equals(topic));
+    }
+
     /** This node stores messages before it gets the duty. The present marks count only for brokers that were unknown. */
     private StartPoint firstStartPoint(StartPoint now) {
         Map<String, Long> marks = new HashMap<>(now.marks());
@@ -125,7 +133,7 @@ public final class TopicFollower implements Duty {
                     pullTerms,
                     new PullPauses(scheduler),
                     new ReaderOrder());
-            this.readers = new TopicReaders(cluster, topic::equals, context, handler);
+            this.readers = new TopicReaders(cluster, each -> hasName(each) && topics.isServed(each), context, handler);
         }
 
         @Override
@@ -157,8 +165,9 @@ public final class TopicFollower implements Duty {
 
         private @Nullable Void read(StartPoint from, Map<String, Long> found) {
             if (!over) {
-                checkpoints.load(found, handler.name(), topic::equals);
+                checkpoints.load(found, handler.name(), TopicFollower.this::hasName);
                 readers.read(topic, new TopicStart(from, true));
+                readers.readAll(new TopicStart(from, true));
                 tasks = List.of(
                         scheduler.every(SAVE_MILLIS, saver::save),
                         scheduler.every(RETRY_MILLIS, this::findQueues),
@@ -169,9 +178,13 @@ public final class TopicFollower implements Duty {
 
         /** The name server learns of a new topic a moment after its creation. */
         private void findQueues() {
+            Set<String> existing = cluster.routes().listed().stream()
+                    .filter(each -> hasName(each) && !each.equals(topic))
+                    .collect(Collectors.toCollection(HashSet::new));
             if (!topics.isMissing(topic)) {
-                readers.onTopics(Set.of(topic));
+                existing.add(topic);
             }
+            readers.onTopics(existing);
         }
 
         /** @return completes when no message is being handled and the position is stored */

@@ -33,6 +33,9 @@ final class TopicReaders {
     private final ShardContext context;
     private final BackendMessageHandler handler;
     private final Map<String, TopicReader> readers = new HashMap<>();
+    /** By {@link AgreedStartPoints#allBeside}. */
+    private final Map<String, TopicStart> namespacesFrom = new HashMap<>();
+
     private @Nullable TopicStart allFrom;
     private boolean closed;
 
@@ -64,14 +67,19 @@ final class TopicReaders {
         return reader == null ? null : reader.start;
     }
 
-    /** Reads all topics, as {@link #onTopics} names them. */
+    /** Reads the topics of all namespaces, as {@link #onTopics} names them. */
     void readAll(TopicStart from) {
         allFrom = from;
     }
 
+    /** @param key see {@link AgreedStartPoints#allBeside} */
+    void readNamespace(String key, TopicStart from) {
+        namespacesFrom.put(key, from);
+    }
+
     /** Adds no further topics. Those that are read now stay. */
-    void stopReadingAll() {
-        allFrom = null;
+    void stopReadingNamespace(String key) {
+        namespacesFrom.remove(key);
     }
 
     void refresh() {
@@ -85,9 +93,18 @@ final class TopicReaders {
         readers.values().stream()
                 .filter(reader -> reader.groups.isEmpty() && topics.contains(reader.topic))
                 .forEach(TopicReader::refresh);
-        TopicStart from = allFrom;
+        if (allFrom != null) { // a tenant may have been deleted
+            topics().stream().filter(allowed.negate()).forEach(this::close);
+        }
+        if (allFrom != null || !namespacesFrom.isEmpty()) {
+            topics.stream().filter(allowed).forEach(this::readIfWanted);
+        }
+    }
+
+    private void readIfWanted(String topic) {
+        TopicStart from = allFrom == null ? namespacesFrom.get(AgreedStartPoints.allBeside(topic)) : allFrom;
         if (from != null) {
-            topics.stream().filter(allowed).forEach(topic -> read(topic, from));
+            read(topic, from);
         }
     }
 
@@ -104,6 +121,7 @@ final class TopicReaders {
     CompletionStage<Void> close() {
         closed = true;
         allFrom = null;
+        namespacesFrom.clear();
         return Stages.all(topics().stream().map(this::close).toList());
     }
 

@@ -14,6 +14,7 @@ import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogBookmarks;
+import org.apache.rocketmq.mqtt.ds.format.Namespaces;
 import org.apache.rocketmq.mqtt.ds.internal.TopicAccess;
 import org.apache.rocketmq.mqtt.ds.internal.TopicAccess.Others;
 import org.slf4j.Logger;
@@ -21,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps devices from the topics of other applications. A gateway marks a name in the metadata before it creates the
- * topic, so a topic that exists without a mark is not of a gateway. Holds an entry for each topic. Thread-safe.
+ * topic, so a topic that exists without a mark is not of a gateway. The namespace of a tenant is always open to it. Holds an entry for each topic. Thread-safe.
  */
 public final class OpenTopics {
 
@@ -78,7 +79,7 @@ public final class OpenTopics {
     }
 
     private boolean isOpen(String topic) {
-        return !closesOthers || own.contains(topic) || access.lists(topic);
+        return !closesOthers || Namespaces.isOfTenant(topic) || own.contains(topic) || access.lists(topic);
     }
 
     /** Whether the topic is known to exist and to be closed. */

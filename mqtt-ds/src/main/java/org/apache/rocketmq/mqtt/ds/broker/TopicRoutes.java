@@ -38,7 +38,6 @@ public final class TopicRoutes {
 
     private static final Logger LOG = LoggerFactory.getLogger(TopicRoutes.class);
     private static final int MAX_REPORTED = 100;
-    private static final String NAMESPACE_SEPARATOR = "%";
 
     private final NameServerCalls nameServer;
     private final BrokerTable brokers;
@@ -71,13 +70,6 @@ public final class TopicRoutes {
                 .thenCompose(members -> nameServer.topics(members, choice.name()))
                 .thenApplyAsync(
                         topics -> {
-                            topics.stream()
-                                    .filter(topic -> topic.indexOf(NAMESPACE_SEPARATOR) > 0)
-                                    .findFirst()
-                                    .ifPresent(topic -> report(
-                                            NAMESPACE_SEPARATOR,
-                                            "topics in namespaces, such as " + topic
-                                                    + ", cannot be reached by MQTT clients"));
                             Set<String> others = new HashSet<>(topics);
                             others.removeAll(choice.ownTopics());
                             if (!others.isEmpty()) { // a name server that has just started knows none

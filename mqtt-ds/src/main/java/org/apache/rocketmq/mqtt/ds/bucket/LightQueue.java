@@ -27,6 +27,7 @@ import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch.Found;
 import org.apache.rocketmq.mqtt.ds.broker.queue.Boundary;
 import org.apache.rocketmq.mqtt.ds.bucket.Splits.Split;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
+import org.apache.rocketmq.mqtt.ds.format.Namespaces;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.jspecify.annotations.Nullable;
 
@@ -116,10 +117,11 @@ public final class LightQueue {
         return QueueAddress.ofLightQueue(broker(), LmqNames.bucketOf(name()));
     }
 
-    /** False for an entry that is in the bucket for other queues. */
+    /** False for an entry that is in the bucket for other queues, or from the namespace of another tenant. */
     public boolean has(MessageExt entry) {
         return (!MessageCodec.isInBucket(entry) || MessageCodec.isFor(entry, name()))
-                && broker().countsEntriesOf(entry);
+                && broker().countsEntriesOf(entry)
+                && Namespaces.mayEnter(entry, name());
     }
 
     /** Whether differences of offsets may count entries of other queues. */

@@ -4,41 +4,72 @@ package org.apache.rocketmq.mqtt.ds.directory;
 import java.util.Set;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.topic.TopicValidator;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.ds.format.CopiedProperties;
+import org.apache.rocketmq.mqtt.ds.format.Namespaces;
 
-/** Maps the first level of an MQTT topic to a RocketMQ topic. Devices cannot publish to the reserved topics. */
-public record ParentTopics(String defaultTopic, Set<String> reserved) {
-
+/**
+ * Maps the first level of an MQTT topic to a RocketMQ topic in the {@linkplain Namespaces namespace} of its tenant.
+ *
+ * @param defaultTopic its local name
+ * @param reserved local names of the gateway's topics, which devices reach in no namespace
+ * @param closed whole names of other topics that they do not reach
+ */
+public record ParentTopics(String defaultTopic, Set<String> reserved, Set<String> closed) {
     private static final int MAX_LENGTH = 127;
-
     /** Proxies of RocketMQ 5 tell each other about their consumers here. Brokers take it for an ordinary topic. */
     private static final String OF_PROXIES = "DefaultHeartBeatSyncerTopic";
 
     public ParentTopics {
         reserved = Set.copyOf(reserved);
+        closed = Set.copyOf(closed);
     }
 
-    /** The first level itself, or the default topic if the level is not allowed as a name. */
-    public String of(String firstLevel) {
-        return isOpen(firstLevel) ? firstLevel : defaultTopic;
+    public ParentTopics(String defaultTopic, Set<String> reserved) {
+        this(defaultTopic, reserved, Set.of());
     }
 
-    /** Whether a topic is one in which messages of a first level are expected. Its own topic may be missing. */
-    public boolean mayStore(String topic, String firstLevel) {
-        return topic.equals(defaultTopic) || topic.equals(of(firstLevel));
+    public String of(TopicName topic) {
+        return of(topic.value());
+    }
+
+    /** For a qualified topic or filter: its local first level, or the default topic if that is not allowed as a name. */
+    public String of(String name) {
+        Tenant tenant = Tenant.of(name);
+        String local = Tenant.local(name);
+        int slash = local.indexOf('/');
+        String level = slash < 0 ? local : local.substring(0, slash);
+        String own = Namespaces.topicIn(tenant, level);
+        return isOpen(own, level) ? own : Namespaces.topicIn(tenant, defaultTopic);
+    }
+
+    /** The default topic in the namespace of another topic. */
+    public String defaultBeside(String topic) {
+        return Namespaces.beside(topic, defaultTopic);
+    }
+
+    /** Whether messages of a qualified topic or filter are expected in a RocketMQ topic. Their own one may be missing. */
+    public boolean mayStore(String topic, String name) {
+        String parent = of(name);
+        return topic.equals(parent) || topic.equals(defaultBeside(parent));
     }
 
     /** See {@link CopiedProperties#remove}. */
     public void removeCopiedProperties(MessageExt stored) {
-        CopiedProperties.remove(stored, topic -> mayStore(stored.getTopic(), topic.firstLevel()));
+        CopiedProperties.remove(stored, topic -> mayStore(stored.getTopic(), topic.value()));
     }
 
     /** Whether a topic can have messages for devices: not if it belongs to RocketMQ or to the gateway. */
     public boolean isOpen(String topic) {
-        return !reserved.contains(topic) && isUsable(topic);
+        return isOpen(topic, Namespaces.local(topic));
     }
 
-    /** Whether the name is that of an ordinary topic. */
+    private boolean isOpen(String topic, String local) {
+        return !reserved.contains(local) && !closed.contains(topic) && topic.length() <= MAX_LENGTH && isUsable(local);
+    }
+
+    /** Whether a local name is that of an ordinary topic. */
     public static boolean isUsable(String topic) {
         if (topic.isEmpty() || topic.length() > MAX_LENGTH) {
             return false;

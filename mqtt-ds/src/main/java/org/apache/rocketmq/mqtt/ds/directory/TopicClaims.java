@@ -21,9 +21,6 @@ import org.apache.rocketmq.mqtt.ds.broker.CreatedTopics;
  */
 final class TopicClaims {
 
-    /** Limit of the topics with digits in their names, and of those without. Deleted topics do not count. */
-    static final int MAX_CREATED = 1_000;
-
     /** Of the bookmarks below, and of those of {@link CreatedTopics}. */
     static final String PREFIX = "topic";
 
@@ -36,7 +33,7 @@ final class TopicClaims {
     private final Predicate<String> exists;
     private final Set<String> claimed = new HashSet<>();
     private final Map<NameGroup, Integer> sizes = new HashMap<>();
-    private final Map<Boolean, Integer> totals = new HashMap<>(); // by NameGroup.isNumbered
+    private final Map<NameGroup, Integer> totals = new HashMap<>();
 
     TopicClaims(Map<String, Long> stored, int maxNumbered, Predicate<String> exists) {
         this.stored = stored;
@@ -48,7 +45,7 @@ final class TopicClaims {
         for (String topic : claimed) {
             groupsOf(topic).forEach(group -> sizes.merge(group, 1, Integer::sum));
             if (!stored.containsKey(CreatedTopics.PREFIX + topic) || exists.test(topic)) {
-                totals.merge(NameGroup.isNumbered(topic), 1, Integer::sum);
+                count(topic, totals);
             }
         }
     }
@@ -61,9 +58,17 @@ final class TopicClaims {
             return true; // also a deleted topic is not created again
         }
         return !claimed.contains(topic)
-                && (totals.getOrDefault(NameGroup.isNumbered(topic), 0) >= MAX_CREATED
+                && (!hasRoom(topic, totals)
                         || groupsOf(topic).stream()
                                 .anyMatch(group -> stored.getOrDefault(CLOSED + group.key(), -1L) >= group.limit()));
+    }
+
+    private static void count(String topic, Map<NameGroup, Integer> totals) {
+        NameGroup.totalsOf(topic).forEach(group -> totals.merge(group, 1, Integer::sum));
+    }
+
+    private static boolean hasRoom(String topic, Map<NameGroup, Integer> totals) {
+        return NameGroup.totalsOf(topic).stream().allMatch(group -> totals.getOrDefault(group, 0) < group.limit());
     }
 
     /** Grants up to {@code most} names, those of small groups first, so that an application does not wait for a fleet. */
@@ -79,12 +84,13 @@ final class TopicClaims {
                 .map(Map.Entry::getKey)
                 .limit(most)
                 .toList();
-        Map<Boolean, Integer> counted = new HashMap<>(totals);
+        Map<NameGroup, Integer> counted = new HashMap<>(totals);
         List<String> granted = new ArrayList<>();
         for (String topic : inOrder) {
             if (claimed.contains(topic)) {
                 granted.add(topic);
-            } else if (counted.merge(NameGroup.isNumbered(topic), 1, Integer::sum) <= MAX_CREATED) {
+            } else if (hasRoom(topic, counted)) {
+                count(topic, counted);
                 granted.add(topic);
                 changes.put(CLAIM + topic, 1L);
             }

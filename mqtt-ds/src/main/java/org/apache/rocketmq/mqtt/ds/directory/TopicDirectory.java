@@ -17,19 +17,23 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.internal.TenantEntry;
+import org.apache.rocketmq.mqtt.common.internal.Tenants;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
+import org.apache.rocketmq.mqtt.ds.format.Namespaces;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Finds the RocketMQ queues that store the messages of a parent topic. A missing topic is created; if that is not
- * allowed, its messages go to the default topic. Each device may have a first level of its own, so only a limited number
+ * allowed, its messages go to the default topic of its namespace. Each device may have a first level of its own, so only a limited number
  * of missing topics are looked up and remembered. For the others, the name server's list decides. Thread-safe.
  */
 public final class TopicDirectory {
@@ -64,6 +68,7 @@ public final class TopicDirectory {
     private final Set<String> postponed = ConcurrentHashMap.newKeySet(); // the same, until the next refresh
     private final Set<String> requested = ConcurrentHashMap.newKeySet(); // waiting or claimed, and not yet in use
     private final Set<String> rechecked = ConcurrentHashMap.newKeySet(); // with a look-up in progress
+    private volatile Tenants tenants = Tenants.none();
 
     /** With the default limits. */
     public TopicDirectory(
@@ -82,7 +87,7 @@ public final class TopicDirectory {
                 meters);
     }
 
-    /** @param ownTopics those that the gateway requires, with the default topic; created regardless of the limits */
+    /** @param ownTopics those that the gateway requires, with the default topic; created regardless of the limits, in each namespace that needs them */
     public TopicDirectory(
             Cluster cluster, TopicRules rules, String defaultTopic, Set<String> ownTopics, Meters meters) {
         this.nextEarlyLookupNanos = new AtomicLong(cluster.host().nanos() - TimeUnit.SECONDS.toNanos(1));
@@ -134,7 +139,41 @@ public final class TopicDirectory {
     }
 
     private boolean isLimited(String topic) {
-        return !ownTopics.contains(topic) && !rules.unlimited().contains(topic);
+        return !isOwn(topic) && !rules.unlimited().contains(Namespaces.local(topic));
+    }
+
+    private boolean isOwn(String topic) {
+        return ownTopics.contains(Namespaces.local(topic));
+    }
+
+    private String defaultBeside(String topic) {
+        return Namespaces.beside(topic, defaultTopic);
+    }
+
+    /** To be called before the start. */
+    public void serve(Tenants wanted) {
+        tenants = wanted;
+    }
+
+    /** Whether the messages of services in a topic may be read: not in the namespace of a missing or deleted tenant. */
+    public boolean isServed(String topic) {
+        Tenant tenant = Namespaces.tenantOf(topic);
+        TenantEntry entry = tenants.find(tenant);
+        return tenant.isDefault() || (entry != null && entry.state() != TenantEntry.State.DELETING);
+    }
+
+    /** Creates the default topic in the namespace of a topic in the background, since services send to it. */
+    public void prepareNamespace(String topic) {
+        String wanted = defaultBeside(topic);
+        if (rules.autoCreate()
+                && !topics.containsKey(wanted)
+                && !cluster.routes().mayExist(wanted)) {
+            resolve(wanted).whenComplete((queues, fault) -> {
+                if (fault != null) {
+                    LOG.debug("topic={} is left to its first message: {}", wanted, fault.toString());
+                }
+            });
+        }
     }
 
     /** See {@code TopicRoutes.hasLightQueues}. */
@@ -168,7 +207,7 @@ public final class TopicDirectory {
 
     /** The topic itself, or the default topic while it {@linkplain #isMissing is missing}. */
     public String storedIn(String topic) {
-        return isMissing(topic) ? defaultTopic : topic;
+        return isMissing(topic) ? defaultBeside(topic) : topic;
     }
 
     /** The queues for a parent topic if they are already known; null otherwise. */
@@ -178,7 +217,7 @@ public final class TopicDirectory {
             return own;
         }
         cluster.openTopics().onUse(topic);
-        return topics.get(defaultTopic);
+        return topics.get(defaultBeside(topic));
     }
 
     private boolean usesDefault(String topic) {
@@ -207,7 +246,7 @@ public final class TopicDirectory {
             return CompletableFuture.completedStage(own);
         }
         if (usesDefault(topic)) {
-            return resolve(defaultTopic);
+            return resolve(defaultBeside(topic));
         }
         CompletableFuture<TopicQueues> fresh = new CompletableFuture<>();
         CompletableFuture<TopicQueues> running = resolving.putIfAbsent(topic, fresh);
@@ -217,7 +256,7 @@ public final class TopicDirectory {
         (isLimited(topic) ? findOrRequest(topic) : findOrCreate(topic))
                 .exceptionallyCompose(fault -> {
                     GatewayException why = GatewayException.of(fault);
-                    return why.category() == Category.REFUSED && !ownTopics.contains(topic)
+                    return why.category() == Category.REFUSED && !isOwn(topic)
                             ? useDefault(topic, missing, String.valueOf(why.getMessage()))
                             : CompletableFuture.failedStage(fault);
                 })
@@ -253,13 +292,15 @@ public final class TopicDirectory {
 
     /** Where else than in {@code used} another attempt may have stored a message: in its parent or the default topic. */
     public CompletionStage<Optional<Place>> otherPlace(String parent, String used) {
-        if (ownTopics.contains(parent)) {
+        if (isOwn(parent)) {
             return CompletableFuture.completedStage(Optional.empty());
         }
-        return used.equals(parent)
-                ? CompletableFuture.completedStage(
-                        Optional.ofNullable(topics.get(defaultTopic)).map(queues -> new Place(defaultTopic, queues)))
-                : findEarly(parent).thenApply(found -> found.map(queues -> new Place(parent, use(parent, queues))));
+        String other = used.equals(parent) ? defaultBeside(parent) : parent;
+        TopicQueues known = topics.get(other);
+        // Another gateway may have created the default topic of a tenant.
+        return used.equals(parent) && (known != null || !Namespaces.isOfTenant(other))
+                ? CompletableFuture.completedStage(Optional.ofNullable(known).map(queues -> new Place(other, queues)))
+                : findEarly(other).thenApply(found -> found.map(queues -> new Place(other, use(other, queues))));
     }
 
     private CompletionStage<TopicQueues> findOrRequest(String topic) {
@@ -317,11 +358,11 @@ public final class TopicDirectory {
         }
         remembered.add(topic);
         if (warned.compareAndSet(false, true)) {
-            LOG.warn("{}; topic={} stores its messages and those of other missing topics", why, defaultTopic);
+            LOG.warn("{}; topic={} stores its messages and those of other missing topics", why, defaultBeside(topic));
         } else {
-            LOG.debug("topic={} is missing, topic={} stores its messages", topic, defaultTopic);
+            LOG.debug("topic={} is missing, topic={} stores its messages", topic, defaultBeside(topic));
         }
-        return resolve(defaultTopic);
+        return resolve(defaultBeside(topic));
     }
 
     /** Looks a topic up again after a failed send, and creates it if missing. Until then the known queues remain. */
@@ -439,7 +480,7 @@ public final class TopicDirectory {
         return find(topic)
                 .thenCompose(found -> found.isPresent()
                         ? CompletableFuture.completedStage(found.get())
-                        : ownTopics.contains(topic) ? create(topic) : createUnlessInOtherCluster(topic))
+                        : isOwn(topic) ? create(topic) : createUnlessInOtherCluster(topic))
                 .thenApply(queues -> use(topic, queues));
     }
 

@@ -22,7 +22,7 @@ public record TopicQuota(ParentTopics parents, TopicDirectory topics, Quotas quo
         if (publisher == null || !quotas.isCounted(QuotaKind.TOPICS)) {
             return null;
         }
-        String topic = parents.of(DelayedTopic.targetOf(message.topic()).firstLevel());
+        String topic = parents.of(DelayedTopic.targetOf(message.topic()));
         if (!topics.wouldCreate(topic)) {
             return null;
         }

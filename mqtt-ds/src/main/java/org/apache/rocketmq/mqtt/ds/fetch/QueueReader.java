@@ -25,7 +25,6 @@ import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch.Found;
 import org.apache.rocketmq.mqtt.ds.broker.pull.ReferencedMessages;
 import org.apache.rocketmq.mqtt.ds.bucket.LightQueue;
-import org.apache.rocketmq.mqtt.ds.format.CopyTopics;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.jspecify.annotations.Nullable;
@@ -128,7 +127,7 @@ public record QueueReader(
                 messages.add(StoredMessage.undeliverable(at, position, stored.getStoreTimestamp()));
                 continue;
             }
-            Reference reference = CopyTopics.contain(stored.getTopic()) ? null : Reference.decode(stored, queue.name());
+            Reference reference = Reference.decode(stored, queue.name());
             if (reference == null) {
                 messages.add(decode(stored, at, position));
                 continue;

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
 
@@ -79,7 +80,7 @@ public final class CopiedProperties {
         moveTopicOutOfBody(stored);
         TopicName topic = MessageCodec.topicOf(stored);
         if (topic != null
-                && original.contains(part(TOPIC, topic.value().getBytes(StandardCharsets.UTF_8)))
+                && original.contains(part(TOPIC, Tenant.local(topic.value()).getBytes(StandardCharsets.UTF_8)))
                 && (!belongsHere.test(topic) || properties.containsKey(MessageProperties.SECOND_TOPIC))) {
             properties.remove(MessageProperties.TOPIC);
         }

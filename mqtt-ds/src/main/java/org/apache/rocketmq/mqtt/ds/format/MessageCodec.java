@@ -16,15 +16,21 @@ import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Lifetimes;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.MqttText;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.ReceiptRequest;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
 
-/** Converts MQTT messages to RocketMQ messages and back. Also reads those of rocketmq-mqtt and other producers. */
+/**
+ * Converts MQTT messages to RocketMQ messages and back. Also reads those of rocketmq-mqtt and other producers. Stored topics and
+ * client IDs are local names, which get the tenant of their {@linkplain Namespaces namespace}.
+ */
 public final class MessageCodec {
 
     /** UTF-8 bytes. Longer topics are stored in the body: all properties of a message have at most 32,767 bytes. */
@@ -87,6 +93,7 @@ public final class MessageCodec {
 
         private MessageExt asStored() {
             MessageExt stored = new MessageExt();
+            stored.setTopic("");
             stored.setBody(body.bytes());
             MessageAccessor.setProperties(stored, properties);
             return stored;
@@ -98,8 +105,9 @@ public final class MessageCodec {
         GatewayMark.put(properties, uniqueKey);
         if (message.publisher() != null) {
             properties.put(MessageProperties.TAGS, MessageProperties.DEVICE_TAG);
-            if (message.publisher().value().length() <= MAX_CLIENT_ID_PROPERTY) {
-                properties.put(MessageProperties.CLIENT_ID, message.publisher().value());
+            String client = Tenant.local(message.publisher().value());
+            if (client.length() <= MAX_CLIENT_ID_PROPERTY) {
+                properties.put(MessageProperties.CLIENT_ID, client);
             }
         }
         properties.put(MessageProperties.QOS, levelOf(message.qos()));
@@ -115,12 +123,13 @@ public final class MessageCodec {
         }
         byte[] body =
                 message.payload().isEmpty() ? EMPTY_BODY : message.payload().bytes();
-        byte[] topic = message.topic().value().getBytes(StandardCharsets.UTF_8);
+        String localTopic = Tenant.local(message.topic().value());
+        byte[] topic = localTopic.getBytes(StandardCharsets.UTF_8);
         boolean isTopicInBody = topic.length > MAX_TOPIC_PROPERTY;
         if (isTopicInBody) {
             properties.put(MessageProperties.TOPIC_IN_BODY, Integer.toString(topic.length));
         } else {
-            properties.put(MessageProperties.TOPIC, message.topic().value());
+            properties.put(MessageProperties.TOPIC, localTopic);
         }
         byte[] others = Mqtt5PropertyWriter.write(message.properties(), properties);
         if (others.length > 0) {
@@ -152,7 +161,7 @@ public final class MessageCodec {
     /** @return null if the message has no valid MQTT topic or is a batch, and so cannot be delivered */
     public static @Nullable Message decode(MessageExt stored) {
         ExtDataProperty extra = ExtDataProperty.of(stored);
-        TopicName topic = extra.realTopic() == null ? topicOf(stored) : validTopic(extra.realTopic());
+        TopicName topic = extra.realTopic() == null ? topicOf(stored) : validTopic(stored, extra.realTopic());
         int topicLength = lengthOfTopicInBody(stored);
         if (topic == null || topicLength < 0 || InnerBatches.isBatch(stored)) {
             return null;
@@ -170,7 +179,7 @@ public final class MessageCodec {
                 payload,
                 qosOf(stored, extra),
                 Boolean.parseBoolean(stored.getUserProperty(MessageProperties.RETAIN)),
-                client == null || ClientId.fault(client) != null ? null : new ClientId(client),
+                client == null ? null : validClient(stored, client),
                 revisionOf(stored),
                 propertiesOf(stored, topicLength, fault -> {}));
     }
@@ -198,21 +207,39 @@ public final class MessageCodec {
     public static @Nullable TopicName topicOf(MessageExt stored) {
         int inBody = lengthOfTopicInBody(stored);
         if (inBody != 0) {
-            return inBody < 0 ? null : validTopic(new String(bodyOf(stored), 0, inBody, StandardCharsets.UTF_8));
+            return inBody < 0
+                    ? null
+                    : validTopic(stored, new String(bodyOf(stored), 0, inBody, StandardCharsets.UTF_8));
         }
         String topic = topicProperty(stored);
-        return validTopic(topic == null ? topicFromQueues(stored) : topic);
+        return validTopic(stored, topic == null ? topicFromQueues(stored) : topic);
     }
 
-    /** The MQTT topic that the properties name, which may not be valid; null if they name none. */
+    /** The local MQTT topic that the properties name, which may not be valid; null if they name none. */
     public static @Nullable String topicProperty(MessageExt stored) {
         String topic = stored.getUserProperty(MessageProperties.TOPIC);
         String second = topic == null ? stored.getUserProperty(MessageProperties.SECOND_TOPIC) : null;
-        return second == null ? topic : stored.getTopic() + (second.startsWith("/") ? "" : "/") + second;
+        return second == null
+                ? topic
+                : Namespaces.local(stored.getTopic()) + (second.startsWith("/") ? "" : "/") + second;
     }
 
-    private static @Nullable TopicName validTopic(String topic) {
-        return TopicName.fault(topic) == null ? new TopicName(topic) : null;
+    private static @Nullable TopicName validTopic(MessageExt stored, String local) {
+        Tenant tenant = Namespaces.tenantOf(stored);
+        return TopicName.fault(local) == null && canQualify(tenant, local)
+                ? tenant.qualify(new TopicName(local))
+                : null;
+    }
+
+    private static @Nullable ClientId validClient(MessageExt stored, String local) {
+        Tenant tenant = Namespaces.tenantOf(stored);
+        return ClientId.fault(local) == null && canQualify(tenant, local) ? tenant.qualify(new ClientId(local)) : null;
+    }
+
+    /** False if the name claims a tenant itself, or would become too long. */
+    private static boolean canQualify(Tenant tenant, String local) {
+        return Tenant.faultOfLocal(local) == null
+                && (tenant.isDefault() || MqttText.fault(tenant.qualify(local)) == null);
     }
 
     static byte[] bodyOf(MessageExt stored) {
@@ -272,14 +299,51 @@ public final class MessageCodec {
         return attempts == null ? 0 : (int) Math.max(0, numberIn(attempts, Integer.MAX_VALUE));
     }
 
-    /** The light queues that the producer named, with those in buckets, and without buckets and feeds. */
+    /**
+     * The light queues of its own tenant that the producer named, with those in buckets, and without buckets and feeds. A tenant's
+     * service may use local names.
+     */
     public static Set<String> queueNames(MessageExt stored) {
+        Tenant tenant = Namespaces.tenantOf(stored);
+        Set<String> names = new LinkedHashSet<>();
+        for (String name : listedQueues(stored)) {
+            String own = LmqNames.tenantOf(name).equals(tenant) ? name : qualifiedQueue(stored, name);
+            if (own != null) {
+                names.add(own);
+            }
+        }
+        return names;
+    }
+
+    /** Whether a tenant's message has local names of queues. The broker has then added it to those of the default tenant. */
+    public static boolean hasLocalQueueNames(MessageExt stored) {
+        return Namespaces.isOfTenant(stored.getTopic())
+                && listedQueues(stored).stream().anyMatch(name -> !Namespaces.mayEnter(stored, name));
+    }
+
+    /** Null unless it is the local name of a filter's queue or a direct queue. */
+    private static @Nullable String qualifiedQueue(MessageExt stored, String name) {
+        Tenant tenant = Namespaces.tenantOf(stored);
+        QueueName queue = queueName(name);
+        ClientId client = queue != null && isDirectQueue(name) ? LmqNames.clientOf(queue) : null;
+        if (client != null) {
+            return canQualify(tenant, client.value())
+                    ? LmqNames.ofDirectQueue(tenant.qualify(client)).value()
+                    : null;
+        }
+        TopicFilter filter = queue == null ? null : LmqNames.filterOf(queue);
+        return filter != null && canQualify(tenant, filter.value())
+                ? LmqNames.of(tenant.qualify(filter)).value()
+                : null;
+    }
+
+    private static Set<String> listedQueues(MessageExt stored) {
         return queueNames(
                 stored.getProperty(MessageProperties.DISPATCH_LIST),
                 isInBucket(stored) ? stored.getProperty(MessageProperties.IN_BUCKETS) : null);
     }
 
-    /** The same from the values of the two properties. */
+    /** The light queues of all tenants in the values of the two properties, without buckets and feeds. */
     public static Set<String> queueNames(@Nullable String dispatchList, @Nullable String inBuckets) {
         Set<String> names = new LinkedHashSet<>();
         addQueues(dispatchList, names);
@@ -317,7 +381,7 @@ public final class MessageCodec {
         return !queue.isEmpty() && !queue.startsWith(LmqNames.BUCKET) && !LmqNames.isOfNode(queue);
     }
 
-    /** The valid ones of the {@link #queueNames}, with the message's offset in each; -1 for those in buckets. */
+    /** The valid named queues that the message may enter, with its offset in each; -1 for those in buckets. */
     public static Map<QueueName, Long> queueOffsets(MessageExt stored) {
         String[] names = split(stored.getProperty(MessageProperties.DISPATCH_LIST));
         String[] offsets = split(stored.getProperty(MessageProperties.QUEUE_OFFSETS));
@@ -330,6 +394,10 @@ public final class MessageCodec {
                 putQueue(queues, name, -1);
             }
         }
+        // A dead letter has left its namespace, and still disturbs the offsets of these queues.
+        queues.keySet()
+                .removeIf(
+                        queue -> !Namespaces.mayEnter(stored, queue.value()) && !CopyTopics.contain(stored.getTopic()));
         return queues;
     }
 
@@ -372,10 +440,15 @@ public final class MessageCodec {
         return stub;
     }
 
-    /** The light queues that the broker added the message to; none if it was in a batch. */
+    /** The light queues of its tenant that the broker added the message to; none if it was in a batch. */
     public static Set<String> indexedQueues(MessageExt stored) {
         String offsets = stored.getProperty(MessageProperties.QUEUE_OFFSETS);
-        return offsets == null || offsets.isBlank() ? Set.of() : queueNames(stored);
+        if (offsets == null || offsets.isBlank()) {
+            return Set.of();
+        }
+        Set<String> names = listedQueues(stored);
+        names.removeIf(name -> !Namespaces.mayEnter(stored, name));
+        return names;
     }
 
     /** The offset in a light queue; -1 if none. Runs for every message read, so it does not split the lists. */
@@ -411,7 +484,7 @@ public final class MessageCodec {
     }
 
     /**
-     * The topic of a message without the topic property: the topic of the last light queue that belongs to one; else
+     * The local topic of a message without the topic property: the topic of the last light queue that belongs to one; else
      * {@code /p2p/{clientId}/} for a client's direct queue, as in rocketmq-mqtt; else the RocketMQ topic.
      */
     private static String topicFromQueues(MessageExt stored) {
@@ -419,14 +492,14 @@ public final class MessageCodec {
         String addressed = null;
         for (String name : queueNames(stored)) {
             String named = LmqNames.topicOf(name);
-            topic = named == null ? topic : named;
+            topic = named == null ? topic : Tenant.local(named);
             ClientId client = isDirectQueue(name) ? clientOf(name) : null;
-            addressed = client == null ? addressed : "/p2p/" + client.value() + '/';
+            addressed = client == null ? addressed : "/p2p/" + Tenant.local(client.value()) + '/';
         }
         if (topic != null) {
             return topic;
         }
-        return addressed == null ? stored.getTopic() : addressed;
+        return addressed == null ? Namespaces.local(stored.getTopic()) : addressed;
     }
 
     private static @Nullable ClientId clientOf(String name) {

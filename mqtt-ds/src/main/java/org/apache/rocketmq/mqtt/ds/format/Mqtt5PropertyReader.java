@@ -18,6 +18,7 @@ import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties.UserProperty;
 import org.apache.rocketmq.mqtt.common.model.ReceiptRequest;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
 
@@ -80,7 +81,8 @@ final class Mqtt5PropertyReader {
     private @Nullable ReceiptRequest receipt() {
         String ofGateway = stored.getProperty(MessageProperties.RECEIPT_OF);
         if (ofGateway != null && GatewayMark.isOn(stored)) {
-            return ReceiptRequest.parse(ofGateway);
+            ReceiptRequest request = ReceiptRequest.parse(ofGateway);
+            return Namespaces.tenantOf(request.messageId()).equals(Namespaces.tenantOf(stored)) ? request : null;
         }
         String reference = ReceiptRequest.referenceOf(stored.getProperty(ReceiptRequest.PROPERTY));
         if (reference == null) {
@@ -163,12 +165,15 @@ final class Mqtt5PropertyReader {
 
     private @Nullable TopicName responseTopic() {
         String topic = text(MessageProperties.RESPONSE_TOPIC);
-        String error = topic == null ? null : TopicName.fault(topic);
-        if (topic != null && error == null) {
+        if (topic != null && TopicName.fault(topic) == null && Tenant.faultOfLocal(topic) == null) {
             return new TopicName(topic);
         }
-        if (topic != null && error != null) {
-            fault(MessageProperties.RESPONSE_TOPIC, topic, "a topic name without wildcards");
+        if (topic != null) {
+            fault(
+                    MessageProperties.RESPONSE_TOPIC,
+                    topic,
+                    "a topic name without wildcards"
+                            + (topic.contains(Tenant.MARK) ? " and without " + Tenant.MARK : ""));
         }
         return sender == null ? null : sender.topic();
     }

@@ -122,9 +122,12 @@ public record Reference(String id, List<Target> targets, Map<String, Long> queue
     /**
      * Checks a message that was read at the offset of a target, and removes the properties that a service has copied.
      *
-     * @return null if it is another message
+     * @return null if it is another message, or outside the namespace of this reference
      */
     public @Nullable MessageExt resolve(int number, MessageExt read) {
+        if (!Namespaces.tenantOf(read).equals(Namespaces.tenantOf(id)) || CopyTopics.contain(read.getTopic())) {
+            return null;
+        }
         OfService service = targets.get(number).service();
         if (service == null) {
             return id.equals(idIn(read)) ? read : null;
@@ -266,7 +269,11 @@ public record Reference(String id, List<Target> targets, Map<String, Long> queue
     public static @Nullable Reference decode(MessageExt stored, @Nullable String onlyQueue) {
         int size = sizeOf(stored);
         byte[] body = stored.getBody();
-        if (size == 0 || body == null || body.length == 0 || (body[0] != OF_BURST && body[0] != OF_SERVICES)) {
+        if (size == 0
+                || CopyTopics.contain(stored.getTopic())
+                || body == null
+                || body.length == 0
+                || (body[0] != OF_BURST && body[0] != OF_SERVICES)) {
             return null;
         }
         ByteBuffer in = ByteBuffer.wrap(body).position(1);

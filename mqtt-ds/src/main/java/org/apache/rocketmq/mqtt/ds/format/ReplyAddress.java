@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +35,7 @@ public record ReplyAddress(String broker, String producer, String request) {
 
     /** The address in a topic that a device chose; null if it is not valid. */
     public static @Nullable ReplyAddress of(TopicName topic) {
-        String[] levels = topic.value().split("/", -1);
+        String[] levels = Tenant.local(topic.value()).split("/", -1);
         if (!topic.isReply() || levels.length != LEVELS) {
             return null;
         }

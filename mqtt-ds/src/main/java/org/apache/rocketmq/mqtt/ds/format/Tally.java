@@ -42,7 +42,11 @@ public record Tally(long id, long entries, long lastLogOffset, Lifetimes lifetim
     /** @return null unless a gateway has given this message a valid tally of the queue */
     public static @Nullable Tally decode(MessageExt stored, String queue) {
         String text = stored.getProperty(MessageProperties.TALLY);
-        if (text == null || !text.startsWith(queue + ',') || !GatewayMark.isOn(stored)) {
+        if (text == null
+                || !text.startsWith(queue + ',')
+                || !GatewayMark.isOn(stored)
+                || MessageCodec.isCopy(stored)
+                || !Namespaces.mayEnter(stored, queue)) {
             return null;
         }
         long[] numbers = Arrays.stream(text.substring(queue.length() + 1).split(",", -1))

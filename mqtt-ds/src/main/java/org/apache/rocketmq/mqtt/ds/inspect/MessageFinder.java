@@ -21,6 +21,7 @@ import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.pull.ReferencedMessages;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
+import org.apache.rocketmq.mqtt.ds.format.Namespaces;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
 
 /**
@@ -40,7 +41,7 @@ public record MessageFinder(Cluster cluster, ParentTopics parents, String dispat
 
     @Override
     public String idOf(TopicName topic, String key) {
-        return parents.of(topic.firstLevel()) + "." + MessageCodec.uniqueKeyOf(key);
+        return parents.of(topic) + "." + MessageCodec.uniqueKeyOf(key);
     }
 
     @Override
@@ -57,8 +58,8 @@ public record MessageFinder(Cluster cluster, ParentTopics parents, String dispat
         String topic = id.substring(0, dot);
         String key = id.substring(dot + 1);
         CompletionStage<Optional<Found>> found = find(topic, key, this::read);
-        if (parents.isOpen(topic) && !topic.equals(parents.defaultTopic())) { // a first level may have no topic
-            found = either(found, find(parents.defaultTopic(), key, this::read));
+        if (parents.isOpen(topic) && !topic.equals(parents.defaultBeside(topic))) { // a first level may have no topic
+            found = either(found, find(parents.defaultBeside(topic), key, this::read));
         }
         Matcher exact = WITH_OFFSET.matcher(key);
         if (exact.matches()) {
@@ -115,7 +116,12 @@ public record MessageFinder(Cluster cluster, ParentTopics parents, String dispat
             if (found.isPresent()
                     && !found.get().isFromGateway()
                     && found.get().queues().isEmpty()) {
-                return new DispatchSearch(cluster, dispatchTopic, broker, stored.orElseThrow(), found.get())
+                return new DispatchSearch(
+                                cluster,
+                                Namespaces.beside(stored.orElseThrow().getTopic(), dispatchTopic),
+                                broker,
+                                stored.orElseThrow(),
+                                found.get())
                         .run()
                         .thenApply(Optional::of);
             }

@@ -10,6 +10,7 @@ import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.MessageSearch;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.StoredQueues.Entry;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
@@ -23,6 +24,7 @@ import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.format.GatewayMark;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
+import org.apache.rocketmq.mqtt.ds.format.Namespaces;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.jspecify.annotations.Nullable;
 
@@ -56,9 +58,9 @@ public record MessageHistory(Cluster cluster, ParentTopics parents, BucketUse bu
 
     /** Services may use any queue. The default topic has the messages from times when the parent topic was missing. */
     private CompletionStage<List<QueueAddress>> queuesOf(TopicName topic) {
-        String parent = parents.of(topic.firstLevel());
-        CompletionStage<List<QueueAddress>> ofDefault = readable(parents.defaultTopic());
-        return parent.equals(parents.defaultTopic())
+        String parent = parents.of(topic);
+        CompletionStage<List<QueueAddress>> ofDefault = readable(parents.defaultBeside(parent));
+        return parent.equals(parents.defaultBeside(parent))
                 ? ofDefault
                 : readable(parent)
                         .thenCombine(
@@ -85,13 +87,13 @@ public record MessageHistory(Cluster cluster, ParentTopics parents, BucketUse bu
 
     /** A message with a copied topic property may count as one to the RocketMQ topic itself. */
     private static PullFilter filterFor(TopicName topic, QueueAddress queue) {
-        String name = topic.value();
+        String name = Tenant.local(topic.value());
         if (name.length() > LONGEST_IN_FILTER) {
             return PullFilter.ALL;
         }
         return PullFilter.sql(MessageProperties.TOPIC + " IS NULL OR " + MessageProperties.TOPIC + " = '"
                 + name.replace("'", "''") + "' OR " + MessageProperties.BATCH_SIZE + " IS NOT NULL"
-                + (name.equals(queue.topic()) ? " OR " + GatewayMark.SQL_IS_ABSENT : ""));
+                + (name.equals(Namespaces.local(queue.topic())) ? " OR " + GatewayMark.SQL_IS_ABSENT : ""));
     }
 
     private @Nullable Hit hitOfTopic(TopicName topic, Broker broker, MessageExt stored) {

@@ -22,7 +22,6 @@ import org.apache.rocketmq.mqtt.ds.broker.ReadSource;
 import org.apache.rocketmq.mqtt.ds.broker.pull.ReferencedMessages;
 import org.apache.rocketmq.mqtt.ds.bucket.LightQueue;
 import org.apache.rocketmq.mqtt.ds.fetch.LateCopies;
-import org.apache.rocketmq.mqtt.ds.format.CopyTopics;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.apache.rocketmq.mqtt.ds.internal.HostTicker;
@@ -157,7 +156,7 @@ final class QueuePages {
         private CompletionStage<Void> add(MessageExt entry) {
             long position = queue.broker().positionOf(entry.getCommitLogOffset());
             long storedAt = entry.getStoreTimestamp();
-            Reference burst = CopyTopics.contain(entry.getTopic()) ? null : Reference.decode(entry, queue.name());
+            Reference burst = Reference.decode(entry, queue.name());
             if (burst == null) {
                 add(MessageCodec.isCopy(entry) ? null : entry, position, storedAt);
                 return CompletableFuture.completedStage(null);

@@ -40,7 +40,7 @@ record RetainedSearch(Cluster cluster, ParentTopics parents, boolean isQueuedByP
 
     CompletionStage<Optional<Message>> find(TopicName topic) {
         return cluster.openTopics()
-                .queues(parents.of(topic.firstLevel()))
+                .queues(parents.of(topic))
                 .thenCompose(queues -> queues.isEmpty()
                         ? CompletableFuture.completedStage(Optional.empty())
                         : find(topic, queues.get()));

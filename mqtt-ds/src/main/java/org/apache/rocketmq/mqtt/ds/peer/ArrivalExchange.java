@@ -119,7 +119,9 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
     }
 
     public void start() {
-        own.onStoredNotices(notices -> receive("feed", () -> protocol.fromStored(notices)));
+        // Gateways store notices without messages. Any service can name a feed, and must not reach a tenant this way.
+        own.onStoredNotices(
+                notices -> receive("feed", () -> protocol.fromStored(notices).withoutMessages()));
         peers.serve(Service.MESSAGES, (node, request) -> {
             receive(node, () -> protocol.fromLink(request));
             return CompletableFuture.completedStage(Payload.EMPTY);

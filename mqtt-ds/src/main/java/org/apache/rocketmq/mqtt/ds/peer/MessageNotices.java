@@ -10,11 +10,13 @@ import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.ByteReader;
 import org.apache.rocketmq.mqtt.common.internal.ByteWriter;
 import org.apache.rocketmq.mqtt.common.internal.Codec;
+import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Part;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
+import org.apache.rocketmq.mqtt.ds.format.Namespaces;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,6 +77,11 @@ public record MessageNotices(long stream, List<ArrivalNotice> notices) {
         return Payload.of(out.toBytes());
     }
 
+    MessageNotices withoutMessages() {
+        return new MessageNotices(
+                stream, notices.stream().map(ArrivalNotice::withoutMessage).toList());
+    }
+
     /** @throws IllegalArgumentException if the format is not that of {@link #encode} */
     static MessageNotices decode(Payload payload) {
         ByteReader in = new ByteReader(ByteBuffer.wrap(payload.bytes()));
@@ -94,14 +101,15 @@ public record MessageNotices(long stream, List<ArrivalNotice> notices) {
             kind = isInFeed ? in.u8() : kind;
             Part part = kind == PART ? new Part(in.u8(), in.u8(), in.u8()) : Part.WHOLE;
             kind = kind == PART ? in.u8() : kind;
-            last = kind == MESSAGE ? message(in) : last;
+            last = kind == MESSAGE ? message(in, queue) : last;
             notices.add(new ArrivalNotice(queue, broker, position, kind == NOTHING ? null : last, part, isInFeed));
         }
         return new MessageNotices(stream, notices);
     }
 
-    private static @Nullable Message message(ByteReader in) {
+    private static @Nullable Message message(ByteReader in, QueueName queue) {
         MessageExt stored = new MessageExt();
+        stored.setTopic(Namespaces.topicIn(LmqNames.tenantOf(queue.value()), "notice"));
         MessageAccessor.setProperties(stored, MessageDecoder.string2messageProperties(PROPERTIES.read(in)));
         stored.setBody(BODY.read(in));
         return MessageCodec.decode(stored);

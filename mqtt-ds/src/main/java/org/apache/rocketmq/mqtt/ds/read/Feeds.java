@@ -22,6 +22,7 @@ import org.apache.rocketmq.mqtt.ds.bucket.FedBuckets.Sighting;
 import org.apache.rocketmq.mqtt.ds.fetch.OffsetFillers;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
+import org.apache.rocketmq.mqtt.ds.format.Namespaces;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.jspecify.annotations.Nullable;
 
@@ -126,7 +127,9 @@ final class Feeds implements Feed.Listener {
                     stored)) { // its offsets are those of the original, and a broker may have dropped it
                 MessageCodec.queueOffsets(stored).forEach((queue, offset) -> readers.check(queue, feed.broker()));
             } else if (name.value().equals(stored.getProperty(MessageProperties.DISPATCH_LIST))) {
-                Message notices = OffsetFillers.isFiller(stored) ? null : MessageCodec.decode(stored);
+                Message notices = OffsetFillers.isFiller(stored) || !Namespaces.mayEnter(stored, name.value())
+                        ? null
+                        : MessageCodec.decode(stored);
                 if (notices != null) {
                     onNotices.accept(notices.payload());
                 }

@@ -86,7 +86,7 @@ public final class LogReplays implements Replays, AutoCloseable {
         }
         ReplayPosition wanted =
                 ReplayPosition.parse(from, context.cluster.host().millis());
-        String parent = context.parents.of(topics.firstLevel());
+        String parent = context.parents.of(topics.value());
         return context.cluster.openTopics().queues(parent).thenCompose(queues -> {
             if (context.cluster.routes().isCompacted(parent)) { // its pulls show no positions in the commit log
                 throw new GatewayException(
@@ -120,7 +120,7 @@ public final class LogReplays implements Replays, AutoCloseable {
             open.decrementAndGet();
             return null;
         }
-        String parent = context.parents.of(topics.firstLevel());
+        String parent = context.parents.of(topics.value());
         Predicate<TopicName> isWanted = topic -> topics.matches(topic)
                 && (!hasPrivateP2p || topic.addressee() == null || reader.equals(topic.addressee()));
         CompletableFuture<TopicReplay> opened = CompletableFuture.supplyAsync(

@@ -61,7 +61,7 @@ final class TopicHistory {
         List<TopicReplay> waiting = List.copyOf(replays);
         CompletionStage<List<QueueAddress>> own = readable(parent);
         CompletionStage<?> unused = own.thenCombine(
-                        readable(context.parents.defaultTopic()),
+                        readable(context.parents.defaultBeside(parent)),
                         (some, more) -> Stream.concat(some.stream(), more.stream())
                                 .distinct()
                                 .toList())

@@ -10,6 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
 
@@ -76,13 +77,15 @@ public record BrokerChoice(By by, int deviceLevel, Map<String, Integer> deviceLe
         return text.toString();
     }
 
-    /** The hash that selects the broker; the same on every gateway. */
+    /** The hash that selects the broker; the same on every gateway. Levels are those of the local name. */
     public int hashOf(TopicName topic, @Nullable ClientId publisher) {
         return switch (by) {
-            case FIRST_LEVEL -> topic.firstLevel().hashCode();
+            case FIRST_LEVEL ->
+                Tenant.of(topic).qualify(Tenant.local(topic).firstLevel()).hashCode();
             case PUBLISHER -> (publisher == null ? topic.value() : publisher.value()).hashCode();
             case TOPIC -> topic.value().hashCode();
-            case DEVICE -> deviceOf(topic).hashCode();
+            case DEVICE ->
+                Tenant.of(topic).qualify(deviceOf(Tenant.local(topic))).hashCode();
         };
     }
 

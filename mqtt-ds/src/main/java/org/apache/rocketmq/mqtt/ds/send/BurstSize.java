@@ -5,7 +5,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
+import org.jspecify.annotations.Nullable;
 
 /** Counts the messages of a burst while it is put together. Not thread-safe. */
 final class BurstSize {
@@ -19,6 +21,8 @@ final class BurstSize {
     private int messages;
     private int nameBytes;
     private long bytes;
+    /** One reference serves only one namespace. */
+    private @Nullable Tenant tenant;
 
     boolean addAll(List<Publication> publications) {
         for (Publication each : publications) {
@@ -36,6 +40,11 @@ final class BurstSize {
         }
         bytes += publication.weight();
         messages++;
-        return messages <= Reference.MOST && bytes <= MOST_BYTES && DispatchLists.fit(queues.size(), nameBytes);
+        Tenant own = Tenant.of(publication.message().topic());
+        tenant = tenant == null ? own : tenant;
+        return own.equals(tenant)
+                && messages <= Reference.MOST
+                && bytes <= MOST_BYTES
+                && DispatchLists.fit(queues.size(), nameBytes);
     }
 }

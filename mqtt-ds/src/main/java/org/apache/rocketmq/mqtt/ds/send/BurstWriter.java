@@ -86,7 +86,7 @@ final class BurstWriter {
 
     /** Finishes all publications. Fails if the client will send one of them again. */
     CompletionStage<Void> store(List<Publication> burst) {
-        String id = senders.settings().dispatchTopic()
+        String id = senders.settings().dispatchTopicFor(burst.get(0).message().topic())
                 + '.'
                 + senders.cluster().calls().newKey();
         Map<SenderKey, List<Outgoing>> bySender = new LinkedHashMap<>();

@@ -25,6 +25,7 @@ import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.ReceiptRequest;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.TraceStep;
 import org.apache.rocketmq.mqtt.common.port.MessageStore;
@@ -46,6 +47,7 @@ import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
 import org.apache.rocketmq.mqtt.ds.fetch.RecentBursts;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
+import org.apache.rocketmq.mqtt.ds.format.Namespaces;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Once;
 import org.jspecify.annotations.Nullable;
@@ -204,7 +206,7 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
 
     private CompletionStage<Void> append(
             Message message, @Nullable Once deduplication, @Nullable PublishHistory history) {
-        if (message.topic().isReply() && message.topic().value().startsWith(SpecialTopics.API_ANSWERS)) {
+        if (message.topic().isReply() && Tenant.local(message.topic().value()).startsWith(SpecialTopics.API_ANSWERS)) {
             return answerApi(message, deduplication);
         }
         if (message.topic().isReply()) {
@@ -240,7 +242,7 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
 
     private Publication route(
             Message message, Set<QueueName> targets, @Nullable Once deduplication, @Nullable PublishHistory history) {
-        return prepare(parents.of(message.topic().firstLevel()), message, targets, deduplication, history);
+        return prepare(parents.of(message.topic()), message, targets, deduplication, history);
     }
 
     private CompletionStage<Void> storeRouted(Publication publication) {
@@ -276,12 +278,13 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
 
     /** Publishing there needs no access rule, so only the gateways that wait for answers get the message. */
     private CompletionStage<Void> answerApi(Message message, @Nullable Once deduplication) {
-        QueueName waiting = LmqNames.of(SpecialTopics.ALL_API_ANSWERS);
+        QueueName waiting = LmqNames.of(Tenant.of(message.topic()).qualify(SpecialTopics.ALL_API_ANSWERS));
         if (!queues.routedTo(message.topic()).contains(waiting)) {
             lateAnswers.increment();
             return CompletableFuture.completedStage(null);
         }
-        return store(prepare(settings.dispatchTopic(), message, List.of(waiting), deduplication, null));
+        return store(
+                prepare(settings.dispatchTopicFor(message.topic()), message, List.of(waiting), deduplication, null));
     }
 
     /** Passes an answer to a waiting producer. Uses memory like other messages, since brokers may be slow. */
@@ -290,7 +293,17 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
         GatewayException full = reserve(weight);
         return full != null
                 ? CompletableFuture.failedStage(full)
-                : replies.send(message, permit).whenComplete((done, fault) -> pendingBytes.addAndGet(-weight));
+                : replyTopicFor(message.topic())
+                        .thenCompose(topic -> replies.send(message, topic, permit))
+                        .whenComplete((done, fault) -> pendingBytes.addAndGet(-weight));
+    }
+
+    /** Brokers also store each answer, and their own topic for that is outside the namespace of a tenant. */
+    private CompletionStage<String> replyTopicFor(TopicName answered) {
+        String topic = settings.dispatchTopicFor(answered);
+        return Namespaces.isOfTenant(topic)
+                ? senders.context().topics().resolve(topic).thenApply(created -> topic)
+                : CompletableFuture.completedStage(senders.cluster().replyTopic());
     }
 
     /** Copies a backend message into light queues that lack it: see {@link #appendOnce}. Only they read the copy. */
@@ -308,8 +321,8 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
             @Nullable StartPoint since,
             BooleanSupplier permit) {
         dispatched.increment();
-        Publication copy =
-                prepare(settings.dispatchTopic(), message, missing, new Once(key, mayBeStored, permit), null);
+        Publication copy = prepare(
+                settings.dispatchTopicFor(message.topic()), message, missing, new Once(key, mayBeStored, permit), null);
         if (since != null) {
             copy.original().outgoing().identify(Outgoing.Identity.of(MessageCodec.uniqueKeyOf(key), since));
         }
@@ -325,7 +338,8 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
     CompletionStage<Void> storeFor(ClientId client, Message message, QueueName target, Map<String, String> properties) {
         MessageCodec.Encoded encoded = senders.encode(message);
         encoded.properties().putAll(properties);
-        SenderKey sender = new SenderKey(settings.retryTopic(), message.topic(), client);
+        SenderKey sender =
+                new SenderKey(Namespaces.topicFor(message.topic(), settings.retryTopic()), message.topic(), client);
         Publication copy = new Publication(
                 message,
                 List.of(senders.prepare(sender, encoded, List.of(target), null)),
@@ -375,7 +389,7 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
         Outgoing original = sends.get(0).outgoing();
         // A key costs readers a pull, so the first copy of a service's message has one only at QoS 2.
         boolean needsKey =
-                message.qos() == Qos.EXACTLY_ONCE || !parent.equals(settings.dispatchTopic()) || original.mayBeStored();
+                message.qos() == Qos.EXACTLY_ONCE || !settings.isDispatchTopic(parent) || original.mayBeStored();
         if (original.key != null && needsKey && !targets.isEmpty()) {
             original.identify(Outgoing.Identity.of(
                     original.key, senders.cluster().commitLogs().knownMarks()));
@@ -384,7 +398,7 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
             overflowCopies.increment();
             sends.add(senders.prepareCopy(message, portion, deduplication));
         }
-        if (parent.equals(settings.dispatchTopic())) { // the service has its acknowledgement already
+        if (settings.isDispatchTopic(parent)) { // the service has its acknowledgement already
             sends.forEach(send -> send.outgoing().allowWithoutSlave());
         }
         return new Publication(message, sends, deduplication, history, new CompletableFuture<>());
@@ -407,7 +421,7 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
     }
 
     private SenderKey keyOf(String parent, Message message) {
-        ClientIdUse use = parent.equals(settings.dispatchTopic()) ? ClientIdUse.NONE : settings.clientIdUse();
+        ClientIdUse use = settings.isDispatchTopic(parent) ? ClientIdUse.NONE : settings.clientIdUse();
         return new SenderKey(parent, message.topic(), message.publisher(), use);
     }
 

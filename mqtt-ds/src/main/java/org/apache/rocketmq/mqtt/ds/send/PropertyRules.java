@@ -18,6 +18,7 @@ import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
@@ -81,7 +82,7 @@ final class PropertyRules {
             String topic = properties.get(MessageProperties.TOPIC); // null if it is too long: then it is in the body
             accepted.put(
                     MessageConst.PROPERTY_KEYS,
-                    topic == null ? LmqNames.sha256(sender.topic().value()) : topic);
+                    topic == null ? LmqNames.sha256(Tenant.local(sender.topic().value())) : topic);
         } else {
             addClientId(sender, accepted);
         }
@@ -114,13 +115,13 @@ final class PropertyRules {
     private void addClientId(SenderKey sender, Map<String, String> properties) {
         ClientId client = sender.publisher();
         if (client != null && sender.use().choosesQueue()) {
-            ClientLabels.putGroup(client, properties);
+            ClientLabels.putGroup(Tenant.local(client), properties);
         }
         if (client == null || !sender.use().isKey()) {
             return;
         }
         if (hasKnownType.test(sender.parent())) {
-            ClientLabels.addKey(client, properties);
+            ClientLabels.addKey(Tenant.local(client), properties);
         } else if (throttle.isDue(ClientIdUse.class)) {
             LOG.warn(
                     "topic={} may be a compaction topic, so its messages do not get the client ID as key (expected: a"

@@ -18,6 +18,7 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.TraceStep;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Part;
@@ -91,7 +92,7 @@ final class ReferenceWriter implements ReferenceStore {
 
     @Override
     public @Nullable Broker homeOf(Message message) {
-        TopicQueues queues = senders.context().topics().known(topic());
+        TopicQueues queues = senders.context().topics().known(topicFor(message.topic()));
         QueueAddress home = queues == null ? null : layout().home(queues, message.topic(), message.publisher(), 0);
         return home != null && senders.allReadReferences() ? home.broker() : null;
     }
@@ -117,8 +118,8 @@ final class ReferenceWriter implements ReferenceStore {
         return known == null ? CompletableFuture.completedStage(null) : known;
     }
 
-    private String topic() {
-        return senders.settings().dispatchTopic();
+    private String topicFor(TopicName topic) {
+        return senders.settings().dispatchTopicFor(topic);
     }
 
     @Override
@@ -174,7 +175,7 @@ final class ReferenceWriter implements ReferenceStore {
                         List.copyOf(only.queues()),
                         new Once(only.key(), false, step.permit()))
                 .outgoing();
-        return new Prepared(copy, null, number -> idOf(only.key()));
+        return new Prepared(copy, null, number -> idOf(step, only.key()));
     }
 
     private Prepared referenceToOriginals(Step step) {
@@ -193,7 +194,7 @@ final class ReferenceWriter implements ReferenceStore {
         if (home == null) {
             return CompletableFuture.completedStage(false);
         }
-        String id = idOf(entries.get(0).key());
+        String id = idOf(step, entries.get(0).key());
         List<Outgoing> copies =
                 entries.stream().map(each -> unlistedCopyOf(each, id, home)).toList();
         senders.submitAll(senderOf(step), copies);
@@ -227,7 +228,7 @@ final class ReferenceWriter implements ReferenceStore {
         for (Outgoing each : copies) {
             Stored stored = each.stored.join();
             targets.add(new Reference.Target(
-                    topic(),
+                    senderOf(step).parent(),
                     Objects.requireNonNull(stored.queue()).queueId(),
                     stored.queueOffset(),
                     Broker.uncounted(stored.position()),
@@ -238,7 +239,8 @@ final class ReferenceWriter implements ReferenceStore {
         return new Prepared(
                 bound(reference, step, home, positions),
                 reference,
-                number -> idOf(DispatchKeys.inBurst(step.entries().get(number).key())));
+                number -> idOf(
+                        step, DispatchKeys.inBurst(step.entries().get(number).key())));
     }
 
     private Reference referenceTo(List<Reference.Target> targets, Step step) {
@@ -248,7 +250,7 @@ final class ReferenceWriter implements ReferenceStore {
                 bits.merge(queue.value(), 1L << number, (one, other) -> one | other);
             }
         }
-        return new Reference(idOf(step.entries().get(0).key()), targets, bits).withLifetimesOf(messagesOf(step));
+        return new Reference(idOf(step, step.entries().get(0).key()), targets, bits).withLifetimesOf(messagesOf(step));
     }
 
     /** The log of a new master can have other bytes at the positions of the targets. */
@@ -362,11 +364,11 @@ final class ReferenceWriter implements ReferenceStore {
 
     private SenderKey senderOf(Step step) {
         Message first = step.entries().get(0).message();
-        return new SenderKey(topic(), first.topic(), first.publisher());
+        return new SenderKey(topicFor(first.topic()), first.topic(), first.publisher());
     }
 
-    private String idOf(String key) {
-        return topic() + '.' + MessageCodec.uniqueKeyOf(key);
+    private String idOf(Step step, String key) {
+        return senderOf(step).parent() + '.' + MessageCodec.uniqueKeyOf(key);
     }
 
     private static List<Message> messagesOf(Step step) {
@@ -395,8 +397,8 @@ final class ReferenceWriter implements ReferenceStore {
 
     @Override
     public CompletionStage<Optional<Found>> find(Broker broker, Sought sought) {
-        SendAttempts sender =
-                new SendAttempts(new SenderKey(topic(), sought.topic(), sought.publisher()), senders.context());
+        SendAttempts sender = new SendAttempts(
+                new SenderKey(topicFor(sought.topic()), sought.topic(), sought.publisher()), senders.context());
         return searches.run(() -> sender.find(MessageCodec.uniqueKeyOf(sought.key()), broker))
                 .thenCompose(stored -> stored.isEmpty()
                         ? CompletableFuture.completedStage(Optional.<Found>empty())

@@ -40,7 +40,7 @@ final class ReplySender {
     }
 
     /** Completes when a producer has the answer or it is dropped. Fails with UNWANTED without a permit. */
-    CompletionStage<Void> send(Message answer, BooleanSupplier permit) {
+    CompletionStage<Void> send(Message answer, String topic, BooleanSupplier permit) {
         if (!permit.getAsBoolean()) {
             return CompletableFuture.failedStage(new GatewayException(
                     Category.UNWANTED, "topic " + answer.topic() + ": another gateway may send the answer now"));
@@ -69,11 +69,11 @@ final class ReplySender {
                 brokers.addLast(broker);
             }
         }
-        return sendToNext(answer, encoded, brokers, "no broker is available");
+        return sendToNext(answer, topic, encoded, brokers, "no broker is available");
     }
 
     private CompletionStage<Void> sendToNext(
-            Message answer, MessageCodec.Encoded encoded, Deque<Broker> brokers, String lastProblem) {
+            Message answer, String topic, MessageCodec.Encoded encoded, Deque<Broker> brokers, String lastProblem) {
         Broker broker = brokers.poll();
         if (broker == null) {
             drop(answer, lastProblem);
@@ -81,16 +81,11 @@ final class ReplySender {
         }
         return cluster.calls()
                 .replies()
-                .send(
-                        broker,
-                        cluster.replyTopic(),
-                        encoded.properties(),
-                        encoded.body().bytes(),
-                        timeoutMillis)
+                .send(broker, topic, encoded.properties(), encoded.body().bytes(), timeoutMillis)
                 .exceptionally(Throwable::toString)
                 .thenCompose(problem -> problem.isEmpty()
                         ? CompletableFuture.completedStage(null)
-                        : sendToNext(answer, encoded, brokers, broker + ": " + problem));
+                        : sendToNext(answer, topic, encoded, brokers, broker + ": " + problem));
     }
 
     private void drop(Message answer, String reason) {

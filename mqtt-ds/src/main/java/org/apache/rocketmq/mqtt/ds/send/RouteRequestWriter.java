@@ -17,6 +17,7 @@ import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.ds.format.Namespaces;
 import org.apache.rocketmq.mqtt.ds.format.RouteRequest;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Once;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Stored;
@@ -132,7 +133,8 @@ final class RouteRequestWriter {
                 ? message.topic()
                 : new TopicName(Integer.toHexString(publisher.value().hashCode()));
         Publication.Send send = senders.prepare(
-                new SenderKey(senders.settings().notifyRetryTopic(), order, publisher),
+                new SenderKey(
+                        Namespaces.topicFor(message.topic(), senders.settings().notifyRetryTopic()), order, publisher),
                 senders.encode(message),
                 List.of(),
                 once);

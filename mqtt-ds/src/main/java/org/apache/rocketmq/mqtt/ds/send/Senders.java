@@ -94,7 +94,7 @@ record Senders(
     }
 
     private SenderKey senderOfCopies(Message message) {
-        return new SenderKey(settings.dispatchTopic(), message.topic(), message.publisher());
+        return new SenderKey(settings.dispatchTopicFor(message.topic()), message.topic(), message.publisher());
     }
 
     /** @param deduplication has the unique key of the message */
@@ -186,7 +186,9 @@ record Senders(
         Once once = found.key == null ? null : new Once(found.key + "/dropped", true, found.permit);
         // The sender of the found message waits for the copy, so the copy needs a sender of its own.
         SenderKey alone = new SenderKey(
-                settings.dispatchTopic(), new TopicName(cluster.calls().newKey()), null);
+                settings.dispatchTopicFor(message.topic()),
+                new TopicName(cluster.calls().newKey()),
+                null);
         Send copy = prepare(alone, encode(message), queues, once);
         copy.outgoing().keep(senderOfCopies(message));
         if (!found.needsSlave()) {

@@ -3,7 +3,9 @@ package org.apache.rocketmq.mqtt.ds.directory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.Set;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.junit.jupiter.api.Test;
 
 final class ParentTopicsTest {
@@ -20,6 +22,20 @@ final class ParentTopicsTest {
         for (String first : new String[] {"", "a b", "é", "$SYS", "a%b", "a|b", "a,b", "x".repeat(128), "a.b"}) {
             assertThat(parents.of(first)).as(first).isEqualTo("MQTT_DEFAULT");
         }
+    }
+
+    @Test
+    void aTenantHasItsOwnNamespace() {
+        ParentTopics closing =
+                new ParentTopics("MQTT_DEFAULT", Set.of("MQTT_DISPATCH"), Set.of("orders", "acme%archive"));
+        Tenant acme = new Tenant("acme");
+
+        assertThat(closing.of(acme.qualify("orders/1"))).isEqualTo("acme%orders");
+        assertThat(List.of("archive", "MQTT_DISPATCH", "$SYS/a", "/a", "beta%demo", "x".repeat(123)))
+                .allSatisfy(topic -> assertThat(closing.of(acme.qualify(topic))).isEqualTo("acme%MQTT_DEFAULT"));
+        assertThat(closing.of("archive/1")).isEqualTo("archive");
+        assertThat(closing.of("acme%demo/1")).isEqualTo("MQTT_DEFAULT");
+        assertThat(closing.mayStore("MQTT_DEFAULT", acme.qualify("demo"))).isFalse();
     }
 
     @Test

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.junit.jupiter.api.Test;
@@ -29,6 +30,18 @@ final class LmqNamesTest {
         assertThat(name("a/#")).isEqualTo("%LMQ%a%#%");
         assertThat(name("#")).isEqualTo("%LMQ%#");
         assertThat(direct("device-1")).isEqualTo("%LMQ%%p2p%device-1%");
+    }
+
+    @Test
+    void eachFormOfANameShowsItsTenant() {
+        for (Tenant tenant : List.of(new Tenant("acme"), Tenant.DEFAULT)) {
+            for (String local : List.of("a", "$SYS/a", "~24tenant:beta/a", "x".repeat(300))) {
+                assertThat(List.of(name(tenant.qualify(local)), direct(tenant.qualify(local))))
+                        .map(LmqNames::tenantOf)
+                        .containsOnly(tenant);
+            }
+        }
+        assertThat(name("x".repeat(300))).isEqualTo("%LMQ%~h%" + LmqNames.sha256("x".repeat(300)));
     }
 
     @Test

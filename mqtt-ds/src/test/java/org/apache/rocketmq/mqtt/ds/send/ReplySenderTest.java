@@ -98,14 +98,15 @@ final class ReplySenderTest {
 
     @Test
     void sendsNothingWithoutAPermit() {
-        CompletableFuture<Void> refused = replies.send(answer("$reply/broker-a/producer/id-1"), () -> false)
+        CompletableFuture<Void> refused = replies.send(
+                        answer("$reply/broker-a/producer/id-1"), cluster.replyTopic(), () -> false)
                 .toCompletableFuture();
         assertThatThrownBy(() -> refused.get(20, SECONDS)).hasMessageContaining("another gateway");
         assertThat(asked).isEmpty();
     }
 
     private CompletableFuture<Void> send(String topic) {
-        return replies.send(answer(topic), () -> true).toCompletableFuture();
+        return replies.send(answer(topic), cluster.replyTopic(), () -> true).toCompletableFuture();
     }
 
     private static Message answer(String topic) {

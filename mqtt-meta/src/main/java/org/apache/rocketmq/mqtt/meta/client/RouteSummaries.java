@@ -70,7 +70,7 @@ final class RouteSummaries {
 
     /** Whether the filters below the first level of a topic have a summary. */
     boolean covers(TopicName topic) {
-        return !groups.isEmpty() && groups.contains(topic.firstLevel());
+        return !groups.isEmpty() && groups.contains(RouteShapes.groupOf(topic));
     }
 
     boolean hasShapeOf(String filter) {

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 
 /**
@@ -50,9 +51,13 @@ public final class Homes {
      * first of all, is likely to name a device. Later levels do not count, so that its wildcards need only one group.
      */
     public static List<Integer> upTo(String filter, int groups) {
+        if (staysInRoot(filter)) {
+            return ofKey(filter, groups);
+        }
         boolean hasDigit = false;
-        int firstSlash = filter.indexOf('/');
-        for (int at = 0; at < filter.length() && !isOfRoot(filter); at++) {
+        int first = startOfLocal(filter);
+        int firstSlash = filter.indexOf('/', first);
+        for (int at = first; at < filter.length(); at++) {
             char c = filter.charAt(at);
             if (c == '+' || c == '#') {
                 return List.of();
@@ -68,7 +73,7 @@ public final class Homes {
     private static List<Integer> ofKey(String key, int groups) {
         List<Integer> homes = new ArrayList<>(List.of(ROOT));
         long random = hash(key);
-        for (long next = 1; next < groups && !isOfRoot(key); ) {
+        for (long next = 1; next < groups && !staysInRoot(key); ) {
             homes.add((int) next);
             random = random * 2862933555777941757L + 1;
             next = 1 + (next << 31) / ((random >>> 33) + 1);
@@ -78,7 +83,18 @@ public final class Homes {
 
     /** Whether the root keeps all that begins like this, such as shared groups, queues and forwards. */
     public static boolean isOfRoot(String prefix) {
-        return prefix.startsWith("$");
+        boolean mayNameAnyClients =
+                Tenant.MARK.startsWith(prefix) || (prefix.startsWith(Tenant.MARK) && startOfLocal(prefix) == 0);
+        return staysInRoot(prefix) && !mayNameAnyClients;
+    }
+
+    private static boolean staysInRoot(String name) {
+        return name.startsWith("$", startOfLocal(name));
+    }
+
+    /** The index behind the tenant with which a name begins; 0 without one. */
+    static int startOfLocal(String name) {
+        return name.startsWith(Tenant.MARK) ? name.length() - Tenant.local(name).length() : 0;
     }
 
     /** A 64-bit FNV-1a hash, mixed like the end of MurmurHash3. Must never change, because all nodes must agree. */

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.command;
 
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Divides routes into groups, and filters into shapes. A <em>group</em> has the filters below one first level, or all
+ * Divides routes into groups, and filters into shapes. A <em>group</em> has the filters below one local first level of a tenant, or all
  * clients. A <em>shape</em> is a filter in which each later level is reduced to one character, so that {@code dev/17/cmd}
  * and {@code dev/18/cmd} have the same one. If a filter matches a topic, its shape matches the shape of the topic.
  *
@@ -30,15 +31,21 @@ public final class RouteShapes {
         if (kind == RouteRow.Kind.PEER) {
             return CLIENTS;
         }
-        int slash = key.indexOf('/');
-        return kind != RouteRow.Kind.FILTER || slash < 0 || key.charAt(0) == '+' || key.charAt(0) == '$'
+        int first = Homes.startOfLocal(key);
+        int slash = key.indexOf('/', first);
+        return kind != RouteRow.Kind.FILTER || slash < 0 || key.charAt(first) == '+' || key.charAt(first) == '$'
                 ? null
                 : key.substring(0, slash);
     }
 
+    /** The group of the filters that begin like a topic. */
+    public static String groupOf(TopicName topic) {
+        return topic.value().substring(0, levelEnd(topic.value(), Homes.startOfLocal(topic.value())));
+    }
+
     /** The shape of a filter or topic, which is never longer than that. */
     public static String of(String text) {
-        int slash = levelEnd(text, 0);
+        int slash = levelEnd(text, Homes.startOfLocal(text));
         StringBuilder shape = new StringBuilder(slash + 16).append(text, 0, slash);
         while (slash < text.length()) {
             int from = slash + 1;

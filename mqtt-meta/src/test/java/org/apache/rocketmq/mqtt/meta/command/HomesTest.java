@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.junit.jupiter.api.Test;
 
 final class HomesTest {
@@ -45,6 +46,27 @@ final class HomesTest {
         assertThat(List.of("#", "v1/#", "v1/+/d17/state", "v1/fleet/+"))
                 .allMatch(filter -> Homes.upTo(filter, Homes.MOST_GROUPS).isEmpty());
         assertThat(Homes.upTo("$SYS/#", Homes.MOST_GROUPS)).containsExactly(Homes.ROOT);
+    }
+
+    @Test
+    void aTenantIsSpreadByItsLocalNames() {
+        Tenant tenant = new Tenant("team7");
+        int groups = Homes.MOST_GROUPS;
+
+        assertThat(FLEET.stream()
+                        .map(client -> Homes.of(tenant.qualify(client), 11))
+                        .distinct())
+                .hasSize(10)
+                .doesNotContain(Homes.ROOT);
+        assertThat(Homes.upTo(tenant.qualify("v1/fleet/d17/#"), groups))
+                .isEqualTo(Homes.upTo(tenant.qualify("v1/fleet/d17/a/2"), groups))
+                .isNotEqualTo(Homes.upTo(tenant.qualify("v1/fleet/d18/a/2"), groups));
+        assertThat(List.of("#", "v1/#", "v1/fleet/+"))
+                .allMatch(filter -> Homes.upTo(tenant.qualify(filter), groups).isEmpty());
+        assertThat(Homes.upTo(tenant.qualify("$SYS/#"), groups)).containsExactly(Homes.ROOT);
+        assertThat(Homes.of(tenant.qualify(new ClientId("$share/g/t")), groups)).isEqualTo(Homes.ROOT);
+        assertThat(List.of("$", "$tenant:", "$tenant:team7", "$tenant:team7/")).noneMatch(Homes::isOfRoot);
+        assertThat(List.of("$share/", "$tenant:team7$")).allMatch(Homes::isOfRoot);
     }
 
     @Test

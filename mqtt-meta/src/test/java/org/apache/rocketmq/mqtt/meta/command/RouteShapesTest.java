@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.meta.command.RouteRow.Kind;
@@ -26,6 +27,22 @@ final class RouteShapesTest {
         assertThat(List.of("dev", "#", "+/a", "$SYS/a", "$share/g/a", "$amqp/exchange/key"))
                 .allSatisfy(filter ->
                         assertThat(RouteShapes.groupOf(Kind.FILTER, filter)).isNull());
+    }
+
+    @Test
+    void eachTenantHasGroupsOfItsLocalFirstLevels() {
+        Tenant tenant = new Tenant("team7");
+        String filter = tenant.qualify("dev7/+/cmd");
+        TopicName topic = new TopicName(tenant.qualify("dev7/17/cmd"));
+
+        assertThat(RouteShapes.groupOf(Kind.FILTER, filter))
+                .isEqualTo(tenant.qualify("dev7"))
+                .isEqualTo(RouteShapes.groupOf(topic));
+        assertThat(RouteShapes.of(topic.value())).isEqualTo(tenant.qualify("dev7/0/y"));
+        assertThat(RouteShapes.filterFor(RouteShapes.of(filter), topic.value())).isEqualTo(filter);
+        assertThat(List.of("dev", "#", "+/a", "$SYS/a", "$amqp/exchange/key"))
+                .allSatisfy(local -> assertThat(RouteShapes.groupOf(Kind.FILTER, tenant.qualify(local)))
+                        .isNull());
     }
 
     @Test
