@@ -183,6 +183,8 @@ final class DeviceFeatures {
                 parts.gateways.duties(),
                 forward -> (forward.bridge() == null ? webhooks : bridges).apply(forward));
         served = new Served(forwarding, server.serverSubscriptions(), server.namedQueues());
+        parts.metadata.removeDeleted(
+                parts.tenants, tenant -> served().queues.deleteAll(tenant, parts.metadata.clients()));
         CompletionStage<Void> unusedFirst = forwarding.reload();
         Scheduler.RepeatingTask unused = parts.scheduler.every(FORWARD_CHECK_MILLIS, () -> {
             CompletionStage<Void> unusedNext = forwarding.reload();

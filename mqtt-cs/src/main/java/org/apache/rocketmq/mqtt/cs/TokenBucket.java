@@ -15,19 +15,30 @@ public final class TokenBucket {
 
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
-    private final int perSecond;
+    /** A debt ends after this time, so that sums do not overflow. */
+    private static final long LONGEST = Long.MAX_VALUE / 4;
+
+    private final double perSecond;
     /** Nanoseconds per token; 0 if a nanosecond brings more than one. */
     private final long interval;
 
-    /** @param perSecond at least 1 */
-    public TokenBucket(int perSecond) {
+    /** @param perSecond more than 0 */
+    public TokenBucket(double perSecond) {
         this.perSecond = perSecond;
-        this.interval = SECOND / perSecond;
+        this.interval = (long) Math.min((double) SECOND, SECOND / perSecond);
     }
 
     /** Takes tokens and returns the new state of the bucket. */
-    public long after(long fullAt, long now, int amount) {
-        return from(fullAt, now) + amount * SECOND / perSecond;
+    public long after(long fullAt, long now, double amount) {
+        return now
+                + Math.min(
+                        LONGEST,
+                        from(fullAt, now) - now + (long) Math.min((double) LONGEST, amount * SECOND / perSecond));
+    }
+
+    /** What the bucket holds; negative after a caller has taken more. */
+    public double tokens(long fullAt, long now) {
+        return perSecond * (SECOND - (from(fullAt, now) - now)) / SECOND;
     }
 
     /** Returns the time until the bucket holds a token; 0 if it holds one now. */

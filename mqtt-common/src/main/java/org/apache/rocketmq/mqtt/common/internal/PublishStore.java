@@ -367,7 +367,10 @@ public final class PublishStore {
         CompletionStage<Message> ready = reference == null
                 ? kept
                 : kept.thenCompose(each -> receipts.expect(
-                        each, reference, keyOf(once), quotas.isCounted(QuotaKind.RECEIPTS) ? author : null));
+                        each,
+                        reference,
+                        keyOf(once),
+                        quotas.isCounted(QuotaKind.RECEIPTS, each.publisher()) ? author : null));
         return waiting.start(message, ready, each -> append(each, origin, once, history));
     }
 

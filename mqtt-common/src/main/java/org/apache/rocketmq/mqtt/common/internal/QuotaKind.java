@@ -15,9 +15,17 @@ public enum QuotaKind {
     REPLAYS,
     DELAYED,
     RECEIPTS,
-    TOPICS;
+    TOPICS,
+    MESSAGE_RATE,
+    BYTE_RATE,
+    CONNECT_RATE;
 
     public static final Codec<QuotaKind> CODEC = Codec.numbered("kind of quota", List.of(values()));
+
+    /** Whether it limits what a whole tenant does in a second, instead of what exists. */
+    public boolean isRate() {
+        return this == MESSAGE_RATE || this == BYTE_RATE || this == CONNECT_RATE;
+    }
 
     /** The name for clients, operators and metrics. */
     public String tag() {

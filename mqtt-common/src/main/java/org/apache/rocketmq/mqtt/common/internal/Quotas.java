@@ -4,11 +4,15 @@ package org.apache.rocketmq.mqtt.common.internal;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits what each user has in the whole cluster. The metadata counts and refuses most things in the command that creates
+ * Limits what each user and tenant has in the whole cluster. The metadata counts and refuses most things in the command that creates
  * them; those that take several steps are {@linkplain #reserve reserved} first. Safe for any thread; no method blocks.
+ *
+ * <p>The account of a whole tenant is named {@link Tenant#prefix}. Those of its users have qualified names, and so do its
+ * {@link #EVERY_USER} and {@link #ANONYMOUS}.
  */
 public interface Quotas {
     /** The limits under this name apply to each user that has none of its own. */
@@ -20,8 +24,23 @@ public interface Quotas {
     /** A limit that only counts. */
     long UNLIMITED = Long.MAX_VALUE;
 
-    /** Whether any user has a limit of this kind. Otherwise nothing needs to be reserved. Cheap. */
+    static Tenant tenantOf(String account) {
+        return Tenant.of(account + "/");
+    }
+
+    /** Whether an account is that of a whole tenant. */
+    static boolean isTenant(String account) {
+        return account.startsWith(Tenant.MARK)
+                && account.equals(tenantOf(account).prefix());
+    }
+
+    /** Whether any user of the default tenant has a limit of this kind; for a rate, whether any tenant has. Cheap. */
     boolean isCounted(QuotaKind kind);
+
+    /** Whether the things of a client must be reserved. Those of tenants always count. Cheap. */
+    default boolean isCounted(QuotaKind kind, @Nullable ClientId client) {
+        return isCounted(kind);
+    }
 
     /**
      * Counts a thing for the user of a client, who is about to create it. Has no effect if it exists. The metadata stops
@@ -47,6 +66,29 @@ public interface Quotas {
      * @param after null for the first page, then {@link Page#next}
      */
     CompletionStage<Page> list(@Nullable String user, @Nullable String after, int most);
+
+    /** Like {@link #list}, for the accounts of one tenant. The default tenant stands for all. */
+    CompletionStage<Page> listOf(Tenant tenant, @Nullable String after, int most);
+
+    /**
+     * Asks for this gateway's shares of rates. Each is its own until it asks again, or its lease ends.
+     *
+     * @return for each demand, thousandths a second, or {@link #UNLIMITED}
+     */
+    CompletionStage<List<Long>> share(List<Demand> demands);
+
+    /**
+     * What one gateway needs of a tenant's rate. The amounts are thousandths a second.
+     *
+     * @param clients how many compete for it, at least 1; 0 gives the share back
+     * @param held the share that the gateway uses until it gets the answer
+     */
+    record Demand(Tenant tenant, QuotaKind kind, int clients, long wanted, long used, long held) {
+        public static final long PER_UNIT = 1_000;
+
+        /** A higher rate is treated as this one, so that thousandths do not overflow. */
+        public static final long HIGHEST = 1_000_000_000_000L;
+    }
 
     /** The latest first. */
     CompletionStage<List<Refused>> refusals();

@@ -27,7 +27,7 @@ public record TenantEntry(Tenant tenant, State state, long createdAtMillis, List
         return new TenantEntry(tenant, next, createdAtMillis, serverNames);
     }
 
-    static TenantEntry of(AccessStore.Row row) {
+    public static TenantEntry of(AccessStore.Row row) {
         List<String> words = List.of(row.value().split(" ", -1));
         return new TenantEntry(
                 new Tenant(row.name()),

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The tenants of the cluster, without the default one. The copy is as current as the {@link AccessFeed}. Safe for any thread. */
 public final class Tenants {
-    private static final String KIND = "tenant";
+    /** In the {@link AccessStore}. */
+    public static final String KIND = "tenant";
 
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile Known known = new Known(Map.of(), Map.of());

@@ -9,6 +9,7 @@ import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -89,6 +90,16 @@ public record Unavailable(String expected) implements Delays, Receipts, Replays,
     @Override
     public CompletionStage<Quotas.Page> list(@Nullable String user, @Nullable String after, int most) {
         return CompletableFuture.completedStage(new Quotas.Page(List.of(), null));
+    }
+
+    @Override
+    public CompletionStage<Quotas.Page> listOf(Tenant tenant, @Nullable String after, int most) {
+        return list(null, after, most);
+    }
+
+    @Override
+    public CompletionStage<List<Long>> share(List<Demand> demands) {
+        return refuse("quotas");
     }
 
     @Override

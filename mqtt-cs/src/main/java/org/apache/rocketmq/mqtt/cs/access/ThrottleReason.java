@@ -7,6 +7,8 @@ public enum ThrottleReason {
     RATE,
     /** The client publishes more bytes per second than allowed. */
     BYTES,
+    /** The clients of its tenant together publish more than a quota allows. */
+    TENANT,
     /** Too many of the client's requests wait for an answer from the gateway. Not the client's fault. */
     UNANSWERED
 }

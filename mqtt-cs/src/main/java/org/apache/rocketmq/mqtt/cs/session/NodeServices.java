@@ -16,6 +16,7 @@ import org.apache.rocketmq.mqtt.cs.deliver.DeliveryMeters;
 import org.apache.rocketmq.mqtt.cs.group.SharedGroups;
 import org.apache.rocketmq.mqtt.cs.guard.ConnectionLimiter;
 import org.apache.rocketmq.mqtt.cs.guard.OverloadMonitor;
+import org.apache.rocketmq.mqtt.cs.guard.TenantRates;
 import org.apache.rocketmq.mqtt.cs.memory.MessageCache;
 
 /** What the sessions of a node share. Safe for any thread. */
@@ -43,7 +44,8 @@ public record NodeServices(
         SessionSurvey survey,
         Rechecks rechecks,
         NodeEvents events,
-        Observation observer) {
+        Observation observer,
+        TenantRates rates) {
 
     /** With only what MQTT itself offers. */
     public static NodeServices of(Host host, ConnectSettings settings, Ports ports) {
@@ -113,7 +115,8 @@ public record NodeServices(
                 survey,
                 new Rechecks(registry, lateChecks, survey),
                 new NodeEvents(host, ports, registry),
-                observer);
+                observer,
+                new TenantRates(host, devices.quotas(), devices.tenants()));
     }
 
     /** Whether connections can leave this gateway and arrive at it. */

@@ -71,12 +71,7 @@ public final class ServiceSession {
                         .throttled(ThrottleReason.UNANSWERED, id(), "until half of its requests are answered"),
                 () -> {});
         this.publisher = new ServicePublisher(node, client.person(), ownership, inbound, requests);
-        this.rateLimiter = PublishRateLimiter.of(
-                ownership.owner(),
-                id(),
-                inbound,
-                node.permissions(),
-                node.settings().clientLimits());
+        this.rateLimiter = PublishRateLimiter.of(ownership.owner(), id(), inbound, node, 0, () -> {});
         this.rate = new PublishRate(loop.executor().ticker().nanoTime());
     }
 

@@ -164,8 +164,9 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
                 ownership.owner(),
                 client.id(),
                 inbound,
-                node.permissions(),
-                node.settings().clientLimits());
+                node,
+                client.keepAliveSeconds(),
+                () -> send(new OutgoingPacket.PingResp()));
         this.disconnects = new DisconnectFlow(this, node.settings().serverReference());
         this.keepAlive = client.keepAliveSeconds() == 0
                 ? null

@@ -142,7 +142,7 @@ record SubscribeSteps(SubscriptionContext context, Subscriptions subscriptions) 
     /** Starts a new subscription when the quota of groups or replays has allowed it. */
     private void reserve(SubscriptionState subscription, Runnable start) {
         QuotaKind kind = subscription.awaitedQuota;
-        if (kind == null || !context.quotas().isCounted(kind)) {
+        if (kind == null || !context.quotas().isCounted(kind, context.claim().client())) {
             subscription.awaitedQuota = null;
             start.run();
             return;

@@ -216,7 +216,10 @@ final class Subscriptions {
             return unstarted;
         }
         for (SubscriptionState subscription : subscriptions.values()) {
-            if (subscription.awaitedQuota != null && context.quotas().isCounted(subscription.awaitedQuota)) {
+            if (subscription.awaitedQuota != null
+                    && context.quotas()
+                            .isCounted(
+                                    subscription.awaitedQuota, context.claim().client())) {
                 continue; // a stored subscription is never refused
             }
             if (!subscription.isStored()) { // a position that was written before stays

@@ -19,7 +19,7 @@ public record TopicQuota(ParentTopics parents, TopicDirectory topics, Quotas quo
     @Override
     public @Nullable CompletionStage<Void> admit(Message message) {
         ClientId publisher = message.publisher();
-        if (publisher == null || !quotas.isCounted(QuotaKind.TOPICS)) {
+        if (publisher == null || !quotas.isCounted(QuotaKind.TOPICS, publisher)) {
             return null;
         }
         String topic = parents.of(DelayedTopic.targetOf(message.topic()));

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -14,7 +15,9 @@ import org.apache.rocketmq.mqtt.common.internal.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.FilterLimits;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.Quotas;
+import org.apache.rocketmq.mqtt.common.internal.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.Timetable;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
 import org.apache.rocketmq.mqtt.common.port.Duties;
@@ -428,6 +431,17 @@ public final class Metadata implements AutoCloseable {
 
     public Quotas quotas() {
         return new MetaQuotas(meta, nodes);
+    }
+
+    /**
+     * Joins the duty that removes the data of deleted tenants, and then the tenants. Call this once.
+     *
+     * @param prepare deletes the queues of a tenant, which gateways may hold without a client; may be repeated
+     */
+    public void removeDeleted(Tenants tenants, Function<Tenant, CompletionStage<Void>> prepare) {
+        TenantSweep removal = new TenantSweep(groups, nodes.self(), tenants, prepare, scheduler);
+        tenants.listen(removal::changed);
+        duties.join(TenantSweep.DUTY, removal);
     }
 
     public Bookmarks bookmarks() {

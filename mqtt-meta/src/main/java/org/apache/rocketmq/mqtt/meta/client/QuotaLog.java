@@ -24,14 +24,18 @@ final class QuotaLog {
     QuotaLog(Meters meters, Host host) {
         this.log = LogThrottle.everyTenSeconds(host::nanos);
         for (QuotaKind kind : QuotaKind.values()) {
-            counters.put(kind, meters.counter("mqtt_quota_refusals", "quota", kind.tag()));
+            if (kind != QuotaKind.MESSAGE_RATE && kind != QuotaKind.BYTE_RATE) { // these slow clients instead
+                counters.put(kind, meters.counter("mqtt_quota_refusals", "quota", kind.tag()));
+            }
         }
     }
 
     /** @return the failure for the client */
     GatewayException refused(Quotas.Refused refused) {
         String quota = refused.kind().tag();
-        String text = "quota " + quota + " of this user is used up (expected: at most " + refused.limit() + ")";
+        String text = "quota " + quota + " of this " + (Quotas.isTenant(refused.user()) ? "tenant" : "user")
+                + " is used up (expected: at most " + refused.limit()
+                + (refused.kind().isRate() ? " a second)" : ")");
         Objects.requireNonNull(counters.get(refused.kind())).increment();
         if (log.isDue(refused.kind())) {
             LOG.warn(

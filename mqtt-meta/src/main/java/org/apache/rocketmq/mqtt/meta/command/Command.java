@@ -8,6 +8,7 @@ import org.apache.rocketmq.mqtt.common.internal.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.FilterLimits;
 import org.apache.rocketmq.mqtt.common.internal.OwnedSessions;
 import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
+import org.apache.rocketmq.mqtt.common.internal.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
@@ -16,6 +17,7 @@ import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.Will;
@@ -270,6 +272,16 @@ public sealed interface Command {
     record Reserve(QuotaKind kind, String thing, ClientId client, boolean isInUse) implements Command {}
 
     record EndReplay(String filter, ClientId client) implements Command {}
+
+    /** {@code Quotas.share}. Returns {@link Result.Shares}. */
+    record ShareRates(String node, List<Quotas.Demand> demands) implements Command {}
+
+    /**
+     * Removes the next rows of a tenant that is being deleted. Returns {@link Result.Remaining} until none is left.
+     *
+     * @param from {@link Result.Remaining#ALL}, or the result of the command before
+     */
+    record RemoveTenant(String node, Tenant tenant, Result.Remaining from) implements Command {}
 
     /** Sets the maximum ages of all retained messages. Returns {@link Result.Compared}: whether they are the same as before. */
     record LimitRetained(FilterLimits maxAge) implements Command {}

@@ -35,6 +35,7 @@ import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.Will;
@@ -142,6 +143,7 @@ public final class MetaCodec {
 
     public static final Codec<Quotas.Refused> QUOTA_REFUSAL =
             record(Quotas.Refused.class, TEXT, QuotaKind.CODEC, I64, TEXT, I64, NUMBER);
+    private static final Codec<Tenant> TENANT = TEXT.as(Tenant::new, Tenant::name);
     private static final Codec<Quotas.Use> QUOTA_USE =
             record(Quotas.Use.class, TEXT, QuotaKind.CODEC, NUMBER, I64, FLAG);
 
@@ -243,6 +245,13 @@ public final class MetaCodec {
                     record(Command.JoinNode.class, TEXT, I64, TEXT, TEXT.optional(), FEATURES),
                     I64,
                     I64)
+            .add(
+                    56,
+                    Command.ShareRates.class,
+                    TEXT,
+                    record(Quotas.Demand.class, TENANT, QuotaKind.CODEC, SMALL, NUMBER, NUMBER, NUMBER)
+                            .list())
+            .add(57, Command.RemoveTenant.class, TEXT, TENANT, record(Result.Remaining.class, SMALL, PAYLOAD))
             .versionedCodec();
 
     private static final Codec<Result> RESULT = result(DUE_WILL, absent(Claimed.UNKNOWN));
@@ -292,7 +301,7 @@ public final class MetaCodec {
             .add(12, Query.FindAccess.class, TEXT, TEXT.list())
             .add(13, Query.ListAccess.class, TEXT, TEXT, TEXT, SMALL)
             .add(14, Query.ReadAccessLog.class, I64)
-            .add(15, Query.ListQuotas.class, TEXT.optional(), TEXT.optional(), SMALL)
+            .add(15, Query.ListQuotas.class, TEXT.optional(), TEXT.optional(), SMALL, TENANT)
             .add(16, Query.QuotaRefusals.class)
             .add(17, Query.FindRetainedTopics.class, FILTER.list(), SMALL)
             .add(18, Query.FindDueWill.class, TEXT, I64, NUMBER)
@@ -456,6 +465,8 @@ public final class MetaCodec {
                 .add(18, Result.Awaited.class, NUMBER)
                 .add(19, Result.Held.class, CHANGES_AHEAD)
                 .add(20, Result.Copied.class, SMALL, NUMBER)
+                .add(21, Result.Shares.class, I64.list())
+                .add(22, Result.Remaining.class, SMALL, PAYLOAD)
                 .codec();
     }
 

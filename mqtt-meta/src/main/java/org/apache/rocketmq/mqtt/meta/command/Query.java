@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.meta.command;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
@@ -136,7 +137,11 @@ public sealed interface Query {
     record Cluster() implements Query {}
 
     /** Returns {@link Answer.QuotaPage}. */
-    record ListQuotas(@Nullable String user, @Nullable String after, int most) implements Query {}
+    record ListQuotas(@Nullable String user, @Nullable String after, int most, Tenant tenant) implements Query {
+        public ListQuotas(@Nullable String user, @Nullable String after, int most) {
+            this(user, after, most, Tenant.DEFAULT);
+        }
+    }
 
     /** Returns {@link Answer.QuotaRefusals}. */
     record QuotaRefusals() implements Query {}

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.meta.command;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.internal.OwnedSessions;
 import org.apache.rocketmq.mqtt.common.internal.Quotas;
+import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +64,14 @@ public sealed interface Result {
 
     /** Nothing changed but the record of refusals. Each command that creates something for a user may return this. */
     record OverQuota(Quotas.Refused refused) implements Result {}
+
+    /** In the order of the demands of {@link Command.ShareRates}. */
+    record Shares(List<Long> shares) implements Result {}
+
+    /** Where {@link Command.RemoveTenant} continues: in which range of rows, and at which key. */
+    record Remaining(int range, Payload key) implements Result {
+        public static final Remaining ALL = new Remaining(0, Payload.EMPTY);
+    }
 
     /** What a group knows after {@link Command.Divide}, and its latest epoch. */
     record Divided(int groups, boolean isSettled, long epoch) implements Result {}

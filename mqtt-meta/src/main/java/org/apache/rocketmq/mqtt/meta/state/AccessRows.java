@@ -34,7 +34,7 @@ final class AccessRows {
 
     private AccessRows() {}
 
-    private static byte[] key(String kind, String name) {
+    static byte[] key(String kind, String name) {
         return Keys.join(Keys.OF_ACCESS, Keys.owner(kind), Keys.of(name));
     }
 
@@ -76,7 +76,7 @@ final class AccessRows {
         return new Result.Compared(true);
     }
 
-    private static @Nullable Row get(StateTransaction transaction, String kind, String name) {
+    static @Nullable Row get(StateTransaction transaction, String kind, String name) {
         byte[] stored = transaction.get(Table.REMOVED, key(kind, name));
         return stored == null ? null : row(name, stored);
     }

@@ -7,6 +7,7 @@ import java.util.SortedMap;
 import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
 import org.apache.rocketmq.mqtt.common.internal.QueueIds;
 import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
+import org.apache.rocketmq.mqtt.common.internal.Quotas;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -23,7 +24,11 @@ record CountedThings(StateTransaction transaction, QuotaRows quotas, ClaimRows c
 
     Result set(Command.SetQuota command) {
         QuotaKind kind = command.kind();
+        if (kind.isRate() && command.limit() != null && (!Quotas.isTenant(command.user()) || command.limit() < 1)) {
+            return new Result.Refused("quota " + kind.tag() + " (expected: for a whole tenant, and at least 1)");
+        }
         if (command.limit() != null
+                && Quotas.tenantOf(command.user()).isDefault()
                 && !quotas.isCounted(kind)
                 && (kind == QuotaKind.CONNECTIONS || kind == QuotaKind.SESSIONS)) {
             transaction.put(Table.REMOVED, QuotaKeys.UNCOUNTED_CLAIMS, Table.NONE);
@@ -57,9 +62,11 @@ record CountedThings(StateTransaction transaction, QuotaRows quotas, ClaimRows c
                 ? null
                 : quotas.refusal(QuotaKind.CONNECTIONS, client.value(), user, 1, client);
         boolean addsSession = stores && (own == null || own.clean());
-        return refusal == null && addsSession
-                ? quotas.refusal(QuotaKind.SESSIONS, client.value(), user, 1, client)
-                : refusal;
+        if (refusal == null && addsSession) {
+            refusal =
+                    quotas.refusal(QuotaKind.SESSIONS, client.value(), ownerOfSession(client.value(), user), 1, client);
+        }
+        return refusal == null && user != null ? new RateRows(transaction, quotas).connect(client) : refusal;
     }
 
     /** @param isConnected false if the claim has ended, or is that of an operator */
@@ -70,7 +77,12 @@ record CountedThings(StateTransaction transaction, QuotaRows quotas, ClaimRows c
 
     private void count(String client, @Nullable String user, boolean isConnected, boolean isStored) {
         quotas.charge(QuotaKind.CONNECTIONS, client, user, isConnected ? 1 : 0);
-        quotas.charge(QuotaKind.SESSIONS, client, user, isStored ? 1 : 0);
+        quotas.charge(QuotaKind.SESSIONS, client, ownerOfSession(client, user), isStored ? 1 : 0);
+    }
+
+    /** Groups and queues have kinds of their own. */
+    private static @Nullable String ownerOfSession(String client, @Nullable String user) {
+        return client.startsWith(TopicFilter.SHARED) ? user : QuotaRows.orTenantOf(user, client);
     }
 
     /** The session of a deleted queue stays as long as a connection has it open. */

@@ -42,6 +42,7 @@ final class EntryApplier {
     private final GroupMarkRows marks;
     private final HomeRows homes;
     private final ForeignClaims foreign;
+    private final TenantRemoval tenants;
 
     EntryApplier(StateTransaction transaction, RecentChanges changes, ProgressLog progress, RecentLateEnds lateEnds) {
         this.transaction = transaction;
@@ -58,6 +59,7 @@ final class EntryApplier {
         foreign = new ForeignClaims(transaction, sessions);
         nodes = new NodeRows(transaction, sessions, new NodeRemains(transaction, sessions, wills), senders);
         retained = new RetainedRows(transaction, sessions, wills, new RetainedIndex(transaction));
+        tenants = new TenantRemoval(transaction, sessions, retained);
     }
 
     Reply apply(Entry entry) {
@@ -101,6 +103,9 @@ final class EntryApplier {
         } else if (command instanceof Command.PutRetained put) {
             return retained.put(put.message());
         } else if (command instanceof Command.Retain retain) {
+            if (tenants.refusal(retain.message().topic().value()) != null) {
+                return Result.DONE; // as if it had been removed with the others
+            }
             Result refusal = refusalOfForeign(retain, sender);
             return refusal == null ? retained.put(retain) : refusal;
         } else if (command instanceof Command.SaveBookmarks save) {
@@ -109,9 +114,10 @@ final class EntryApplier {
             Result refusal = nodes.dutyRefusal(save.duty(), new DutyRow(save.node(), save.incarnation()));
             return refusal == null ? save(save.bookmarks()) : refusal;
         } else if (command instanceof Command.SaveBookmarksIf save) {
-            return saveIf(save.expected(), save.bookmarks());
+            Result refusal = tenants.refusal(save.bookmarks());
+            return refusal == null ? saveIf(save.expected(), save.bookmarks()) : refusal;
         } else if (command instanceof Command.WriteAccess write) {
-            return AccessRows.write(transaction, write);
+            return tenants.write(write);
         } else if (command instanceof Command.AddRoutes add) {
             return route(add.node(), sender, add.filters(), true);
         } else if (command instanceof Command.RemoveRoutes remove) {
@@ -155,6 +161,7 @@ final class EntryApplier {
 
     private Result claim(Command.ClaimSession claim, Claimer claimer, String sender) {
         Result refusal = nodes.refusal(claim.node(), sender);
+        refusal = refusal == null ? tenants.refusal(claim.client().value()) : refusal;
         Result instead = refusal == null ? homes.beforeClaim(claim.client()) : refusal;
         return instead == null
                 ? sessions.claim(claim, claimer, nodes.supports(claim.node(), Feature.SENT_AHEAD))
@@ -196,7 +203,8 @@ final class EntryApplier {
 
     private Result applyToTimetable(Command command, String sender) {
         if (command instanceof Command.AddTimed add) {
-            return timetable(add.timetable()).add(add.entry(), add.quota());
+            Result refusal = tenants.refusal(add.entry().message().topic().value());
+            return refusal == null ? timetable(add.timetable()).add(add.entry(), add.quota()) : refusal;
         } else if (command instanceof Command.CancelTimed cancel) {
             return timetable(cancel.timetable()).cancel(cancel.id());
         } else if (command instanceof Command.BeginTimed begin) {
@@ -224,9 +232,16 @@ final class EntryApplier {
         } else if (command instanceof Command.EndReplay end) {
             return counted.endReplay(end);
         } else if (command instanceof Command.SetQuota set) {
-            return set.limit() != null && nodes.hasFurtherGroups()
+            Result refusal = nodes.hasFurtherGroups()
                     ? new Result.Refused(NodeRows.QUOTAS_OR_GROUPS)
-                    : counted.set(set);
+                    : tenants.refusal(set.user());
+            return refusal == null || set.limit() == null ? counted.set(set) : refusal;
+        } else if (command instanceof Command.ShareRates share) {
+            Result refusal = nodes.refusal(share.node(), sender);
+            return refusal == null ? new RateRows(transaction, counted.quotas()).share(share) : refusal;
+        } else if (command instanceof Command.RemoveTenant remove) {
+            Result refusal = nodes.refusal(remove.node(), sender);
+            return refusal == null ? tenants.remove(remove) : refusal;
         } else if (command instanceof Command.LimitRetained limit) {
             return retained.limit(limit.maxAge());
         } else if (command instanceof Command.ExpireRetained) {

@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.state;
 
-import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
-import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
 import org.apache.rocketmq.mqtt.meta.command.AbsentSession;
 import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Homes;
@@ -155,7 +153,7 @@ record HomeRows(StateTransaction transaction, ClaimRows claims, SessionRows sess
         ClientId client = command.client();
         ClaimRow row = claims.latest(client);
         if (row != null && row.epoch() == command.epoch() && !row.isConnected()) {
-            delete(client, row);
+            sessions.discard(client, row);
             marks.handedOver(command.copy());
         }
         return Result.DONE;
@@ -171,24 +169,9 @@ record HomeRows(StateTransaction transaction, ClaimRows claims, SessionRows sess
             return Result.DONE;
         }
         sessions.wills().published(row.epoch()); // the later state has dealt with it
-        if (row.isParked()) {
-            claims.deleteKeys(client, row);
-        }
-        if (row.isConnected()) {
-            DueWill unused = sessions.endWithWill(client, row.withoutWill(), List.of(), DueWillRows.NO_NODE, false);
-        }
-        ClaimRow ended = claims.latest(client);
-        if (ended != null) {
-            delete(client, ended);
-        }
+        sessions.discard(client, row);
         marks.handedOver(command.copy());
         return Result.DONE;
-    }
-
-    private void delete(ClientId client, ClaimRow ended) {
-        claims.deleteKeys(client, ended);
-        sessions.deleteSession(client, ended);
-        claims.delete(client);
     }
 
     Result forgetAwaited(int most) {

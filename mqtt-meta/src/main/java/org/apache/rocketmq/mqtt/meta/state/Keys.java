@@ -21,7 +21,7 @@ final class Keys {
     static final byte[] OF_TIMETABLE = {5};
     static final byte[] OF_PARKED = {6};
 
-    /** The other keys of quotas, which begin with 48 to 53, are in {@link QuotaKeys}. */
+    /** The other keys of quotas, which begin with 48 to 54, are in {@link QuotaKeys}. */
     static final byte[] BY_RESERVATION = {7};
 
     /** The {@link RetainedAges}, by the system clock. */
@@ -51,6 +51,9 @@ final class Keys {
 
     static final byte[] ACCESS_LOG = {33};
     static final byte[] ACCESS_REVISION = {34};
+
+    /** In {@link Table#REMOVED}, by name: the tenants that were deleted. See {@link TenantRemoval}. */
+    static final byte[] OF_DELETED_TENANT = {35};
 
     /** The keys in {@link Table#IDLE} begin with their time. */
     static final byte[] BY_END = {};

@@ -71,7 +71,7 @@ record QueryHandler(
         } else if (query instanceof Query.FindTimed find) {
             return new TimetableQueries(store, new TimetableKeys(find.timetable())).find(find.id());
         } else if (query instanceof Query.ListQuotas list) {
-            return new QuotaQueries(store).list(list);
+            return new QuotaQueries(store).list(list, head);
         } else if (query instanceof Query.QuotaRefusals) {
             return new QuotaQueries(store).refusals();
         }

@@ -8,13 +8,16 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.Codec;
 import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.Quotas;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.jspecify.annotations.Nullable;
 
-/** The keys and rows of quotas in {@link Table#REMOVED}. There are none until a limit is set. */
+/** The keys and rows of quotas in {@link Table#REMOVED}. There are none until a limit is set, or a tenant is used. */
 final class QuotaKeys {
     static final byte[] SUMMARY = {48};
     static final byte[] ACCOUNTS = {49};
@@ -25,22 +28,28 @@ final class QuotaKeys {
     /** Has the key from which claims that are older than the limits are still to be counted. */
     static final byte[] UNCOUNTED_CLAIMS = {53};
 
+    private static final byte[] RATES = {54};
+
     static final int REFUSAL_ROWS = 1_024;
 
     private QuotaKeys() {}
 
-    /** The number of limits and of charges of each kind that has any. */
-    record Summary(Map<QuotaKind, Long> limits, Map<QuotaKind, Long> charges) {
-        static final Summary UNUSED = new Summary(Map.of(), Map.of());
+    /**
+     * The number of limits and of charges of each kind that has any.
+     *
+     * @param ofTenants limits that are not in {@code limits}, so that the default tenant is not counted for their sake
+     */
+    record Summary(Map<QuotaKind, Long> limits, Map<QuotaKind, Long> charges, long ofTenants) {
+        static final Summary UNUSED = new Summary(Map.of(), Map.of(), 0);
         static final Codec<Summary> FORMAT =
-                format(Summary.class, Codec.map(QuotaKind.CODEC, NUMBER), Codec.map(QuotaKind.CODEC, NUMBER));
+                format(Summary.class, Codec.map(QuotaKind.CODEC, NUMBER), Codec.map(QuotaKind.CODEC, NUMBER), NUMBER);
 
         static Summary of(byte @Nullable [] row) {
             return row == null ? UNUSED : FORMAT.decode(row);
         }
     }
 
-    /** Of one user and kind. {@code used} is the sum of its charges. */
+    /** Of one user or tenant, and one kind. {@code used} is the sum of its charges. */
     record Account(long used, @Nullable Long limit) {
         static final Account EMPTY = new Account(0, null);
         static final Codec<Account> FORMAT = format(Account.class, NUMBER, Codec.I64.optional());
@@ -49,17 +58,21 @@ final class QuotaKeys {
             return row == null ? EMPTY : FORMAT.decode(row);
         }
 
-        long limitBeside(Account ofEveryUser) {
-            return limit != null ? limit : Objects.requireNonNullElse(ofEveryUser.limit, Quotas.UNLIMITED);
+        /** @param name of this account */
+        long limitAmong(String name, Function<String, Account> accounts) {
+            Long found = limit != null || Quotas.isTenant(name)
+                    ? limit
+                    : accounts.apply(Tenant.of(name).qualify(Quotas.EVERY_USER)).limit;
+            return Objects.requireNonNullElse(found, Quotas.UNLIMITED);
         }
     }
 
-    /** What one thing takes from the quota of a user. */
+    /** What one thing takes from the quota of a user and its tenant, or only from that of a tenant. */
     record Charge(String user, long amount) {
         static final Codec<Charge> FORMAT = format(Charge.class, TEXT, NUMBER);
     }
 
-    private static <T> Codec<T> format(Class<T> row, Codec<?>... components) {
+    static <T> Codec<T> format(Class<T> row, Codec<?>... components) {
         return Codec.versions("row of quotas", List.of(Codec.record(row, components)));
     }
 
@@ -69,6 +82,19 @@ final class QuotaKeys {
 
     static byte[] account(String user, QuotaKind kind) {
         return Keys.join(accountsOf(user), QuotaKind.CODEC.encode(kind));
+    }
+
+    /** The ranges of a tenant's accounts, in order. Those of tenants with longer names lie between them. */
+    static List<byte[]> accountsOf(Tenant tenant) {
+        return tenant.isDefault()
+                ? List.of(ACCOUNTS)
+                : Stream.of("\0", "$", "/")
+                        .map(next -> Keys.join(ACCOUNTS, Keys.of(tenant.prefix() + next)))
+                        .toList();
+    }
+
+    static byte[] rate(String account, QuotaKind kind) {
+        return Keys.join(RATES, Keys.owner(account), QuotaKind.CODEC.encode(kind));
     }
 
     static String userOfAccount(byte[] key) {

@@ -2,11 +2,15 @@
 package org.apache.rocketmq.mqtt.meta.state;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.Quotas;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
@@ -25,40 +29,47 @@ record QuotaQueries(TableStore store) {
         return store.get(Table.REMOVED, QuotaKeys.UNCOUNTED_CLAIMS) != null;
     }
 
-    Answer list(Query.ListQuotas query) {
+    Answer list(Query.ListQuotas query, StateHeader head) {
         Set<QuotaKind> counted = counted();
         String user = query.user();
         if (user != null) {
             return new Answer.QuotaPage(new Quotas.Page(
-                    counted.stream()
-                            .sorted()
-                            .map(kind -> use(user, kind, account(user, kind)))
+                    Stream.of(QuotaKind.values())
+                            .flatMap(kind -> use(user, kind, account(user, kind), counted, head).stream())
                             .toList(),
                     null));
         }
-        byte[] from = query.after() == null
-                ? QuotaKeys.ACCOUNTS
-                : Keys.after(HexFormat.of().parseHex(query.after()));
-        SortedMap<byte[], byte[]> rows = store.rows(Table.REMOVED, from, QuotaKeys.ACCOUNTS, query.most());
+        SortedMap<byte[], byte[]> rows = new TreeMap<>(Arrays::compareUnsigned);
+        byte[] after =
+                query.after() == null ? Table.NONE : Keys.after(HexFormat.of().parseHex(query.after()));
+        for (byte[] range : QuotaKeys.accountsOf(query.tenant())) {
+            byte[] from = Arrays.compareUnsigned(after, range) > 0 ? after : range;
+            rows.putAll(store.rows(Table.REMOVED, from, range, query.most() - rows.size()));
+        }
         List<Quotas.Use> uses = new ArrayList<>();
-        rows.forEach((key, row) -> {
-            QuotaKind kind = QuotaKeys.kindAt(key, key.length - 1);
-            if (counted.contains(kind)) {
-                uses.add(use(QuotaKeys.userOfAccount(key), kind, Account.of(row)));
-            }
-        });
-        boolean isLast = rows.size() < query.most() || counted.isEmpty();
-        return new Answer.QuotaPage(
-                new Quotas.Page(uses, isLast ? null : HexFormat.of().formatHex(rows.lastKey())));
+        rows.forEach((key, row) -> use(
+                        QuotaKeys.userOfAccount(key),
+                        QuotaKeys.kindAt(key, key.length - 1),
+                        Account.of(row),
+                        counted,
+                        head)
+                .ifPresent(uses::add));
+        return new Answer.QuotaPage(new Quotas.Page(
+                uses, rows.size() < query.most() ? null : HexFormat.of().formatHex(rows.lastKey())));
     }
 
-    private Quotas.Use use(String user, QuotaKind kind, Account account) {
-        return new Quotas.Use(
-                user,
-                kind,
-                account.used(),
-                account.limitBeside(account(Quotas.EVERY_USER, kind)),
-                account.limit() != null);
+    /** Empty if the kind is not counted for the account. */
+    private Optional<Quotas.Use> use(
+            String user, QuotaKind kind, Account account, Set<QuotaKind> counted, StateHeader head) {
+        boolean isCounted = kind.isRate()
+                ? account.limit() != null
+                : Quotas.tenantOf(user).isDefault() ? counted.contains(kind) : head.division.groups() == 1;
+        if (!isCounted) {
+            return Optional.empty();
+        }
+        long used = kind.isRate() ? RateRows.used(store, user, kind, head.clock) : account.used();
+        long limit = account.limitAmong(user, other -> account(other, kind));
+        return Optional.of(new Quotas.Use(user, kind, used, limit, account.limit() != null));
     }
 
     private Account account(String user, QuotaKind kind) {

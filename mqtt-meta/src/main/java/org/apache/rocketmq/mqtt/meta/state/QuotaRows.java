@@ -9,6 +9,8 @@ import java.util.SortedMap;
 import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.Quotas;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.meta.command.MetaCodec;
 import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.apache.rocketmq.mqtt.meta.state.QuotaKeys.Account;
@@ -42,13 +44,25 @@ record QuotaRows(StateTransaction transaction) {
         return changed;
     }
 
-    /** A kind is counted for all users as long as any has a limit for it. */
+    /** A kind is counted for all users of the default tenant as long as any has a limit for it. */
     boolean isCounted(QuotaKind kind) {
         return summary().limits().containsKey(kind);
     }
 
+    /** @param name of a client or an account */
+    private boolean isCounted(QuotaKind kind, String name) {
+        return isCounted(kind) || isOfCountedTenant(name);
+    }
+
+    /** Tenants see their use without a limit. Further groups would each know only a part of it. */
+    private boolean isOfCountedTenant(String name) {
+        return name.contains(Tenant.MARK)
+                && transaction.head.uses(Feature.FLEETS)
+                && transaction.head.division.groups() == 1;
+    }
+
     boolean hasLimits() {
-        return !summary().limits().isEmpty();
+        return !summary().limits().isEmpty() || summary().ofTenants() > 0;
     }
 
     boolean hasCharges(QuotaKind kind) {
@@ -60,33 +74,56 @@ record QuotaRows(StateTransaction transaction) {
         Account before = account(user, kind);
         put(user, kind, new Account(before.used(), limit));
         int added = Boolean.compare(limit != null, before.limit() != null);
-        put(new Summary(plus(summary().limits(), kind, added), summary().charges()));
+        Summary all = summary();
+        put(
+                kind.isRate() || Quotas.tenantOf(user).isDefault()
+                        ? new Summary(plus(all.limits(), kind, added), all.charges(), all.ofTenants())
+                        : new Summary(all.limits(), all.charges(), all.ofTenants() + added));
+        if (kind.isRate() && limit == null) {
+            transaction.delete(Table.REMOVED, QuotaKeys.rate(user, kind));
+        }
         if (isCounted(kind) != wasCounted) {
             transaction.clusterStateChanged();
         }
     }
 
     /**
-     * Records and returns the refusal if a thing does not fit. It may always replace one of the same user that is as large.
+     * Records and returns the refusal if a thing does not fit the account of its user or tenant. It may always replace one of
+     * the same account that is as large.
      *
      * @param user null if the thing belongs to no user
      */
     Result.@Nullable OverQuota refusal(
             QuotaKind kind, String thing, @Nullable String user, long amount, @Nullable ClientId client) {
-        if (user == null || !isCounted(kind)) {
+        if (user == null || !isCounted(kind, user)) {
             return null;
         }
-        String name = nameOf(user);
         Charge before = find(kind, thing);
-        long more = before != null && before.user().equals(name) ? amount - before.amount() : amount;
-        Account account = account(name, kind);
-        long limit = account.limitBeside(account(Quotas.EVERY_USER, kind));
-        return more <= 0 || account.used() + more <= limit
-                ? null
-                : refuse(shown(name), kind, limit, client == null ? "" : shown(client.value()));
+        for (String name : accountsOf(nameOf(user))) {
+            long more = before != null && accountsOf(before.user()).contains(name) ? amount - before.amount() : amount;
+            Account account = account(name, kind);
+            long limit = account.limitAmong(name, other -> account(other, kind));
+            if (more > 0 && account.used() + more > limit) {
+                return refuse(name, kind, limit, client);
+            }
+        }
+        return null;
     }
 
-    private Result.OverQuota refuse(String user, QuotaKind kind, long limit, String client) {
+    private static List<String> accountsOf(String user) {
+        Tenant tenant = Tenant.of(user);
+        return tenant.isDefault() ? List.of(user) : List.of(user, tenant.prefix());
+    }
+
+    /** The user; without one, the account of the tenant that a name tells. Null if there is neither. */
+    static @Nullable String orTenantOf(@Nullable String user, String name) {
+        Tenant tenant = user == null ? Tenant.of(name) : Tenant.DEFAULT;
+        return tenant.isDefault() ? user : tenant.prefix();
+    }
+
+    Result.OverQuota refuse(String account, QuotaKind kind, long limit, @Nullable ClientId refusedClient) {
+        String user = shown(account);
+        String client = refusedClient == null ? "" : shown(refusedClient.value());
         byte[] key = QuotaKeys.refusal(user, kind);
         byte[] row = get(key);
         Quotas.Refused last = row == null ? null : MetaCodec.QUOTA_REFUSAL.decode(row);
@@ -102,13 +139,13 @@ record QuotaRows(StateTransaction transaction) {
     }
 
     private static String nameOf(String user) {
-        return user.isEmpty() ? Quotas.ANONYMOUS : user;
+        return Tenant.local(user).isEmpty() ? Tenant.of(user).qualify(Quotas.ANONYMOUS) : user;
     }
 
     /** Counts a thing for a user from now on, also beyond the limit; for none if the user is null. */
     void charge(QuotaKind kind, String thing, @Nullable String user, long amount) {
         Charge before = find(kind, thing);
-        Charge after = user == null || amount == 0 || !isCounted(kind) ? null : new Charge(nameOf(user), amount);
+        Charge after = user == null || amount == 0 || !isCounted(kind, user) ? null : new Charge(nameOf(user), amount);
         if (Objects.equals(before, after)) {
             return;
         }
@@ -127,9 +164,14 @@ record QuotaRows(StateTransaction transaction) {
     }
 
     private void book(QuotaKind kind, Charge charge, int sign) {
-        Account before = account(charge.user(), kind);
-        put(charge.user(), kind, new Account(before.used() + sign * charge.amount(), before.limit()));
-        put(new Summary(summary().limits(), plus(summary().charges(), kind, sign)));
+        for (String name : accountsOf(charge.user())) {
+            Account before = account(name, kind);
+            put(name, kind, new Account(before.used() + sign * charge.amount(), before.limit()));
+        }
+        put(new Summary(
+                summary().limits(),
+                plus(summary().charges(), kind, sign),
+                summary().ofTenants()));
     }
 
     @Nullable
@@ -147,7 +189,7 @@ record QuotaRows(StateTransaction transaction) {
     /** The user for whom a client acts; null if it is not known, or the kind is not counted. */
     @Nullable
     String userOf(@Nullable ClientId client, QuotaKind kind) {
-        if (client == null || !isCounted(kind)) {
+        if (client == null || !isCounted(kind, client.value())) {
             return null;
         }
         ClaimRow row = new ClaimRows(transaction).latest(client);
@@ -157,7 +199,7 @@ record QuotaRows(StateTransaction transaction) {
     /** The same for a will or a delayed message: the client id may have no claim by now, or that of another user. */
     @Nullable
     String authorOf(@Nullable ClientId client, QuotaKind kind) {
-        if (client == null || !isCounted(kind)) {
+        if (client == null || !isCounted(kind, client.value())) {
             return null;
         }
         SortedMap<byte[], byte[]> authors = transaction.rows(Table.REMOVED, QuotaKeys.author(client, ""), 1);
@@ -170,19 +212,21 @@ record QuotaRows(StateTransaction transaction) {
 
     /** Remembers the user of a will or a delayed message until it is {@link #published}. */
     void publishing(@Nullable ClientId client, String message, @Nullable String user) {
-        if (client != null && user != null && hasLimits()) {
+        if (client != null && user != null && (!summary().limits().isEmpty() || isOfCountedTenant(user))) {
             transaction.put(Table.REMOVED, QuotaKeys.author(client, message), Keys.of(user));
         }
     }
 
     @SuppressWarnings("ReferenceEquality") // an empty summary is left when the last limit is removed
     void published(@Nullable ClientId client, String message) {
-        if (client != null && summary() != Summary.UNUSED && get(QuotaKeys.author(client, message)) != null) {
+        if (client != null
+                && (summary() != Summary.UNUSED || client.value().contains(Tenant.MARK))
+                && get(QuotaKeys.author(client, message)) != null) {
             transaction.delete(Table.REMOVED, QuotaKeys.author(client, message));
         }
     }
 
-    private Account account(String user, QuotaKind kind) {
+    Account account(String user, QuotaKind kind) {
         return Account.of(get(QuotaKeys.account(user, kind)));
     }
 

@@ -97,6 +97,7 @@ record RetainedRows(StateTransaction transaction, SessionRows sessions, DueWillR
         if (row != null) {
             delete(topic, row);
             index.remove(topic);
+            new QuotaRows(transaction).release(QuotaKind.RETAINED_BYTES, name.value());
         }
         deleteRemoval(topic);
         return Result.DONE;
@@ -108,9 +109,11 @@ record RetainedRows(StateTransaction transaction, SessionRows sessions, DueWillR
         QuotaKind kind = QuotaKind.RETAINED_BYTES;
         Message message = command.message();
         String topic = message.topic().value();
-        String user = command.origin() instanceof Origin.Published
-                ? quotas.userOf(message.publisher(), kind)
-                : quotas.authorOf(message.publisher(), kind);
+        String user = QuotaRows.orTenantOf(
+                command.origin() instanceof Origin.Published
+                        ? quotas.userOf(message.publisher(), kind)
+                        : quotas.authorOf(message.publisher(), kind),
+                topic);
         long bytes = user == null || message.payload().isEmpty()
                 ? 0
                 : (long) Keys.of(topic).length

@@ -465,6 +465,22 @@ record SessionRows(
         }
     }
 
+    /** Deletes a claim in any state with its session. Its will does not become due. */
+    void discard(ClientId client, ClaimRow row) {
+        if (row.isParked()) {
+            claims.deleteKeys(client, row);
+        }
+        if (row.isConnected()) {
+            end(client, row.withoutWill(), List.of());
+        }
+        ClaimRow ended = claims.latest(client);
+        if (ended != null) {
+            claims.deleteKeys(client, ended);
+            deleteSession(client, ended);
+            claims.delete(client);
+        }
+    }
+
     void deleteSession(ClientId client, ClaimRow row) {
         states.deleteIfPresent(client);
         counted.sessionDeleted(client);

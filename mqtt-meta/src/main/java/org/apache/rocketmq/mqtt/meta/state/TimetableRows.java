@@ -10,6 +10,7 @@ import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.internal.Timetable.Entry;
 import org.apache.rocketmq.mqtt.common.internal.TimetableWorker;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.apache.rocketmq.mqtt.meta.state.TimetableKeys.Row;
 import org.apache.rocketmq.mqtt.meta.state.TimetableKeys.Totals;
@@ -39,9 +40,10 @@ record TimetableRows(StateTransaction transaction, TimetableKeys keys) {
             return full("this client", quota.ofOwner());
         }
         ClientId client = entry.owner().isEmpty() ? null : new ClientId(entry.owner());
-        String user = client == null || entry.author() == null
+        String author = client == null || entry.author() == null
                 ? quotas().userOf(client, kind())
                 : entry.author().user();
+        String user = QuotaRows.orTenantOf(author, entry.message().topic().value());
         Result refusal = quotas().refusal(kind(), entry.id(), user, entry.units(), client);
         if (refusal != null) {
             return refusal;
@@ -125,6 +127,14 @@ record TimetableRows(StateTransaction transaction, TimetableKeys keys) {
             remove(row);
         }
         return Result.DONE;
+    }
+
+    /** Removes an entry if it is a tenant's, also after its work has begun. */
+    void removeIfOf(Tenant tenant, String id) {
+        Row row = find(id);
+        if (row != null && Tenant.of(row.entry().message().topic()).equals(tenant)) {
+            remove(row);
+        }
     }
 
     private void remove(Row row) {

@@ -89,6 +89,8 @@ final class MetaCodecTest {
                 Result.DONE,
                 new Result.Refused("why not é"),
                 new Result.Expired(7),
+                new Result.Shares(List.of(0L, Quotas.UNLIMITED)),
+                Result.Remaining.ALL,
                 new Result.Compared(true),
                 new Result.StillEnding(),
                 new Result.NameTaken("host:7001"),
@@ -306,7 +308,7 @@ final class MetaCodecTest {
 
         assertThatThrownBy(() -> MetaCodec.ENTRY.decode(changed(entry, tagAt, 99)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("command tag: 99 (expected: 1..55)");
+                .hasMessage("command tag: 99 (expected: 1..57)");
         assertThatThrownBy(() -> MetaCodec.ENTRY.decode(changed(entry, tagAt + 1, 2)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("command 11 version: 2 (expected: 1..1)");
@@ -318,7 +320,7 @@ final class MetaCodecTest {
         assertThatThrownBy(() -> MetaCodec.ANSWER.decode(new byte[] {0, 1}))
                 .hasMessage("answer tag: 0 (expected: 1..18)");
         assertThatThrownBy(() -> MetaCodec.REPLY.decode(new byte[] {1, 0, 1, 99}))
-                .hasMessage("result tag: 99 (expected: 1..20)");
+                .hasMessage("result tag: 99 (expected: 1..22)");
     }
 
     @Test

@@ -24,6 +24,7 @@ import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.Will;
@@ -110,6 +111,9 @@ public final class Samples {
                 new Command.WriteAccess(
                         "user", List.of(new AccessStore.Edit("a", "hash"), new AccessStore.Edit("b", null, 3))),
                 new Command.SetQuota("*", QuotaKind.TOPICS, null),
+                new Command.ShareRates(
+                        "n", List.of(new Quotas.Demand(new Tenant("acme"), QuotaKind.BYTE_RATE, 1, 2, 3, 4))),
+                new Command.RemoveTenant("n", new Tenant("acme"), new Result.Remaining(3, Payload.of(new byte[] {1}))),
                 new Command.SetQuota("é", QuotaKind.GROUPS, Quotas.UNLIMITED),
                 new Command.Reserve(QuotaKind.GROUPS, "$share/g/t", new ClientId("c"), true),
                 new Command.SummarizeRoutes("dev"),
