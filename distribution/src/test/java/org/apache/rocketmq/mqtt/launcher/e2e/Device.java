@@ -8,6 +8,7 @@ import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5ClientBuilder;
 import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5PublishResult;
@@ -38,7 +39,11 @@ final class Device implements AutoCloseable {
     }
 
     Device(InetSocketAddress server, String id, boolean isStored) {
-        client = Mqtt5Client.builder().identifier(id).serverAddress(server).buildBlocking();
+        this(Mqtt5Client.builder().identifier(id).serverAddress(server), isStored);
+    }
+
+    Device(Mqtt5ClientBuilder builder, boolean isStored) {
+        client = builder.buildBlocking();
         client.toAsync().publishes(MqttGlobalPublishFilter.ALL, received::add);
         client.connectWith()
                 .cleanStart(!isStored)

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.ds.event;
 
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 
 /** The message key under which brokers find the events of a client. */
 public final class ClientKey {
@@ -12,9 +13,9 @@ public final class ClientKey {
 
     private ClientKey() {}
 
-    /** The client id, or a hash if a key cannot contain it: RocketMQ separates keys by blanks. */
+    /** The local client id, or a hash if a key cannot contain it: RocketMQ separates keys by blanks. */
     public static String of(ClientId client) {
-        String id = client.value();
+        String id = Tenant.local(client.value());
         boolean isKey = id.length() <= MAX_LENGTH && id.chars().allMatch(c -> c > ' ' && c < 0x7F);
         return isKey ? id : LmqNames.sha256(id).substring(0, HASH_LENGTH);
     }

@@ -22,6 +22,7 @@ import org.apache.rocketmq.mqtt.common.model.ClientEvent.Unsubscribed;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SystemTopics;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Meters;
@@ -140,9 +141,10 @@ final class ClientTopics implements EventSink, RouteListener {
         return SystemTopics.showsClients(filter) && (!optional.containsKey(suffix) || filter.endsWith(suffix));
     }
 
-    /** May be too long for a topic. */
+    /** In the client's tenant. May be too long for a topic. */
     static String topicOf(String gateway, ClientId client, String suffix) {
-        return SystemTopics.CLIENTS + level(gateway) + "/clients/" + level(client.value()) + suffix;
+        String local = Tenant.local(client.value());
+        return Tenant.of(client).qualify(SystemTopics.CLIENTS + level(gateway) + "/clients/" + level(local) + suffix);
     }
 
     private CompletionStage<Void> publish(ClientId client, String suffix, JsonObject payload, String key) {
@@ -197,15 +199,15 @@ final class ClientTopics implements EventSink, RouteListener {
 
     private static JsonObject ofFilter(ClientEvent event, String user, TopicFilter filter) {
         JsonObject json = ofTopic(event, filter.value());
-        json.addProperty("username", user);
+        json.addProperty("username", Tenant.local(user));
         return json;
     }
 
     private static JsonObject ofTopic(ClientEvent event, String topic) {
         JsonObject json = new JsonObject();
-        json.addProperty("clientid", event.client().value());
+        json.addProperty("clientid", Tenant.local(event.client().value()));
         json.addProperty("protocol", "mqtt");
-        json.addProperty("topic", topic);
+        json.addProperty("topic", Tenant.local(topic));
         json.addProperty("ts", event.atMillis());
         json.addProperty("epoch", event.epoch());
         json.addProperty("sequence", event.sequence());
@@ -224,7 +226,7 @@ final class ClientTopics implements EventSink, RouteListener {
             json.addProperty("reason", reason(disconnected));
             json.addProperty("disconnected_at", event.atMillis());
         } else if (event.change() instanceof Refused refused) {
-            json.addProperty("clientid", event.client().value());
+            json.addProperty("clientid", Tenant.local(event.client().value()));
             json.addProperty("ipaddress", refused.address());
             json.addProperty("protocol", "mqtt");
             json.addProperty("ts", event.atMillis());
@@ -235,8 +237,8 @@ final class ClientTopics implements EventSink, RouteListener {
 
     private static void add(JsonObject json, ClientEvent event, Connection connection) {
         boolean isVersion31 = connection.protocol().equals("3.1");
-        json.addProperty("clientid", event.client().value());
-        json.addProperty("username", connection.user());
+        json.addProperty("clientid", Tenant.local(event.client().value()));
+        json.addProperty("username", Tenant.local(connection.user()));
         json.addProperty("ipaddress", connection.address());
         json.addProperty("sockport", connection.port());
         boolean isAmqp = connection.protocol().startsWith("AMQP");

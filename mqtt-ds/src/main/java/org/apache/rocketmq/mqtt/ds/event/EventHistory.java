@@ -14,8 +14,10 @@ import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.StoredClientEvents;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
+import org.apache.rocketmq.mqtt.ds.format.Namespaces;
 
 /** Finds events in the events topic, through the index that brokers keep of message keys. */
 final class EventHistory implements StoredClientEvents {
@@ -60,7 +62,11 @@ final class EventHistory implements StoredClientEvents {
         List<CompletableFuture<List<MessageExt>>> answers = cluster.answering().stream()
                 .map(broker -> cluster.calls()
                         .keys()
-                        .findLatest(broker, topic, ClientKey.of(client), beforeMillis)
+                        .findLatest(
+                                broker,
+                                Namespaces.topicIn(Tenant.of(client), topic),
+                                ClientKey.of(client),
+                                beforeMillis)
                         .toCompletableFuture())
                 .toList();
         return Stages.all(answers).thenApply(done -> {
@@ -72,7 +78,7 @@ final class EventHistory implements StoredClientEvents {
                     .map(message -> JsonParser.parseString(new String(message.getBody(), StandardCharsets.UTF_8))
                             .getAsJsonObject())
                     // other clients can have the same key, and an event can be stored twice
-                    .filter(event -> event.get("client").getAsString().equals(client.value())
+                    .filter(event -> event.get("client").getAsString().equals(Tenant.local(client.value()))
                             && ids.add(event.get("id").getAsString()))
                     .sorted(NEWEST_FIRST)
                     .limit(most)

@@ -12,8 +12,9 @@ import org.apache.rocketmq.mqtt.common.model.ClientEvent.Disconnected;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Refused;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Subscribed;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Unsubscribed;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 
-/** The JSON text of an event in the events topic: see docs/events.md. */
+/** The JSON text of an event in the events topic: see docs/events.md. It has local names. */
 final class EventJson {
 
     private EventJson() {}
@@ -42,7 +43,8 @@ final class EventJson {
         JsonObject json = new JsonObject();
         json.addProperty("id", idOf(event, gateway));
         json.addProperty("type", typeOf(event));
-        json.addProperty("client", event.client().value());
+        json.addProperty("client", Tenant.local(event.client().value()));
+        add(json, Tenant.of(event.client()));
         json.addProperty("epoch", event.epoch());
         json.addProperty("sequence", event.sequence());
         json.addProperty("time", time(event.atMillis()));
@@ -55,10 +57,10 @@ final class EventJson {
             add(json, subscribed);
         } else if (event.change() instanceof Unsubscribed unsubscribed) {
             JsonArray filters = new JsonArray();
-            unsubscribed.filters().forEach(filter -> filters.add(filter.value()));
+            unsubscribed.filters().forEach(filter -> filters.add(Tenant.local(filter.value())));
             json.add("filters", filters);
         } else if (event.change() instanceof DeadLetter letter) {
-            json.addProperty("topic", letter.topic().value());
+            json.addProperty("topic", Tenant.local(letter.topic().value()));
             json.addProperty("qos", letter.qos().level());
             json.addProperty("reason", letter.reason());
         } else if (event.change() instanceof Refused refused) {
@@ -68,10 +70,16 @@ final class EventJson {
         return json.toString();
     }
 
+    static void add(JsonObject json, Tenant tenant) {
+        if (!tenant.isDefault()) {
+            json.addProperty("tenant", tenant.name());
+        }
+    }
+
     static void add(JsonObject json, Refused event) {
         json.addProperty("reason", event.reason());
         if (!event.detail().isEmpty()) {
-            json.addProperty("detail", event.detail());
+            json.addProperty("detail", Tenant.localIn(event.detail()));
         }
         json.addProperty("count", event.count());
     }
@@ -79,7 +87,7 @@ final class EventJson {
     private static void add(JsonObject json, Disconnected event) {
         json.addProperty("reason", event.reason());
         if (!event.detail().isEmpty()) {
-            json.addProperty("detail", event.detail());
+            json.addProperty("detail", Tenant.localIn(event.detail()));
         }
         if (event.successor() != null) {
             JsonObject successor = new JsonObject();
@@ -93,7 +101,7 @@ final class EventJson {
     }
 
     private static void add(JsonObject json, Connection connection) {
-        json.addProperty("user", connection.user());
+        json.addProperty("user", Tenant.local(connection.user()));
         json.addProperty("address", connection.address());
         json.addProperty("port", connection.port());
         json.addProperty("protocol", connection.protocol());
@@ -107,7 +115,7 @@ final class EventJson {
         JsonArray subscriptions = new JsonArray();
         event.subscriptions().forEach(each -> {
             JsonObject subscription = new JsonObject();
-            subscription.addProperty("filter", each.filter().value());
+            subscription.addProperty("filter", Tenant.local(each.filter().value()));
             subscription.addProperty("qos", each.qos().level());
             subscriptions.add(subscription);
         });

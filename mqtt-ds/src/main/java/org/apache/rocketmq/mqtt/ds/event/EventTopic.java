@@ -15,6 +15,7 @@ import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.Retry;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -28,12 +29,13 @@ import org.apache.rocketmq.mqtt.ds.broker.SendResult;
 import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
+import org.apache.rocketmq.mqtt.ds.format.Namespaces;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores each event as a message of a RocketMQ topic, those of a client in one queue and in order. Repeats what a broker
- * did not store, and may then store events twice. One call of {@link #publish} at a time.
+ * Stores each event as a message of a RocketMQ topic in the namespace of its tenant, those of a client in one queue and in
+ * order. Repeats what a broker did not store, and may then store events twice. One call of {@link #publish} at a time.
  */
 final class EventTopic implements EventSink {
 
@@ -46,7 +48,7 @@ final class EventTopic implements EventSink {
     private static final Backoff PAUSES = new Backoff(1_000, 1_000);
 
     private final Supplier<String> keys;
-    private final String topic;
+    private final String eventsTopic;
     private final String gateway;
     private final TopicDirectory topics;
     private final SendCalls sender;
@@ -63,7 +65,7 @@ final class EventTopic implements EventSink {
             Scheduler scheduler,
             Meters meters) {
         this.log = new LogThrottle(calls.host()::nanos);
-        this.topic = topic;
+        this.eventsTopic = topic;
         this.gateway = gateway;
         this.topics = topics;
         this.sender = calls.sends();
@@ -88,11 +90,11 @@ final class EventTopic implements EventSink {
 
     private Message message(ClientEvent event) {
         byte[] body = EventJson.write(event, gateway).getBytes(StandardCharsets.UTF_8);
-        return message(EventJson.typeOf(event), ClientKey.of(event.client()), body);
+        return message(Tenant.of(event.client()), EventJson.typeOf(event), ClientKey.of(event.client()), body);
     }
 
-    Message message(String type, String key, byte[] body) {
-        Message message = new Message(topic, type, key, body);
+    Message message(Tenant tenant, String type, String key, byte[] body) {
+        Message message = new Message(Namespaces.topicIn(tenant, eventsTopic), type, key, body);
         MessageAccessor.putProperty(message, MessageProperties.UNIQUE_KEY, keys.get());
         return message;
     }
@@ -113,19 +115,35 @@ final class EventTopic implements EventSink {
 
     /** Never fails. @return the messages that must be sent again */
     CompletionStage<List<Message>> sendOnce(List<Message> messages) {
-        return queues().thenApply(queues -> batches(queues, messages))
-                .thenCompose(this::sendAll)
+        Map<String, List<Message>> byTopic = new LinkedHashMap<>();
+        messages.forEach(each -> byTopic.computeIfAbsent(each.getTopic(), first -> new ArrayList<>())
+                .add(each));
+        return joined(byTopic.entrySet().stream()
+                .map(each -> sendOnce(each.getKey(), each.getValue()))
+                .toList());
+    }
+
+    private CompletionStage<List<Message>> sendOnce(String topic, List<Message> messages) {
+        return queues(topic)
+                .thenApply(queues -> batches(queues, messages))
+                .thenCompose(batches -> joined(
+                        batches.stream().map(batch -> sendFrom(batch, 0, false)).toList()))
                 .exceptionally(fault -> {
-                    warn(fault.toString());
+                    warn(topic, fault.toString());
+                    // the events of other tenants must not wait until an administrator creates this topic
+                    if (!topic.equals(eventsTopic) && GatewayException.of(fault).category() == Category.REFUSED) {
+                        refused.add(messages.size());
+                        return List.of();
+                    }
                     return messages;
                 });
     }
 
     /** Never the default topic, which stores the messages of other missing topics: backend services read it. */
-    private CompletionStage<TopicQueues> queues() {
+    private CompletionStage<TopicQueues> queues(String topic) {
         return topics.resolve(topic).thenApply(queues -> {
             if (topics.isMissing(topic)) {
-                throw new GatewayException(Category.RETRY, "it is missing and may not be created");
+                throw new GatewayException(Category.REFUSED, "it is missing and may not be created");
             }
             return queues;
         });
@@ -145,11 +163,10 @@ final class EventTopic implements EventSink {
                 .toList();
     }
 
-    /** Sends to all queues at the same time. @return the messages that must be sent again */
-    private CompletionStage<List<Message>> sendAll(List<Batch> batches) {
+    private static CompletionStage<List<Message>> joined(List<CompletionStage<List<Message>>> parts) {
         CompletionStage<List<Message>> unsent = CompletableFuture.completedStage(List.of());
-        for (Batch batch : batches) {
-            unsent = unsent.thenCombine(sendFrom(batch, 0, false), (some, more) -> {
+        for (CompletionStage<List<Message>> part : parts) {
+            unsent = unsent.thenCombine(part, (some, more) -> {
                 List<Message> all = new ArrayList<>(some);
                 all.addAll(more);
                 return all;
@@ -164,6 +181,7 @@ final class EventTopic implements EventSink {
         if (from == messages.size()) {
             return CompletableFuture.completedStage(List.of());
         }
+        String topic = messages.get(from).getTopic();
         int mostBytes =
                 alone ? 0 : batch.queue().broker().capabilities().sends().largestBatch();
         int end = from;
@@ -176,12 +194,12 @@ final class EventTopic implements EventSink {
         return send(batch.queue(), messages.subList(from, next))
                 .handle((result, fault) -> {
                     if (fault != null) {
-                        warn(fault.toString());
+                        warn(topic, fault.toString());
                         return CompletableFuture.completedStage(messages.subList(from, messages.size()));
                     } else if (result == SendResult.BATCH_REFUSED) {
                         return sendFrom(batch, from, true); // one of them is refused, the others are not
                     }
-                    return isDone(result, next - from)
+                    return isDone(topic, result, next - from)
                             ? sendFrom(batch, next, alone)
                             : CompletableFuture.completedStage(messages.subList(from, messages.size()));
                 })
@@ -199,12 +217,12 @@ final class EventTopic implements EventSink {
     }
 
     /** @return false if the messages must be sent again */
-    private boolean isDone(SendResult result, int count) {
+    private boolean isDone(String topic, SendResult result, int count) {
         if (result.stored() == SendResult.IsStored.YES) {
             stored.add(count);
             return true;
         }
-        warn("the broker answers " + result);
+        warn(topic, "the broker answers " + result);
         boolean isRefused = result.again() != SendResult.Again.YES;
         if (isRefused) {
             refused.add(count);
@@ -213,7 +231,7 @@ final class EventTopic implements EventSink {
         return isRefused;
     }
 
-    private void warn(String problem) {
+    private void warn(String topic, String problem) {
         if (log.isDue(topic)) {
             LOG.warn("topic={} events of clients are not stored now: {}", topic, problem);
         }

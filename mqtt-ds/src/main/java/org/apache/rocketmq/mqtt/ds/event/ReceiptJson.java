@@ -11,6 +11,7 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.ReceiptRequest;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
 
@@ -45,18 +46,18 @@ final class ReceiptJson {
         }
         json.addProperty("reference", request.reference());
         json.addProperty("message", request.messageId());
-        json.addProperty("topic", about.topic().value());
+        json.addProperty("topic", Tenant.local(about.topic().value()));
         if (named != null) {
-            json.addProperty("client", named.value());
+            json.addProperty("client", Tenant.local(named.value()));
         }
+        Tenant tenant = Tenant.of(about.topic());
+        EventJson.add(json, tenant);
         json.addProperty("time", Instant.ofEpochMilli(atMillis).toString());
         json.addProperty("gateway", gateway);
-        String topic = ClientTopics.topicOf(gateway, named == null ? NOBODY : named, ClientTopics.RECEIPT);
+        String unnamed = ClientTopics.topicOf(gateway, tenant.qualify(NOBODY), ClientTopics.RECEIPT);
+        String topic = named == null ? unnamed : ClientTopics.topicOf(gateway, named, ClientTopics.RECEIPT);
         return new Message(
-                new TopicName(
-                        TopicName.fault(topic) == null
-                                ? topic
-                                : ClientTopics.topicOf(gateway, NOBODY, ClientTopics.RECEIPT)),
+                new TopicName(TopicName.fault(topic) == null ? topic : unnamed),
                 Payload.ofUtf8(json.toString()),
                 Qos.AT_LEAST_ONCE,
                 false,

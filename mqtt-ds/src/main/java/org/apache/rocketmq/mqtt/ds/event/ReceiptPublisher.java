@@ -16,12 +16,14 @@ import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.internal.Timetable.Entry;
 import org.apache.rocketmq.mqtt.common.internal.TimetableWorker;
 import org.apache.rocketmq.mqtt.common.model.SystemTopics;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
+import org.apache.rocketmq.mqtt.ds.format.Namespaces;
 
 /**
  * Publishes the receipts that are due: in the events topic, from which the webhook takes them too, and to MQTT
@@ -61,7 +63,7 @@ public final class ReceiptPublisher implements TimetableWorker.Work {
 
     private Message eventOf(Entry entry) {
         byte[] body = entry.message().payload().bytes();
-        return events.message(ReceiptJson.TYPE, keyOf(messageIdIn(body)), body);
+        return events.message(Tenant.of(entry.message().topic()), ReceiptJson.TYPE, keyOf(messageIdIn(body)), body);
     }
 
     /** Publishes receipts only to MQTT subscribers, which needs no RocketMQ. */
@@ -93,12 +95,14 @@ public final class ReceiptPublisher implements TimetableWorker.Work {
 
     /** The latest published receipts of a message, as JSON. */
     public CompletionStage<List<String>> find(String messageId) {
-        return cluster.routes().queues(topic).thenCompose(exists -> {
+        // an id begins with the topic of its message, and so with the namespace
+        String ofTenant = Namespaces.topicIn(Namespaces.tenantOf(messageId), topic);
+        return cluster.routes().queues(ofTenant).thenCompose(exists -> {
             List<CompletableFuture<List<MessageExt>>> answers = cluster.answering().stream()
                     .filter(broker -> exists.isPresent())
                     .map(broker -> cluster.calls()
                             .keys()
-                            .findLatest(broker, topic, keyOf(messageId), Long.MAX_VALUE)
+                            .findLatest(broker, ofTenant, keyOf(messageId), Long.MAX_VALUE)
                             .toCompletableFuture())
                     .toList();
             return Stages.all(answers)

@@ -8,6 +8,7 @@ import com.google.gson.JsonPrimitive;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 
@@ -31,9 +32,10 @@ record CloudEvent(
 
     /**
      * @param stored body of a message in the events topic
+     * @param tenant whose namespace has the message. Its services can write any body, so that does not decide
      * @throws GatewayException REFUSED if it is not an event of a gateway
      */
-    static CloudEvent of(byte[] stored, long storedAtMillis) {
+    static CloudEvent of(byte[] stored, long storedAtMillis, Tenant tenant) {
         String text = new String(stored, StandardCharsets.UTF_8);
         try {
             JsonObject data = JsonParser.parseString(text).getAsJsonObject();
@@ -58,8 +60,13 @@ record CloudEvent(
                                         field(data, "epoch").getAsLong(),
                                         field(data, "sequence").getAsLong()));
             }
+            data.remove("tenant");
+            if (!tenant.isDefault()) {
+                event.addProperty("tenant", tenant.name());
+                data.addProperty("tenant", tenant.name());
+            }
             event.add("data", data);
-            String globalId = id + "-" + LmqNames.sha256(text).substring(0, HASH_DIGITS);
+            String globalId = id + "-" + LmqNames.sha256(tenant.name() + text).substring(0, HASH_DIGITS);
             return new CloudEvent(
                     id,
                     globalId,

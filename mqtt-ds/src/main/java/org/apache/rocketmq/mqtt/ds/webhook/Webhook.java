@@ -18,6 +18,7 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.backend.ReadAheadHandler;
+import org.apache.rocketmq.mqtt.ds.format.Namespaces;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -88,7 +89,9 @@ public final class Webhook implements ReadAheadHandler.Target, AutoCloseable {
     @Override
     public CompletionStage<Void> handle(Object queue, MessageExt message, BooleanSupplier isWanted) {
         Waiting added = new Waiting(
-                CloudEvent.of(message.getBody(), message.getStoreTimestamp()), isWanted, new CompletableFuture<>());
+                CloudEvent.of(message.getBody(), message.getStoreTimestamp(), Namespaces.tenantOf(message)),
+                isWanted,
+                new CompletableFuture<>());
         owner.execute(() -> {
             waiting.add(added);
             requests.add(queue, added);

@@ -12,6 +12,7 @@ import org.apache.rocketmq.mqtt.common.model.ClientEvent.Subscribed;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Unsubscribed;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.junit.jupiter.api.Test;
@@ -49,6 +50,26 @@ final class EventJsonTest {
         assertWritten(
                 Events.of("c", 1, new DeadLetter(new TopicName("a/b"), Qos.AT_LEAST_ONCE, "why")),
                 "'type':'deadLetter','topic':'a/b','qos':1,'reason':'why'");
+    }
+
+    @Test
+    void writesLocalNamesAndTheTenant() {
+        Tenant acme = new Tenant("acme");
+        String client = acme.qualify("c");
+        TopicFilter filter = acme.qualify(new TopicFilter("$share/g/a"));
+        assertWritten(
+                Events.of(client, 1, new Subscribed(List.of(new Granted(filter, Qos.AT_LEAST_ONCE)))),
+                "'tenant':'acme','type':'subscribed','subscriptions':[{'filter':'$share/g/a','qos':1}]");
+        assertWritten(
+                Events.of(client, 1, new Unsubscribed(List.of(filter))),
+                "'tenant':'acme','type':'unsubscribed','filters':['$share/g/a']");
+        assertWritten(
+                Events.of(client, 1, new DeadLetter(acme.qualify(new TopicName("a")), Qos.AT_LEAST_ONCE, "why")),
+                "'tenant':'acme','type':'deadLetter','topic':'a','qos':1,'reason':'why'");
+        assertWritten(
+                Events.of(client, 1, new ClientEvent.Refused("x", "will_denied", acme.qualify("a"), 1)),
+                "'id':'7-1-g','tenant':'acme','type':'refused','address':'x','reason':'will_denied','detail':'a','count':1");
+        assertThat(ClientKey.of(new ClientId(client))).isEqualTo("c");
     }
 
     @Test

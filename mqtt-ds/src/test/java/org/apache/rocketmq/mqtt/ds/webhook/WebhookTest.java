@@ -91,6 +91,22 @@ final class WebhookTest {
     }
 
     @Test
+    void theNamespaceDecidesOnTheTenant() {
+        for (String topic : List.of("acme%EVENTS", "EVENTS")) {
+            MessageExt message = new MessageExt();
+            message.setTopic(topic);
+            message.setBody(EVENT.replace("{", "{\"tenant\":\"other\",").getBytes(StandardCharsets.UTF_8));
+            assertThat(webhook.handle("queue", message, isWanted::get)).succeedsWithin(Duration.ofSeconds(30));
+        }
+
+        JsonObject event =
+                JsonParser.parseString(receiver.received().get(0).body()).getAsJsonObject();
+        assertThat(event.get("tenant").getAsString()).isEqualTo("acme");
+        assertThat(event.getAsJsonObject("data").get("tenant").getAsString()).isEqualTo("acme");
+        assertThat(receiver.received().get(1).body()).doesNotContain("tenant");
+    }
+
+    @Test
     void sendsReceipts() {
         String receipt = """
                 {"id":"t.1-a","type":"receipt","result":"expired","message":"t.1","topic":"t/x","time":"2026-12-23T23:31:22Z","gateway":"one"}""";
