@@ -206,7 +206,7 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
 
     private CompletionStage<Void> append(
             Message message, @Nullable Once deduplication, @Nullable PublishHistory history) {
-        if (message.topic().isReply() && Tenant.local(message.topic().value()).startsWith(SpecialTopics.API_ANSWERS)) {
+        if (SpecialTopics.isApiAnswer(message.topic())) {
             return answerApi(message, deduplication);
         }
         if (message.topic().isReply()) {
@@ -278,7 +278,7 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
 
     /** Publishing there needs no access rule, so only the gateways that wait for answers get the message. */
     private CompletionStage<Void> answerApi(Message message, @Nullable Once deduplication) {
-        QueueName waiting = LmqNames.of(Tenant.of(message.topic()).qualify(SpecialTopics.ALL_API_ANSWERS));
+        QueueName waiting = LmqNames.of(SpecialTopics.apiAnswersOf(Tenant.of(message.topic())));
         if (!queues.routedTo(message.topic()).contains(waiting)) {
             lateAnswers.increment();
             return CompletableFuture.completedStage(null);

@@ -111,6 +111,7 @@ final class TalliesTest {
         CompletableFuture<SendResponse> answer = new CompletableFuture<>();
         tallies.count(broker, new SendCalls.Content(encoded.properties(), encoded.body()), properties -> {
             MessageExt stored = new MessageExt();
+            stored.setTopic("demo");
             MessageAccessor.setProperties(stored, properties);
             Tally tally = Tally.decode(stored, QUEUE);
             if (tally != null) {

@@ -16,6 +16,7 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
@@ -47,6 +48,23 @@ final class RetainedIndexTest extends StateTestBase {
         for (String filter : List.of(
                 "site/+/d777/config", "+/+/d777/#", "+/p777/+/+", "site/+/+/other", "site/+", "site/+/d777/+")) {
             assertThat(inOneShortStep(filter)).as(filter).isEqualTo(matches(filter));
+        }
+    }
+
+    @Test
+    void readsNoTopicsOfOtherTenants() {
+        upgrade();
+        fill(1_000);
+        List<Tenant> tenants = List.of(new Tenant("acme"), new Tenant("acme2"));
+        for (Tenant tenant : tenants) {
+            for (int i = 0; i < 300; i++) {
+                put(tenant.qualify("site/p" + i + "/d" + i + "/config"), "x");
+            }
+            put(tenant.qualify("$SYS/p7/d7/config"), "x");
+        }
+
+        for (Tenant tenant : List.of(Tenant.DEFAULT, tenants.get(0), tenants.get(1))) {
+            assertThat(inOneShortStep(tenant.qualify("+/+/d7/#"))).containsExactly(tenant.qualify("site/p7/d7/config"));
         }
     }
 
