@@ -13,6 +13,7 @@ import org.apache.rocketmq.mqtt.common.internal.AccessCopy;
 import org.apache.rocketmq.mqtt.common.internal.AccessFeed;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.Tenants;
 import org.apache.rocketmq.mqtt.common.model.Network;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
@@ -71,10 +72,11 @@ final class AccessControl {
     static AuthenticatorChain authenticators(
             AccessSettings access,
             AccessFeed feed,
+            Tenants tenants,
             Consumer<Predicate<String>> onUsersChanged,
             Meters meters,
             Host host) {
-        StoredUsers stored = StoredUsers.of(feed, onUsersChanged);
+        StoredUsers stored = StoredUsers.of(feed, tenants, onUsersChanged);
         AuthenticatorChain chain = new AuthenticatorChain(host, meters, feed::whenCurrent);
         // reads changed files of the authenticators, which may block
         ThreadScheduler scheduler = chain.own(host.newScheduler("mqtt-auth-files"));
@@ -105,7 +107,10 @@ final class AccessControl {
         } else if (method instanceof AccessSettings.Jwt jwt) {
             chain.then("jwt", new JwtAuthenticator(host, jwt.settings(), scheduler, meters), true);
         } else if (method instanceof AccessSettings.Certificate certificate) {
-            chain.then("x509", new X509Authenticator(certificate.name(), certificate.as(), host), false);
+            chain.then(
+                    "x509",
+                    new X509Authenticator(certificate.name(), certificate.as(), certificate.tenantPart(), host),
+                    false);
         } else if (method instanceof AccessSettings.Http http) {
             chain.then("http", new HttpAuthenticator(host, http.settings(), meters), true);
         } else if (method instanceof AccessSettings.Own own) {
@@ -121,7 +126,7 @@ final class AccessControl {
         InetAddress address = Network.addressOf(client.remoteAddress());
         return CompletableFuture.completedStage(
                 address != null && address.isLoopbackAddress()
-                        ? new Authenticator.Accepted("")
+                        ? new Authenticator.Accepted("").in(client.tenant())
                         : new Authenticator.Abstained());
     }
 
@@ -140,13 +145,7 @@ final class AccessControl {
         RuleAuthorizer rules = RuleAuthorizer.open(acl.file().orElse(null), acl.allowsOtherwise(), meters);
         Scheduler.RepeatingTask unused = scheduler.every(
                 WatchedFiles.CHECK_INTERVAL.toMillis(), rules::reloadIfChanged); // ends with the scheduler
-        AccessCopy unusedCopy = AccessCopy.of(
-                feed,
-                AccessStore.RULES,
-                rows -> rules.useStored(rows.values().stream()
-                        .map(AccessStore.Row::value)
-                        .findFirst()
-                        .orElse("")));
+        AccessCopy unusedCopy = AccessCopy.of(feed, AccessStore.RULES, rows -> rules.useRows(rows.values()));
         return rules;
     }
 }

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.api.GatewayReport;
 import org.apache.rocketmq.mqtt.api.report.AccessSource;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -25,6 +26,7 @@ import org.apache.rocketmq.mqtt.cs.TlsSettings;
 import org.apache.rocketmq.mqtt.cs.access.LoginAuthorizer;
 import org.apache.rocketmq.mqtt.cs.access.RuleAuthorizer;
 import org.apache.rocketmq.mqtt.cs.access.RuleListing;
+import org.apache.rocketmq.mqtt.cs.access.TenantAuthorizer;
 import org.apache.rocketmq.mqtt.cs.auth.AuthenticatorChain;
 import org.apache.rocketmq.mqtt.launcher.config.AccessSettings;
 import org.apache.rocketmq.mqtt.launcher.config.EffectiveSettings.CertificateFile;
@@ -131,17 +133,22 @@ record AccessReport(
 
     @Override
     @SuppressWarnings("ReferenceEquality")
-    public Rules rules() {
+    public Rules rules(Tenant tenant) {
         if (authorizer instanceof RuleAuthorizer own) {
-            boolean allowsOtherwise = configured.acl().allowsOtherwise();
-            if (!own.hasRules() && allowsOtherwise) {
+            boolean allowsOtherwise = !tenant.isDefault() || configured.acl().allowsOtherwise();
+            if (!own.hasRules(tenant) && allowsOtherwise) {
                 return new Rules("none", null, true, List.of());
             }
             return new Rules(
                     "file",
-                    configured.acl().file().map(Object::toString).orElse(RuleAuthorizer.STORED),
+                    configured
+                            .acl()
+                            .file()
+                            .filter(file -> tenant.isDefault())
+                            .map(Object::toString)
+                            .orElse(RuleAuthorizer.STORED),
                     allowsOtherwise,
-                    listings(own)
+                    listings(own, tenant)
                             .flatMap(listing -> rules(listing, line -> true))
                             .toList());
         }
@@ -150,8 +157,15 @@ record AccessReport(
                 : new Rules("plugin", authorizer.getClass().getName(), false, List.of());
     }
 
-    private static Stream<RuleListing> listings(RuleAuthorizer rules) {
-        return Stream.of(rules.storedListing(), rules.listing());
+    @Override
+    public Rules rules() {
+        return rules(Tenant.DEFAULT);
+    }
+
+    private static Stream<RuleListing> listings(RuleAuthorizer rules, Tenant tenant) {
+        return tenant.isDefault()
+                ? Stream.of(rules.storedListing(), rules.listing())
+                : Stream.of(rules.storedListing(tenant));
     }
 
     @Override
@@ -190,7 +204,8 @@ record AccessReport(
 
     @Override
     public @Nullable String loginRuleFor(Person client, String action, String topic, Qos qos) {
-        RuleAuthorizer.Match match = LoginAuthorizer.decisive(client, action, topic, qos);
+        RuleAuthorizer.Match match =
+                LoginAuthorizer.decisive(client, action, TenantAuthorizer.local(client, topic), qos);
         return match == null ? null : match.toString();
     }
 
@@ -199,10 +214,10 @@ record AccessReport(
         if (!(authorizer instanceof RuleAuthorizer own)) {
             return null;
         }
-        RuleAuthorizer.Match match = own.decisive(client, action, topic, qos);
+        RuleAuthorizer.Match match = own.decisive(client, action, TenantAuthorizer.local(client, topic), qos);
         return match == null
                 ? null
-                : listings(own)
+                : listings(own, client.tenant())
                         .filter(listing -> listing.source().equals(match.source()))
                         .flatMap(listing -> rules(listing, line -> line == match.line()))
                         .findFirst()
@@ -220,7 +235,7 @@ record AccessReport(
                                 + Objects.requireNonNullElse(
                                         each.problem(), each.file() + " is valid until " + each.expiresAt())));
         Stream<String> ofRules = authorizer instanceof RuleAuthorizer own
-                ? listings(own)
+                ? listings(own, Tenant.DEFAULT)
                         .flatMap(listing -> listing.warningTexts().stream())
                         .limit(3)
                 : Stream.empty();

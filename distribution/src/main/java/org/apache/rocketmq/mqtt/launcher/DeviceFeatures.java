@@ -92,6 +92,7 @@ final class DeviceFeatures {
         LateChecks rights = new LateChecks(
                 new Permissions(parts.host, limits, access.authorizer(), replies, access.events(), parts.meters),
                 access.authenticator(),
+                parts.tenants,
                 parts.meters);
         Receipts none = DevicePorts.NONE.receipts();
         DevicePorts whenDue = new DevicePorts(

@@ -30,7 +30,6 @@ import org.apache.rocketmq.mqtt.api.history.Traces;
 import org.apache.rocketmq.mqtt.api.history.Traffic;
 import org.apache.rocketmq.mqtt.api.signin.People;
 import org.apache.rocketmq.mqtt.common.file.WatchedFiles;
-import org.apache.rocketmq.mqtt.common.internal.AccessChanges;
 import org.apache.rocketmq.mqtt.common.internal.AccessFeed;
 import org.apache.rocketmq.mqtt.common.internal.ClientEventListeners;
 import org.apache.rocketmq.mqtt.common.internal.Host;
@@ -59,8 +58,8 @@ import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.cs.ClientLimits;
 import org.apache.rocketmq.mqtt.cs.Network;
 import org.apache.rocketmq.mqtt.cs.Ports;
-import org.apache.rocketmq.mqtt.cs.access.LoginAuthorizer;
 import org.apache.rocketmq.mqtt.cs.access.RuleAuthorizer;
+import org.apache.rocketmq.mqtt.cs.access.TenantAuthorizer;
 import org.apache.rocketmq.mqtt.cs.access.TopicLimits;
 import org.apache.rocketmq.mqtt.cs.auth.AuthenticatorChain;
 import org.apache.rocketmq.mqtt.cs.net.ClientLoops;
@@ -212,11 +211,12 @@ class GatewayBeans {
 
     @Bean(destroyMethod = "close")
     AuthenticatorChain authenticator(
-            Settings settings, AccessFeed accessFeed, GatewayState stage, Meters meters, Host host) {
+            Settings settings, AccessFeed accessFeed, Tenants tenants, GatewayState stage, Meters meters, Host host) {
         Launch.step("the authenticators");
         return AccessControl.authenticators(
                 settings.access(),
                 accessFeed,
+                tenants,
                 names -> stage.accessChanges().ifPresent(live -> live.usersChanged(names)),
                 meters,
                 host);
@@ -232,7 +232,7 @@ class GatewayBeans {
             Host host) {
         Authorizer authorizer = AccessControl.authorizer(settings.acl(), accessFeed, scheduler, meters);
         if (authorizer instanceof RuleAuthorizer rules) {
-            rules.onChange(() -> stage.accessChanges().ifPresent(AccessChanges::rulesChanged));
+            rules.onChange(tenant -> stage.accessChanges().ifPresent(live -> live.rulesChanged(tenant)));
         }
         AccessControl.load(
                 accessFeed, settings, host); // due wills and delayed messages are checked before the listeners open
@@ -346,6 +346,7 @@ class GatewayBeans {
             Nodes nodes,
             PauseDetector stalls,
             Bans bans,
+            Tenants tenants,
             ClientEvents clientEvents,
             History history,
             Optional<EventPublisher> publisher, // a plug-in may replace it
@@ -358,7 +359,7 @@ class GatewayBeans {
                 willStore,
                 publisher.map(own -> own.withFigures(retainedStore)).orElse(retainedStore),
                 retryStore,
-                new BanCheck(bans, authenticator),
+                new BanCheck(bans, authenticator, tenants),
                 authorizer,
                 meters,
                 peers,
@@ -403,7 +404,7 @@ class GatewayBeans {
 
     @Bean
     History history(Authorizer authorizer, Host host) {
-        return new History(new LoginAuthorizer(authorizer), host::millis);
+        return new History(new TenantAuthorizer(authorizer), host::millis);
     }
 
     @Bean
@@ -549,7 +550,7 @@ class GatewayBeans {
                                 storage.archive(),
                                 storage.redelivery(),
                                 routeTable,
-                                new LoginAuthorizer(authorizer),
+                                new TenantAuthorizer(authorizer),
                                 settings.store().defaultParentTopic(),
                                 storage.search(),
                                 topic -> TopicLimits.expectedFor(topic, limits),

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.MemoryAccessStore;
+import org.apache.rocketmq.mqtt.common.internal.Tenants;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.cs.auth.AuthenticatorChain;
@@ -84,6 +85,7 @@ final class FrontStartTest {
                 AuthenticatorChain chain = AccessControl.authenticators(
                         Settings.load(NO_FILES, NO_FILES, keys).access(),
                         new MemoryAccessStore().newFeed(),
+                        Tenants.none(),
                         names -> {},
                         meters,
                         Host.system())) {

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.MemoryAccessStore;
+import org.apache.rocketmq.mqtt.common.internal.Tenants;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
@@ -110,6 +111,7 @@ final class PluginTest {
             assertThat(exitStatus(() -> AccessControl.authenticators(
                             access,
                             new MemoryAccessStore().newFeed(),
+                            Tenants.none(),
                             names -> {},
                             new CountingMeters(),
                             Host.system())))

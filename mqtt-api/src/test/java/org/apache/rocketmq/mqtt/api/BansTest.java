@@ -10,18 +10,24 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.api.access.BanCheck;
+import org.apache.rocketmq.mqtt.api.access.Bans;
 import org.apache.rocketmq.mqtt.api.access.Bans.Ban;
 import org.apache.rocketmq.mqtt.api.access.Bans.Kind;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.MemoryAccessStore;
 import org.apache.rocketmq.mqtt.common.internal.RefusalReason;
 import org.apache.rocketmq.mqtt.common.internal.ServiceIds;
+import org.apache.rocketmq.mqtt.common.internal.TenantEntry;
+import org.apache.rocketmq.mqtt.common.internal.Tenants;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Accepted;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Credentials;
@@ -106,6 +112,32 @@ final class BansTest {
 
         assertThat(check.authenticate(new Credentials(new ClientId("amqp"), "ann", null, "192.0.2.1")))
                 .isCompletedWithValue(RefusalReason.BANNED.verdict());
+    }
+
+    @Test
+    void aBanOfANameHitsOnlyItsTenant() {
+        Tenant acme = new Tenant("acme");
+        Tenants tenants = Tenants.of(new MemoryAccessStore().newFeed());
+        assertThat(tenants.replace(acme, null, new TenantEntry(acme, TenantEntry.State.ACTIVE, 1, List.of())))
+                .isCompleted();
+        assertThat(gateway.bans.put(new Bans.Ban(Bans.Kind.CLIENT, "car"), Bans.NEVER))
+                .isCompleted();
+        assertThat(gateway.bans.put(new Bans.Ban(Bans.Kind.CLIENT, acme.qualify("bus")), Bans.NEVER))
+                .isCompleted();
+        assertThat(gateway.bans.put(new Bans.Ban(Bans.Kind.USER, acme.qualify("bob")), Bans.NEVER))
+                .isCompleted();
+        BiPredicate<String, Accepted> isAccepted = (client, login) -> new BanCheck(
+                        gateway.bans, credentials -> CompletableFuture.completedStage(login), tenants)
+                .authenticate(new Credentials(new ClientId(client), null, null, "192.0.2.1"))
+                .toCompletableFuture()
+                .join()
+                .equals(login);
+
+        assertThat(isAccepted.test("car", new Accepted("ann").in(acme))).isTrue();
+        assertThat(isAccepted.test("bus", new Accepted("bob"))).isTrue();
+        assertThat(isAccepted.test("car", new Accepted("ann"))).isFalse();
+        assertThat(isAccepted.test("bus", new Accepted("ann").in(acme))).isFalse();
+        assertThat(isAccepted.test("van", new Accepted("bob").in(acme))).isFalse();
     }
 
     @Test

@@ -6,6 +6,11 @@ import io.netty.util.AttributeKey;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.security.cert.X509Certificate;
+import javax.net.ssl.ExtendedSSLSession;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SNIServerName;
+import javax.net.ssl.SSLSession;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,10 +18,33 @@ import org.jspecify.annotations.Nullable;
  *
  * @param address textual address, without port
  * @param certificate verified certificate of the client; null if it has none
+ * @param serverName that the client has asked for in the TLS handshake; empty if none
+ * @param tenant of the listener
  */
-public record ConnectionOrigin(String address, @Nullable X509Certificate certificate) {
+public record ConnectionOrigin(
+        String address, @Nullable X509Certificate certificate, String serverName, Tenant tenant) {
 
     private static final AttributeKey<ConnectionOrigin> KEY = AttributeKey.valueOf(ConnectionOrigin.class, "origin");
+
+    public ConnectionOrigin(String address, @Nullable X509Certificate certificate) {
+        this(address, certificate, "", Tenant.DEFAULT);
+    }
+
+    /** The server name of a finished handshake; empty if the client has sent none. */
+    public static String serverNameOf(SSLSession session) {
+        if (session instanceof ExtendedSSLSession extended) {
+            for (SNIServerName name : extended.getRequestedServerNames()) {
+                if (name instanceof SNIHostName host) {
+                    return host.getAsciiName();
+                }
+            }
+        }
+        return "";
+    }
+
+    public ConnectionOrigin with(Tenant ofListener) {
+        return new ConnectionOrigin(address, certificate, serverName, ofListener);
+    }
 
     /** Returns the address of the socket if no other origin was set. */
     public static ConnectionOrigin of(Channel channel) {

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs;
 
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.model.Network;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *     WebSocket
  * @param balancers networks of the load balancers. Connections from there must begin with a PROXY protocol header,
  *     which names the client's address; other connections must not.
+ * @param tenant the only one whose clients may connect here; the default tenant: all may
  */
 public record Listener(
         String name,
@@ -23,26 +25,31 @@ public record Listener(
         int port,
         @Nullable TlsSettings tls,
         @Nullable String webSocketPath,
-        List<Network> balancers) {
+        List<Network> balancers,
+        Tenant tenant) {
 
     /** Accepts WebSocket requests for every path. */
     public static final String ANY_PATH = "*";
 
     /** MQTT over TCP. */
     public static Listener tcp(String name, String host, int port) {
-        return new Listener(name, host, port, null, null, List.of());
+        return new Listener(name, host, port, null, null, List.of(), Tenant.DEFAULT);
     }
 
     public Listener with(TlsSettings settings) {
-        return new Listener(name, host, port, settings, webSocketPath, balancers);
+        return new Listener(name, host, port, settings, webSocketPath, balancers, tenant);
     }
 
     public Listener withWebSocket(String path) {
-        return new Listener(name, host, port, tls, path, balancers);
+        return new Listener(name, host, port, tls, path, balancers, tenant);
     }
 
     public Listener withBalancers(List<Network> networks) {
-        return new Listener(name, host, port, tls, webSocketPath, networks);
+        return new Listener(name, host, port, tls, webSocketPath, networks, tenant);
+    }
+
+    public Listener with(Tenant only) {
+        return new Listener(name, host, port, tls, webSocketPath, balancers, only);
     }
 
     /** {@code tcp}, {@code tls}, {@code ws} or {@code wss}. */

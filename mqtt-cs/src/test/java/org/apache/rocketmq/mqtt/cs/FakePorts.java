@@ -29,6 +29,7 @@ import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 import org.apache.rocketmq.mqtt.common.internal.QueuingAuthenticator;
 import org.apache.rocketmq.mqtt.common.internal.SessionParking;
+import org.apache.rocketmq.mqtt.common.internal.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.UntriedWills;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
@@ -170,6 +171,10 @@ public final class FakePorts {
     public final PauseDetector stalls = new PauseDetector(stallClock::get);
     public Authenticator authenticator = ACCEPTS_ALL;
     public Authorizer authorizer = Authorizer.OPEN;
+
+    /** To be replaced before a gateway is created. */
+    public Tenants tenants = Tenants.none();
+
     public ClientEvents events = ClientEvents.UNUSED;
     public Tracer tracer = Tracer.NONE;
 

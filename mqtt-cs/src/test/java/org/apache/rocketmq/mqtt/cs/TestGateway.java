@@ -97,14 +97,14 @@ public final class TestGateway implements AutoCloseable {
                 new LoopHost(clock.eventLoop(), () -> fakes.laterMillis),
                 built,
                 ports,
-                devices(fakes.backlogs),
+                devices(fakes.backlogs, fakes.tenants),
                 AutoSubscriptions.NONE);
         this.connectMeters = new ConnectMeters(fakes.meters);
         this.loop = new EventLoopServices(node, clock.eventLoop());
         clock.freezeTime();
     }
 
-    private static DevicePorts devices(BacklogLimits limits) {
+    private static DevicePorts devices(BacklogLimits limits, Tenants tenants) {
         DevicePorts none = DevicePorts.NONE;
         return new DevicePorts(
                 none.delays(),
@@ -114,7 +114,7 @@ public final class TestGateway implements AutoCloseable {
                 none.quotas(),
                 none.topics(),
                 limits,
-                Tenants.none());
+                tenants);
     }
 
     /** Opens a connection without sending anything. */

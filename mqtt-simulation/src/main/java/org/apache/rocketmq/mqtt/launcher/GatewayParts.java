@@ -79,7 +79,7 @@ public final class GatewayParts {
         try {
             AccessFeed access = beans.accessFeed(metadata, scheduler, host);
             Tenants tenants = beans.tenants(access);
-            Authenticator authenticator = own(beans.authenticator(settings, access, stage, meters, host));
+            Authenticator authenticator = own(beans.authenticator(settings, access, tenants, stage, meters, host));
             Authorizer authorizer = beans.authorizer(settings, access, stage, meters, scheduler, host);
             Gateways gateways = beans.gateways(metadata.nodes(), peering.peers(), metadata.duties());
             ClientLoops loops = own(beans.clientLoops(settings, host, around.network));
@@ -117,6 +117,7 @@ public final class GatewayParts {
                     metadata.nodes(),
                     pauses,
                     beans.bans(metadata.bookmarks(), scheduler, host),
+                    tenants,
                     events,
                     beans.history(authorizer, host),
                     Optional.of(events),

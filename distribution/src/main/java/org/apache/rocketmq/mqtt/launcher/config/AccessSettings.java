@@ -38,7 +38,9 @@ public record AccessSettings(List<Method> methods) {
 
     public record Jwt(JwtSettings settings) implements Method {}
 
-    public record Certificate(X509Authenticator.Name name, X509Authenticator.As as) implements Method {}
+    /** @param tenantPart of the subject; empty: none */
+    public record Certificate(X509Authenticator.Name name, X509Authenticator.As as, String tenantPart)
+            implements Method {}
 
     public record Http(HttpAuthSettings settings) implements Method {}
 
@@ -79,7 +81,8 @@ public record AccessSettings(List<Method> methods) {
             case AuthKeys.X509 ->
                 Optional.of(new Certificate(
                         X509Authenticator.Name.valueOf(upper(checked, AuthKeys.X509_NAME)),
-                        X509Authenticator.As.valueOf(upper(checked, AuthKeys.X509_AS))));
+                        X509Authenticator.As.valueOf(upper(checked, AuthKeys.X509_AS)),
+                        checked.get(AuthKeys.X509_TENANT).equals("none") ? "" : upper(checked, AuthKeys.X509_TENANT)));
             case AuthKeys.HTTP -> http(checked);
             default -> Optional.of(new Own(name, checked.file(AuthKeys.PLUGIN_FILE)));
         };
@@ -129,7 +132,8 @@ public record AccessSettings(List<Method> methods) {
                 checked.get(AuthKeys.JWT_REQUIRE_EXPIRY),
                 threads(checked),
                 checked.get(AuthKeys.LOGIN_RULES),
-                JwtSettings.MissingUser.valueOf(upper(checked, AuthKeys.JWT_MISSING_USER))));
+                JwtSettings.MissingUser.valueOf(upper(checked, AuthKeys.JWT_MISSING_USER)),
+                checked.get(AuthKeys.LOGIN_TENANT)));
     }
 
     /** The algorithms that the secret and the keys allow. It is a fault if the configuration names another. */
@@ -166,7 +170,8 @@ public record AccessSettings(List<Method> methods) {
                 checked.get(AuthKeys.HTTP_TIMEOUT),
                 checked.get(AuthKeys.HTTP_MAX_PENDING),
                 checked.get(AuthKeys.HTTP_CACHE),
-                checked.get(AuthKeys.LOGIN_RULES))));
+                checked.get(AuthKeys.LOGIN_RULES),
+                checked.get(AuthKeys.LOGIN_TENANT))));
     }
 
     private static String upper(Validation checked, Key<String> key) {

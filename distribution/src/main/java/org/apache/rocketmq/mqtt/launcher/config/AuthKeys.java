@@ -47,6 +47,11 @@ final class AuthKeys {
             .describe(
                     "For `auth=jwt` and `http`: claim or member of the answer with the client's access rules, `acl` for those of EMQX; empty: they and `is_superuser` are ignored.");
 
+    static final Key<String> LOGIN_TENANT = AUTHENTICATION
+            .key("loginTenantField", "", Syntax.anyText())
+            .describe(
+                    "For `auth=jwt` and `http`: claim or member of the answer with the client's tenant; empty: these clients are of the default tenant.");
+
     static final KeyGroup PASSWORD_FILE = new KeyGroup(SERVICE, "Authentication by a password file (`auth=file`)");
     static final Key<String> USERS_FILE = PASSWORD_FILE
             .key("usersFile", "conf/users", Syntax.path())
@@ -99,6 +104,11 @@ final class AuthKeys {
             .key("x509As", "client", Syntax.oneOf("client", "user"))
             .describe(
                     "Use of that name: `client` accepts only this client id, `user` accepts any client id with this user name.");
+
+    static final Key<String> X509_TENANT = CERTIFICATES
+            .key("x509Tenant", "none", Syntax.oneOf("none", "o", "ou"))
+            .describe(
+                    "Part of the subject that names the client's tenant; a certificate without it is of the default tenant.");
 
     static final KeyGroup SERVICE_REQUESTS = new KeyGroup(SERVICE, "Authentication by an HTTP service (`auth=http`)");
     static final Key<Optional<URI>> HTTP_URL = SERVICE_REQUESTS

@@ -45,7 +45,7 @@ final class ListenerKeys {
             .describe(
                     "More listeners, for example `plant=tls://10.0.0.1:8884?client=required`. The options `client`, `cert`, `key`, "
                             + "`ca`, `crl` and `proxy` (networks separated by `;`, or `none`) replace the keys for all listeners; "
-                            + "`&` separates them.");
+                            + "`tenant` reserves it for a tenant; `&` separates them.");
 
     static final KeyGroup TLS = new KeyGroup(CONNECT, "TLS for clients");
     static final Key<String> TLS_CERTIFICATE = TLS.key("tlsCertificate", "", Syntax.pathOrNone())

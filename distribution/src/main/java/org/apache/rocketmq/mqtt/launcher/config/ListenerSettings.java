@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.apache.rocketmq.mqtt.common.http.Urls;
 import org.apache.rocketmq.mqtt.common.model.Network;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.TlsSettings;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +28,8 @@ final class ListenerSettings {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,50}");
     private static final Set<String> SCHEMES = Set.of("tcp", "tls", "ws", "wss", "amqp", "amqps");
     private static final Set<String> ENCRYPTED = Set.of("tls", "wss", "amqps");
-    private static final Set<String> OPTIONS = new TreeSet<>(Set.of("client", "cert", "key", "ca", "crl", "proxy"));
+    private static final Set<String> OPTIONS =
+            new TreeSet<>(Set.of("client", "cert", "key", "ca", "crl", "proxy", "tenant"));
     private static final int HIGHEST_PORT = 65_535;
     private static final int AMQP_PORT_OF_TRIALS = 5_672;
 
@@ -210,7 +212,8 @@ final class ListenerSettings {
     }
 
     private void add(Source source, Listener plain, String scheme, @Nullable String path, Map<String, String> options) {
-        Listener listener = plain.withBalancers(balancers(source, options.get("proxy")));
+        Listener listener = plain.withBalancers(balancers(source, options.get("proxy")))
+                .with(tenant(source, options.get("tenant")));
         if (scheme.startsWith("ws")) {
             listener = listener.withWebSocket(path == null ? checked.get(ListenerKeys.WEB_SOCKET_PATH) : path);
         }
@@ -225,6 +228,14 @@ final class ListenerSettings {
         if (scheme.startsWith("amqp")) {
             amqp.add(listener);
         }
+    }
+
+    private Tenant tenant(Source source, @Nullable String option) {
+        String fault = option == null ? null : Tenant.fault(option);
+        if (fault != null) {
+            checked.fault(source.key(), source.part("tenant") + ": " + fault);
+        }
+        return option == null || fault != null ? Tenant.DEFAULT : new Tenant(option);
     }
 
     private List<Network> balancers(Source source, @Nullable String option) {

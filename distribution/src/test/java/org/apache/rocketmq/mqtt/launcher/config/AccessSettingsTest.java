@@ -60,7 +60,7 @@ final class AccessSettingsTest {
 
         assertThat(methods(Map.of("MQTT_AUTH", "x509, org.example.Mine ,file,anonymous", "MQTT_PASSWORD_THREADS", "3")))
                 .containsExactly(
-                        new Certificate(X509Authenticator.Name.CN, X509Authenticator.As.CLIENT),
+                        new Certificate(X509Authenticator.Name.CN, X509Authenticator.As.CLIENT, ""),
                         new Own("org.example.Mine", Optional.empty()),
                         new Users(new FileAuthenticator.Settings(users, 3, "")),
                         new Anonymous());
@@ -96,7 +96,7 @@ final class AccessSettingsTest {
     @Test
     void certificateKeysSelectNameAndUse() {
         assertThat(methods(Map.of("MQTT_AUTH", "x509", "MQTT_X509_NAME", "dns", "MQTT_X509_AS", "user")))
-                .containsExactly(new Certificate(X509Authenticator.Name.DNS, X509Authenticator.As.USER));
+                .containsExactly(new Certificate(X509Authenticator.Name.DNS, X509Authenticator.As.USER, ""));
     }
 
     @Test

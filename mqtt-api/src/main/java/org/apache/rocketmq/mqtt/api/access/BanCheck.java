@@ -8,17 +8,25 @@ import org.apache.rocketmq.mqtt.common.internal.LoginAttempt;
 import org.apache.rocketmq.mqtt.common.internal.LoginCheck;
 import org.apache.rocketmq.mqtt.common.internal.QueuingAuthenticator;
 import org.apache.rocketmq.mqtt.common.internal.RefusalReason;
+import org.apache.rocketmq.mqtt.common.internal.Tenants;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses banned clients before another authenticator decides, and again after it, because it can choose the user name
- * and the client id. Safe for any thread.
+ * Refuses banned clients before another authenticator decides, and again after it, because it can choose the user name,
+ * the client id and the tenant. Safe for any thread.
  */
-public record BanCheck(Bans bans, Authenticator next) implements QueuingAuthenticator, BanRules, LoginCheck {
+public record BanCheck(Bans bans, Authenticator next, Tenants tenants)
+        implements QueuingAuthenticator, BanRules, LoginCheck {
 
     private static final Verdict BANNED = RefusalReason.BANNED.verdict();
+
+    public BanCheck(Bans bans, Authenticator next) {
+        this(bans, next, Tenants.none());
+    }
 
     @Override
     public CompletionStage<Verdict> authenticate(Credentials credentials, LoginAttempt attempt) {
@@ -27,7 +35,8 @@ public record BanCheck(Bans bans, Authenticator next) implements QueuingAuthenti
         }
         return isBanned(credentials)
                 ? CompletableFuture.completedStage(BANNED)
-                : QueuingAuthenticator.authenticate(next, credentials, attempt).thenApply(this::checkAccepted);
+                : QueuingAuthenticator.authenticate(next, credentials, attempt)
+                        .thenApply(verdict -> checkAccepted(verdict, credentials));
     }
 
     @Override
@@ -43,13 +52,22 @@ public record BanCheck(Bans bans, Authenticator next) implements QueuingAuthenti
     }
 
     private boolean isBanned(Credentials credentials) {
-        return bans.hasClient(credentials.client()) || bans.hasAddress(credentials.remoteAddress());
+        boolean isTenantKnown =
+                !credentials.tenant().isDefault() || tenants.all().isEmpty();
+        return (isTenantKnown && hasClient(credentials.tenant(), credentials.client()))
+                || bans.hasAddress(credentials.remoteAddress());
     }
 
-    private Verdict checkAccepted(Verdict verdict) {
+    private boolean hasClient(Tenant tenant, ClientId local) {
+        String id = tenant.qualify(local.value());
+        return ClientId.fault(id) == null && bans.hasClient(new ClientId(id));
+    }
+
+    private Verdict checkAccepted(Verdict verdict, Credentials credentials) {
         return verdict instanceof Accepted accepted
-                        && (bans.hasUser(accepted.user())
-                                || (accepted.client() != null && bans.hasClient(accepted.client())))
+                        && (bans.hasUser(accepted.tenant().qualify(accepted.user()))
+                                || hasClient(accepted.tenant(), credentials.client())
+                                || (accepted.client() != null && hasClient(accepted.tenant(), accepted.client())))
                 ? BANNED
                 : verdict;
     }
@@ -64,7 +82,7 @@ public record BanCheck(Bans bans, Authenticator next) implements QueuingAuthenti
                 ? CompletableFuture.completedStage(new Done(BANNED, null))
                 : exchange.next(data)
                         .thenApply(step -> step instanceof Done done
-                                ? new Done(checkAccepted(done.verdict()), done.data())
+                                ? new Done(checkAccepted(done.verdict(), credentials), done.data())
                                 : step);
     }
 }

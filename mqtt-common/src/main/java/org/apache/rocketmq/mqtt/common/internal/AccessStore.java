@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  * tells which names it has changed. An answer includes all writes that were acknowledged before. Safe for any thread.
  */
 public interface AccessStore {
-    /** The kind that has a {@link StoredUser} for each user name. */
+    /** The kind that has a {@link StoredUser} for each user name, which is qualified in a tenant. */
     String USERS = "user";
 
-    /** The kind, and the name of its only row, with the text of the rules. */
+    /** The kind, and the name of the row with the text of the rules. Each tenant has a row with the qualified name. */
     String RULES = "rules";
 
     /** In characters. */

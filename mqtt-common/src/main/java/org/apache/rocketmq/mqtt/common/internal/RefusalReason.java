@@ -26,7 +26,11 @@ public enum RefusalReason {
     LIMIT,
     QUOTA,
     UNAVAILABLE,
-    PROTOCOL_ERROR;
+    PROTOCOL_ERROR,
+    /** The listener, the server name, the virtual host and the login do not agree. */
+    WRONG_TENANT,
+    UNKNOWN_TENANT,
+    TENANT_SUSPENDED;
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of an enum
     private final Refused verdict;

@@ -25,22 +25,30 @@ public final class Tenants {
     /** In the {@link AccessStore}. */
     public static final String KIND = "tenant";
 
+    /** The kind of the rows that assign users of the common list to tenants. */
+    private static final String ASSIGNMENTS = "user-tenant";
+
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile Known known = new Known(Map.of(), Map.of());
+    private final @Nullable AccessFeed feed;
     private volatile @Nullable AccessCopy copy;
+    private volatile @Nullable AccessCopy assignments;
 
     private record Known(Map<Tenant, TenantEntry> entries, Map<String, Tenant> byServerName) {}
 
-    private Tenants() {}
+    private Tenants(@Nullable AccessFeed feed) {
+        this.feed = feed;
+    }
 
     /** A list that stays empty. */
     public static Tenants none() {
-        return new Tenants();
+        return new Tenants(null);
     }
 
     public static Tenants of(AccessFeed feed) {
-        Tenants tenants = new Tenants();
+        Tenants tenants = new Tenants(feed);
         tenants.copy = AccessCopy.of(feed, KIND, tenants::use);
+        tenants.assignments = AccessCopy.of(feed, ASSIGNMENTS, rows -> {});
         return tenants;
     }
 
@@ -58,7 +66,16 @@ public final class Tenants {
 
     /** The listener is called after each change, and must not block. */
     public void listen(Runnable changed) {
-        listeners.add(changed);
+        if (feed != null) {
+            listeners.add(changed);
+        }
+    }
+
+    /** The follower learns of changed {@linkplain #assign assignments} when they are in force. */
+    public void followAssignments(AccessFeed.Follower follower) {
+        if (feed != null) {
+            feed.follow(ASSIGNMENTS, follower);
+        }
     }
 
     /** By name. */
@@ -74,6 +91,63 @@ public final class Tenants {
     public boolean isActive(Tenant tenant) {
         TenantEntry entry = find(tenant);
         return tenant.isDefault() || (entry != null && entry.state() == TenantEntry.State.ACTIVE);
+    }
+
+    /** Whether it exists and is not being deleted, so that something may be stored for it. */
+    public boolean exists(Tenant tenant) {
+        TenantEntry entry = find(tenant);
+        return tenant.isDefault() || (entry != null && entry.state() != TenantEntry.State.DELETING);
+    }
+
+    /** Like {@link #exists}, but asks the metadata before it denies: the tenant may be newer than this copy. */
+    public CompletionStage<Boolean> confirmExists(Tenant tenant) {
+        boolean isKnown = exists(tenant);
+        return isKnown || feed == null
+                ? CompletableFuture.completedStage(isKnown)
+                : feed.catchUp().thenApply(done -> exists(tenant));
+    }
+
+    /** The tenant of a user of the common list; null if it was assigned to one that has been deleted since. */
+    public @Nullable Tenant tenantOfUser(String user) {
+        AccessCopy assigned = assignments;
+        Row row = assigned == null ? null : assigned.rows().get(user);
+        if (row == null) {
+            return Tenant.DEFAULT;
+        }
+        TenantEntry entry = find(new Tenant(row.value().substring(0, row.value().indexOf(' '))));
+        return entry != null && row.value().equals(assignmentTo(entry)) ? entry.tenant() : null;
+    }
+
+    /** The users of the common list that belong to a tenant, by name. */
+    public List<String> assignedTo(Tenant tenant) {
+        AccessCopy assigned = assignments;
+        TenantEntry entry = find(tenant);
+        if (assigned == null || entry == null) {
+            return List.of();
+        }
+        String value = assignmentTo(entry);
+        return assigned.rows().values().stream()
+                .filter(row -> row.value().equals(value))
+                .map(Row::name)
+                .toList();
+    }
+
+    /** Makes a user of the common list log in to a tenant, or to the default one again. The user need not exist yet. */
+    public CompletionStage<Void> assign(String user, Tenant tenant) {
+        AccessCopy assigned = assignments;
+        TenantEntry entry = find(tenant);
+        String fault = Tenant.faultOfLocal(user);
+        if (assigned == null || !exists(tenant) || fault != null) {
+            return CompletableFuture.failedStage(new GatewayException(
+                    Category.REFUSED, fault == null ? "tenant " + tenant + " does not exist" : "user: " + fault));
+        }
+        return assigned.write(List.of(new Edit(user, entry == null ? null : assignmentTo(entry))))
+                .thenAccept(isDone -> {});
+    }
+
+    /** The time of creation keeps the user out of a later tenant with the same name. */
+    private static String assignmentTo(TenantEntry entry) {
+        return entry.tenant().name() + " " + entry.createdAtMillis();
     }
 
     public @Nullable Tenant ofServerName(String name) {

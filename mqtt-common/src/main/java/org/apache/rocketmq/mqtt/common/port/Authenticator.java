@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,17 +59,25 @@ public interface Authenticator {
      * @param until when the credentials expire and the connection is closed; null: never
      * @param rules what this client may publish and subscribe to
      * @param stamp identifies the entry among the gateway's users that has accepted the client; 0 for other logins
+     * @param tenant to which the user and the client id belong. Both are local names
      */
     record Accepted(
             String user,
             @Nullable ClientId client,
             @Nullable Instant until,
             LoginRules rules,
-            long stamp) implements Verdict {
+            long stamp,
+            Tenant tenant)
+            implements Verdict {
 
         public Accepted {
             Objects.requireNonNull(user, "user: null (expected: a name, or the empty text)");
             Objects.requireNonNull(rules, "rules: null (expected: rules, or LoginRules.NONE)");
+            Objects.requireNonNull(tenant, "tenant: null (expected: a tenant, or Tenant.DEFAULT)");
+        }
+
+        public Accepted(String user, @Nullable ClientId client, @Nullable Instant until, LoginRules rules, long stamp) {
+            this(user, client, until, rules, stamp, Tenant.DEFAULT);
         }
 
         public Accepted(String user, @Nullable ClientId client, @Nullable Instant until, LoginRules rules) {
@@ -85,12 +94,18 @@ public interface Authenticator {
         }
 
         public Accepted withStamp(long ofEntry) {
-            return new Accepted(user, client, until, rules, ofEntry);
+            return new Accepted(user, client, until, rules, ofEntry, tenant);
         }
 
-        /** The client as access rules see it. */
+        /** The same login in a tenant. The gateway refuses it if {@link Credentials#tenant} names another. */
+        public Accepted in(Tenant ofUser) {
+            return new Accepted(user, client, until, rules, stamp, ofUser);
+        }
+
+        /** The client with qualified names. */
         public Authorizer.Person person(ClientId requested, String address) {
-            return new Authorizer.Person(client == null ? requested : client, user, address, rules, stamp);
+            ClientId id = client == null ? Tenant.local(requested) : client;
+            return new Authorizer.Person(tenant.qualify(id), tenant.qualify(user), address, rules, stamp);
         }
     }
 
@@ -117,13 +132,25 @@ public interface Authenticator {
      * @param client client id from CONNECT, or a generated one if it was empty
      * @param remoteAddress IP address of the client; behind a load balancer, the one that the load balancer reports
      * @param certificate verified by TLS; null if the client sent none
+     * @param tenant that the listener, the TLS server name or the virtual host names, or else the default one. Any client
+     *     can choose it, so it proves nothing
      */
     record Credentials(
             ClientId client,
             @Nullable String username,
             @Nullable Payload password,
             String remoteAddress,
-            @Nullable X509Certificate certificate) {
+            @Nullable X509Certificate certificate,
+            Tenant tenant) {
+
+        public Credentials(
+                ClientId client,
+                @Nullable String username,
+                @Nullable Payload password,
+                String remoteAddress,
+                @Nullable X509Certificate certificate) {
+            this(client, username, password, remoteAddress, certificate, Tenant.DEFAULT);
+        }
 
         public Credentials(
                 ClientId client, @Nullable String username, @Nullable Payload password, String remoteAddress) {

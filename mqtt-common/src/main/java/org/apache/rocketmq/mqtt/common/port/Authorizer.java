@@ -4,12 +4,15 @@ package org.apache.rocketmq.mqtt.common.port;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SystemTopics;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 
 /**
  * Decides what a client may publish and subscribe to. Called on an event loop for each PUBLISH and each filter of a
  * SUBSCRIBE, so it must answer from memory without blocking. An exception denies the request.
+ *
+ * <p>Topics, filters and queues have the names that the client knows. {@link Person#tenant} tells whose they are.
  */
 public interface Authorizer {
 
@@ -89,7 +92,7 @@ public interface Authorizer {
     }
 
     /**
-     * An authenticated client.
+     * An authenticated client. In a tenant its id and user are qualified, so that they cannot be taken for those of another.
      *
      * @param user user name from the authenticator; empty if the client has none
      * @param address IP address of the client; behind a load balancer, the one that the load balancer reports
@@ -103,6 +106,17 @@ public interface Authorizer {
 
         public Person(ClientId client, String user, String address) {
             this(client, user, address, LoginRules.NONE);
+        }
+
+        public Tenant tenant() {
+            return Tenant.of(client);
+        }
+
+        /** With the client id and the user name as its tenant knows them. */
+        public Person local() {
+            return client.value().contains(Tenant.MARK)
+                    ? new Person(Tenant.local(client), Tenant.local(user), address, rules, stamp)
+                    : this;
         }
     }
 }

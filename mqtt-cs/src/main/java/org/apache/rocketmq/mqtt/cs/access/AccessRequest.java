@@ -7,6 +7,7 @@ import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.internal.FilterComparison;
 import org.apache.rocketmq.mqtt.common.model.Network;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
@@ -19,7 +20,10 @@ abstract sealed class AccessRequest implements RuleIndex.Search {
 
     private static final TopicFilter ALL = new TopicFilter("#");
 
+    final Tenant tenant;
+    /** With local names. */
     final Person person;
+
     final Qos qos;
     /** Of a group or queue; else empty. */
     final String name;
@@ -30,7 +34,8 @@ abstract sealed class AccessRequest implements RuleIndex.Search {
     private boolean addressParsed;
 
     private AccessRequest(Person person, Actions action, String levels, Qos qos, String name) {
-        this.person = person;
+        this.tenant = person.tenant();
+        this.person = person.local();
         this.action = action;
         this.levels = levels;
         this.qos = qos;

@@ -13,7 +13,7 @@ import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 
-/** The subscriptions that every client gets when it connects, with the placeholders of access rules. Immutable. */
+/** The subscriptions that every client of the default tenant gets when it connects, with the placeholders of access rules. Immutable. */
 public final class AutoSubscriptions {
     public static final AutoSubscriptions NONE = new AutoSubscriptions(List.of());
     private static final Pattern WITH_QOS = Pattern.compile("(.+):([0-9])");
@@ -57,6 +57,9 @@ public final class AutoSubscriptions {
     /** Leaves out filters for which the client has no name, or one with a slash or a wildcard. */
     public List<Subscription> of(Person person) {
         List<Subscription> subscriptions = new ArrayList<>(entries.size());
+        if (!person.tenant().isDefault()) {
+            return subscriptions;
+        }
         for (Entry entry : entries) {
             TopicFilter filter = entry.filter.filterFor(person);
             if (filter != null) {

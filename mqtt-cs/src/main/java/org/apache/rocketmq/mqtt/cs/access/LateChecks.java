@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.LoginCheck;
 import org.apache.rocketmq.mqtt.common.internal.LoginCheck.Standing;
+import org.apache.rocketmq.mqtt.common.internal.Tenants;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
@@ -17,9 +18,11 @@ public final class LateChecks {
 
     private final Permissions permissions;
     private final Authenticator authenticator;
+    private final Tenants tenants;
     private final Counter dropped;
 
-    public LateChecks(Permissions permissions, Authenticator authenticator, Meters meters) {
+    public LateChecks(Permissions permissions, Authenticator authenticator, Tenants tenants, Meters meters) {
+        this.tenants = tenants;
         this.permissions = permissions;
         this.authenticator = authenticator;
         this.dropped = meters.discard("no_longer_allowed");
@@ -39,10 +42,12 @@ public final class LateChecks {
         return mayPublish(author, message, false);
     }
 
-    /** A new password must not cost a user the messages that were acknowledged. */
+    /** Neither a new password nor the suspension of its tenant may cost a user the messages that were acknowledged. */
     private CompletionStage<Boolean> mayPublish(Person author, Message message, boolean isWill) {
-        return standingOf(author).thenApply(standing -> {
-            boolean isAllowed = standing != Standing.REMOVED && permissions.isStillAllowed(author, message, isWill);
+        CompletionStage<Boolean> hasTenant = tenants.confirmExists(author.tenant());
+        return standingOf(author).thenCombine(hasTenant, (standing, exists) -> {
+            boolean isAllowed =
+                    exists && standing != Standing.REMOVED && permissions.isStillAllowed(author, message, isWill);
             if (!isAllowed) {
                 dropped.increment();
             }

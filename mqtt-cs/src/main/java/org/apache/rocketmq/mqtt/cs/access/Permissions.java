@@ -5,8 +5,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.DelayedTopic;
@@ -18,6 +19,7 @@ import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SystemTopics;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.Will;
@@ -51,8 +53,8 @@ public final class Permissions {
     private final Authorizer authorizer;
     private final ReplyProofs replies;
     private final ClientEvents clientEvents;
-    private final BooleanSupplier hasRules;
-    private final Supplier<Stream<Rule>> gatewayRules;
+    private final Predicate<Tenant> hasRules;
+    private final Function<Tenant, Stream<Rule>> gatewayRules;
     private final EventLog events;
     private final Counter authorizerFailures;
     private final Counter unsupported;
@@ -101,10 +103,11 @@ public final class Permissions {
         this.authorizerLog = LogThrottle.everyTenSeconds(host::nanos);
         this.host = host;
         this.limits = limits;
-        this.authorizer = new LoginAuthorizer(authorizer);
+        this.authorizer = new TenantAuthorizer(authorizer);
         this.replies = replies;
-        this.hasRules = () -> authorizer instanceof RuleAuthorizer own ? own.hasRules() : authorizer != Authorizer.OPEN;
-        this.gatewayRules = authorizer instanceof RuleAuthorizer own ? own::rules : Stream::empty;
+        this.hasRules = tenant ->
+                authorizer instanceof RuleAuthorizer own ? own.hasRules(tenant) : authorizer != Authorizer.OPEN;
+        this.gatewayRules = authorizer instanceof RuleAuthorizer own ? own::rules : tenant -> Stream.empty();
         this.clientEvents = clientEvents;
         this.events = new EventLog(LOG, Level.INFO, nanoClock)
                 .with(Action.class, tag -> meters.counter("mqtt_denied", "action", tag))
@@ -147,11 +150,16 @@ public final class Permissions {
     /** Whether a will or a delayed message may be published now that it is due. Does not check the limits again. */
     boolean isStillAllowed(Person author, Message message, boolean isWill) {
         TopicName topic = DelayedTopic.targetOf(message.topic());
-        if (mayPublish(author, topic, message.qos(), message.retain())) {
+        if (isOwn(author, topic.value()) && mayPublish(author, topic, message.qos(), message.retain())) {
             return true;
         }
         Refusal unused = denied(isWill ? Action.WILL : Action.DELAYED, author, topic.value(), message.qos());
         return false;
+    }
+
+    /** Earlier releases have stored names that look qualified, and were chosen by clients. */
+    private static boolean isOwn(Person person, String name) {
+        return Tenant.of(name).equals(person.tenant());
     }
 
     /** Returns why a client may not set this will; null if it may. {@link LateChecks} asks again. */
@@ -181,6 +189,7 @@ public final class Permissions {
     /** @param filter with its prefix, if it has one */
     public boolean maySubscribeInPart(Person person, TopicFilter filter, Qos qos) {
         return SpecialTopics.canBePartial(filter)
+                && isOwn(person, filter.value())
                 && ask(person, () -> authorizer.maySubscribeInPart(person, filter, qos));
     }
 
@@ -191,7 +200,9 @@ public final class Permissions {
 
     /** Returns why a resumed session may not keep a subscription; null if it may. Does not check the limits again. */
     public @Nullable Refusal resume(Person person, TopicFilter filter, Qos qos) {
-        return maySubscribe(person, filter, qos) ? null : denied(Action.RESUME, person, filter.value(), qos);
+        return isOwn(person, filter.value()) && maySubscribe(person, filter, qos)
+                ? null
+                : denied(Action.RESUME, person, filter.value(), qos);
     }
 
     /** Returns why a client may not have the old messages of a filter to which it may subscribe; null if it may. */
@@ -223,7 +234,7 @@ public final class Permissions {
 
     /** Whether no rule applies to a client, and everything is allowed. */
     public boolean isUnrestricted(Person person) {
-        return !hasRules.getAsBoolean()
+        return !hasRules.test(person.tenant())
                 && person.rules().isEmpty()
                 && maySubscribe(person, ALL_TOPICS, Qos.EXACTLY_ONCE);
     }
@@ -231,7 +242,7 @@ public final class Permissions {
     /** The right to publish to the topics of a filter, or else to subscribe to it. */
     public record Right(TopicFilter topics, boolean isToPublish) {}
 
-    /** The rights in which two logins can differ: to all topics, and to those that their rules name. */
+    /** The rights in which two logins can differ: to all topics, and to those that their rules name. Local names. */
     public List<Right> rightsToCompare(Person one, Person other) {
         return Stream.concat(Stream.of(ALL_TOPICS), Stream.of(one, other).flatMap(this::topicsInRulesOf))
                 .distinct()
@@ -273,14 +284,15 @@ public final class Permissions {
         return rulesOf(person)
                 .filter(rule -> rule.actions().includes(Rule.Actions.SUBSCRIBE))
                 .flatMap(rule -> Stream.ofNullable(rule.pattern())
-                        .map(pattern -> new Area(rule, pattern.filterOrWidest(person))))
+                        .map(pattern -> new Area(rule, pattern.filterOrWidest(person.local()))))
                 .collect(Collectors.toSet());
     }
 
     /** Whether only the holder gets the topics of an area through a filter, apart from those that narrower rules name. */
     public boolean readsMore(Person holder, Person next, TopicFilter area, TopicFilter filter, Qos qos) {
         // rules without a topic also cover those that begin with $
-        TopicFilter common = area.equals(ALL_TOPICS) ? filter : FilterComparison.intersection(area, filter);
+        TopicFilter local = Tenant.local(filter);
+        TopicFilter common = area.equals(ALL_TOPICS) ? local : FilterComparison.intersection(area, local);
         if (common == null) {
             return false;
         }
@@ -295,15 +307,16 @@ public final class Permissions {
     }
 
     private Stream<Rule> rulesOf(Person person) {
-        return Stream.concat(LoginAuthorizer.rulesOf(person).stream(), gatewayRules.get())
-                .filter(rule -> rule.user().matches(person.user())
-                        && rule.client().matches(person.client().value()));
+        Person local = person.local();
+        return Stream.concat(LoginAuthorizer.rulesOf(person).stream(), gatewayRules.apply(person.tenant()))
+                .filter(rule -> rule.user().matches(local.user())
+                        && rule.client().matches(local.client().value()));
     }
 
     private Stream<TopicFilter> topicsInRulesOf(Person person) {
         return rulesOf(person)
                 .flatMap(rule -> Stream.ofNullable(rule.pattern()))
-                .flatMap(pattern -> Stream.ofNullable(pattern.filterFor(person)));
+                .flatMap(pattern -> Stream.ofNullable(pattern.filterFor(person.local())));
     }
 
     /** Whether a client has a right at any QoS. A denial is neither counted nor logged. */
@@ -359,7 +372,8 @@ public final class Permissions {
         if (limit == null) {
             return null;
         }
-        String detail = "topic=" + LogText.of(topic) + " (expected: " + TopicLimits.expectedFor(topic, limits) + ")";
+        String detail = "topic=" + LogText.of(Tenant.local(topic)) + " (expected: "
+                + TopicLimits.expectedFor(topic, limits) + ")";
         return reached(limit, person.client().value(), detail);
     }
 
@@ -369,8 +383,8 @@ public final class Permissions {
     }
 
     private Refusal denied(Action action, Person person, String topic, Qos qos) {
-        String detail = "topic=" + LogText.of(topic) + " qos=" + qos.level() + " user=" + LogText.of(person.user())
-                + " remote=" + person.address();
+        String detail = "topic=" + LogText.of(Tenant.local(topic)) + " qos=" + qos.level() + " user="
+                + LogText.of(person.local().user()) + " remote=" + person.address();
         events.add(action, "client=" + LogText.of(person.client().value()) + " denied " + action + ": " + detail);
         clientEvents.denied(person, action.name().toLowerCase(Locale.ROOT), topic, qos);
         return new Refusal(Refusal.Kind.NOT_AUTHORIZED, detail);

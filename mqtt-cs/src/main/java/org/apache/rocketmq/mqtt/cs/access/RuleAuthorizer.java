@@ -4,24 +4,34 @@ package org.apache.rocketmq.mqtt.cs.access;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.file.WatchedFiles;
+import org.apache.rocketmq.mqtt.common.internal.AccessStore;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.cs.LogText;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Applies the stored rules of the cluster, then those of a file: the first matching rule decides. Uses
- * a changed file as soon as it is free of errors. Thread-safe.
+ * a changed file as soon as it is free of errors. In a tenant, only its own stored rules apply. Thread-safe.
  */
 public final class RuleAuthorizer implements Authorizer {
 
@@ -33,16 +43,25 @@ public final class RuleAuthorizer implements Authorizer {
     private static final int MAX_LOGGED_WARNINGS = 20;
     private static final RuleFile NO_FILE = RuleFile.parse("", "", false);
 
+    private static final RuleFile NO_STORED = RuleFile.parse(STORED, "", false);
+    private static final Sources NO_RULES = new Sources(NO_STORED, NO_FILE, true);
+
     private final boolean allowByDefault;
     private final @Nullable WatchedFiles<RuleFile> file;
-    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private final List<Consumer<Tenant>> listeners = new CopyOnWriteArrayList<>();
+    /** Of the tenants that have rules. */
+    private final Map<Tenant, Sources> ofTenants = new ConcurrentHashMap<>();
+    /** The rows in use. Guarded by this. */
+    private Map<Tenant, String> texts = Map.of();
+
     private volatile Sources current;
 
-    private record Sources(RuleFile stored, RuleFile file, boolean isEmpty) {
-        Sources(RuleFile stored, RuleFile file) {
+    private record Sources(RuleFile stored, RuleFile file, boolean allowByDefault, boolean isEmpty) {
+        Sources(RuleFile stored, RuleFile file, boolean allowByDefault) {
             this(
                     stored,
                     file,
+                    allowByDefault,
                     stored.rules().rules.isEmpty() && file.rules().rules.isEmpty());
         }
 
@@ -72,7 +91,7 @@ public final class RuleAuthorizer implements Authorizer {
     private RuleAuthorizer(@Nullable WatchedFiles<RuleFile> file, boolean allowByDefault) {
         this.file = file;
         this.allowByDefault = allowByDefault;
-        this.current = new Sources(RuleFile.parse(STORED, "", false), file == null ? NO_FILE : file.current());
+        this.current = new Sources(NO_STORED, file == null ? NO_FILE : file.current(), allowByDefault);
     }
 
     /**
@@ -113,7 +132,14 @@ public final class RuleAuthorizer implements Authorizer {
 
     /** The same for rules that are about to be stored. Here a denial in the syntax of another program is an error. */
     public static RuleListing checkStored(String text) {
-        return RuleFile.parse(STORED, text, true).listing();
+        RuleListing listing = RuleFile.parse(STORED, text, true).listing();
+        for (RuleListing.Line line : listing.rules()) {
+            String fault = Tenant.faultOfLocal(line.text());
+            if (fault != null) {
+                throw new IllegalArgumentException(STORED + ":" + line.number() + ": " + fault);
+            }
+        }
+        return listing;
     }
 
     /**
@@ -124,6 +150,45 @@ public final class RuleAuthorizer implements Authorizer {
     public synchronized void useStored(String text) {
         use(RuleFile.parse(STORED, text, false));
         logWarnings(storedListing());
+    }
+
+    /** Uses all rows of {@link AccessStore#RULES}, and parses those that have changed. Throws like {@link #useStored}. */
+    public synchronized void useRows(Collection<AccessStore.Row> rows) {
+        Map<Tenant, String> next = new LinkedHashMap<>();
+        rows.forEach(row -> next.putIfAbsent(Tenant.of(row.name()), row.value()));
+        Set<Tenant> tenants = new LinkedHashSet<>(next.keySet());
+        tenants.addAll(texts.keySet());
+        for (Tenant tenant : tenants) {
+            String text = next.getOrDefault(tenant, "");
+            if (!text.equals(texts.getOrDefault(tenant, ""))) {
+                useStored(tenant, text);
+            }
+        }
+        texts = next;
+    }
+
+    private void useStored(Tenant tenant, String text) {
+        if (tenant.isDefault()) {
+            useStored(text);
+            return;
+        }
+        ofTenants.compute(
+                tenant, (same, old) -> text.isEmpty() ? null : new Sources(parse(tenant, text), NO_FILE, true));
+        listeners.forEach(listener -> listener.accept(tenant));
+    }
+
+    /** The fault of one tenant must not stop the gateway. */
+    private static RuleFile parse(Tenant tenant, String text) {
+        try {
+            return RuleFile.parse(STORED, text, false);
+        } catch (IllegalArgumentException e) {
+            LOG.error("tenant={} is denied everything: {}", tenant, LogText.of(String.valueOf(e.getMessage())));
+            return RuleFile.parse(STORED, "deny both", false);
+        }
+    }
+
+    private Sources of(Tenant tenant) {
+        return tenant.isDefault() ? current : ofTenants.getOrDefault(tenant, NO_RULES);
     }
 
     /** Loads the file if it has changed. Called every {@link WatchedFiles#CHECK_INTERVAL}. */
@@ -137,24 +202,24 @@ public final class RuleAuthorizer implements Authorizer {
     }
 
     private void use(RuleFile stored) {
-        current = new Sources(stored, file == null ? NO_FILE : file.current().after(stored));
-        listeners.forEach(Runnable::run);
+        current = new Sources(stored, file == null ? NO_FILE : file.current().after(stored), allowByDefault);
+        listeners.forEach(listener -> listener.accept(Tenant.DEFAULT));
         logWarnings(listing());
     }
 
     /** The listener runs on the thread that changed the rules, when the new ones are in use. */
-    public void onChange(Runnable listener) {
+    public void onChange(Consumer<Tenant> listener) {
         listeners.add(listener);
     }
 
-    Stream<Rule> rules() {
-        Sources sources = current;
+    Stream<Rule> rules(Tenant tenant) {
+        Sources sources = of(tenant);
         return Stream.concat(sources.stored.rules().rules.stream(), sources.file.rules().rules.stream());
     }
 
     /** An empty file counts: it leaves all requests to the default. */
-    public boolean hasRules() {
-        return file != null || current.size() > 0;
+    public boolean hasRules(Tenant tenant) {
+        return (file != null && tenant.isDefault()) || !of(tenant).isEmpty;
     }
 
     /** The rules of the file that are in use, and the warnings about them. Without a file, the source is empty. */
@@ -163,12 +228,18 @@ public final class RuleAuthorizer implements Authorizer {
     }
 
     public RuleListing storedListing() {
-        return current.stored.listing();
+        return storedListing(Tenant.DEFAULT);
+    }
+
+    public RuleListing storedListing(Tenant tenant) {
+        return of(tenant).stored.listing();
     }
 
     @Override
     public boolean mayPublish(Person person, TopicName topic, Qos qos, boolean retain) {
-        return (allowByDefault && current.isEmpty) || isAllowed(new AccessRequest.Publish(person, topic, qos, retain));
+        Sources sources = of(person.tenant());
+        return (sources.allowByDefault && sources.isEmpty)
+                || isAllowed(new AccessRequest.Publish(person, topic, qos, retain));
     }
 
     @Override
@@ -178,14 +249,14 @@ public final class RuleAuthorizer implements Authorizer {
 
     @Override
     public boolean maySubscribeInPart(Person client, TopicFilter filter, Qos qos) {
-        Rule rule = current.firstMatch(AccessRequest.partial(client, filter, qos));
+        Rule rule = of(client.tenant()).firstMatch(AccessRequest.partial(client, filter, qos));
         return rule != null && rule.allows();
     }
 
     /** Only a rule with a topic allows it, because rules for all topics were often written for other reasons. */
     @Override
     public boolean maySeeClients(Person client, TopicFilter filter, Qos qos) {
-        Rule rule = current.firstMatch(new AccessRequest.Subscribe(client, filter, qos));
+        Rule rule = of(client.tenant()).firstMatch(new AccessRequest.Subscribe(client, filter, qos));
         return rule != null && rule.allows() && rule.pattern() != null;
     }
 
@@ -212,7 +283,9 @@ public final class RuleAuthorizer implements Authorizer {
     @Override
     public String ruleAgainst(Person person, String action, String topic, Qos qos) {
         AccessRequest request = AccessRequest.of(person, action, topic, qos);
-        return (allowByDefault && !hasRules()) || isAllowed(request) ? "" : causeOfDenial(request);
+        return (of(request.tenant).allowByDefault && !hasRules(request.tenant)) || isAllowed(request)
+                ? ""
+                : causeOfDenial(request);
     }
 
     /** The parameters are those of {@link #ruleAgainst}. Returns null if no rule matches. */
@@ -222,7 +295,7 @@ public final class RuleAuthorizer implements Authorizer {
 
     @Nullable
     Match decisive(AccessRequest request) {
-        Sources sources = current;
+        Sources sources = of(request.tenant);
         for (RuleFile each : List.of(sources.stored, sources.file)) {
             Rule rule = each.rules().firstMatch(request);
             if (rule != null) {
@@ -237,12 +310,16 @@ public final class RuleAuthorizer implements Authorizer {
         if (match != null) {
             return match.toString();
         }
-        return "no rule " + (file == null ? "" : "of " + listing().source() + " ") + "allows it";
+        return "no rule "
+                + (file == null || !request.tenant.isDefault()
+                        ? ""
+                        : "of " + listing().source() + " ") + "allows it";
     }
 
     private boolean isAllowed(AccessRequest request) {
-        Rule rule = current.firstMatch(request);
-        boolean allowed = rule == null ? request.isAllowedWithoutRule(allowByDefault) : rule.allows();
+        Sources sources = of(request.tenant);
+        Rule rule = sources.firstMatch(request);
+        boolean allowed = rule == null ? request.isAllowedWithoutRule(sources.allowByDefault) : rule.allows();
         if (!allowed && LOG.isDebugEnabled()) {
             LOG.debug("client={} denied by {}", request.person.client(), causeOfDenial(request));
         }

@@ -2,10 +2,11 @@
 package org.apache.rocketmq.mqtt.cs.access;
 
 import io.netty.buffer.ByteBufUtil;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.cs.ClientLimits;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the length and the number of levels of a topic name or topic filter. */
+/** Checks the length and the number of levels of a topic name or topic filter, as its tenant knows it. */
 public final class TopicLimits {
 
     private static final int MAX_BYTES_PER_CHAR = 3;
@@ -13,7 +14,8 @@ public final class TopicLimits {
     private TopicLimits() {}
 
     /** Returns the limit that the topic exceeds; null if none. */
-    static @Nullable Limit exceededBy(String topic, ClientLimits limits) {
+    static @Nullable Limit exceededBy(String qualified, ClientLimits limits) {
+        String topic = Tenant.local(qualified);
         if (isLonger(topic, limits.maxTopicLength())) {
             return Limit.TOPIC_LENGTH;
         }

@@ -14,33 +14,26 @@ import java.util.concurrent.CompletionStage;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.file.WatchedFiles;
-import org.apache.rocketmq.mqtt.common.internal.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.LoginAttempt;
 import org.apache.rocketmq.mqtt.common.internal.LoginCheck;
 import org.apache.rocketmq.mqtt.common.internal.QueuingAuthenticator;
 import org.apache.rocketmq.mqtt.common.internal.RefusalReason;
-import org.apache.rocketmq.mqtt.common.internal.StoredUser;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
-import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.cs.Hmac;
+import org.apache.rocketmq.mqtt.cs.auth.UserLookup.Found;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Authenticates the users in the metadata and in a file by their passwords, and abstains for other users. A name that
- * the metadata knows, also as revoked, has no effect in the file. Reloads the file when it changes.
+ * Authenticates the users that {@link UserLookup} finds by their passwords, and abstains for other users. Reloads the file when it changes.
  * Other threads hash the passwords. Correct passwords are cached, so that many clients can reconnect at once. Equal
  * passwords of one user that arrive at the same time are hashed once. Supports SCRAM-SHA-256. Thread-safe.
  */
 public final class FileAuthenticator implements QueuingAuthenticator, LoginCheck, AutoCloseable {
-
-    private static final Logger LOG = LoggerFactory.getLogger(FileAuthenticator.class);
 
     private static final Duration CACHED_FOR = Duration.ofMinutes(10);
     private static final int MAX_CACHED = 100_000;
@@ -49,7 +42,7 @@ public final class FileAuthenticator implements QueuingAuthenticator, LoginCheck
     private final boolean last;
     private final WatchedFiles<Users> users;
     private final StoredUsers stored;
-    private final LogThrottle overridden;
+    private final UserLookup lookup;
     private final Scheduler.RepeatingTask checks;
     private final VerifierPool<Boolean> pool;
     private final Fingerprints fingerprints;
@@ -94,7 +87,7 @@ public final class FileAuthenticator implements QueuingAuthenticator, LoginCheck
             Scheduler scheduler,
             Meters meters,
             Ticker ticker) {
-        this.overridden = new LogThrottle(host::nanos);
+
         this.fingerprints = new Fingerprints(host);
         this.random = host.secrets();
         this.stored = stored;
@@ -104,6 +97,7 @@ public final class FileAuthenticator implements QueuingAuthenticator, LoginCheck
                 content -> Users.of(settings.file(), content),
                 meters.counter("mqtt_auth_file_reloads", "file", "users", "result", "good"),
                 meters.counter("mqtt_auth_file_reloads", "file", "users", "result", "bad"));
+        this.lookup = new UserLookup(host, users::current, stored);
         this.checks = scheduler.every(WatchedFiles.CHECK_INTERVAL.toMillis(), this::check);
         this.pool = new VerifierPool<>(
                 host, "password", VerifierPool.Order.NEWEST_FIRST, VerifierPool.Limits.of(settings.threads()), meters);
@@ -135,41 +129,15 @@ public final class FileAuthenticator implements QueuingAuthenticator, LoginCheck
         return users.current();
     }
 
-    private CompletionStage<Optional<UserEntry>> find(String name) {
-        return stored.isEmpty()
-                ? CompletableFuture.completedStage(ofFile(name))
-                : stored.find(name).thenApply(row -> row.isEmpty() ? ofFile(name) : ofMetadata(name, row.get()));
+    /** A later authenticator may know the name in the entrance's tenant. Without one, operators learn of the wrong tenant. */
+    private CompletionStage<Optional<Found>> find(Credentials credentials, String name) {
+        return lookup.find(credentials.tenant(), name)
+                .thenApply(user -> last || UserLookup.fits(user, credentials.tenant()) ? user : Optional.empty());
     }
 
-    private Optional<UserEntry> ofFile(String name) {
-        return Optional.ofNullable(users.current().find(name)).map(hash -> new UserEntry(hash, false, 0));
-    }
-
-    private Optional<UserEntry> ofMetadata(String name, String value) {
-        StoredUser user = StoredUser.parse(value);
-        PasswordHash inFile = users.current().find(name);
-        if (inFile != null && !inFile.text().equals(user.hash()) && overridden.isDue()) {
-            LOG.warn(
-                    "user={} was changed or removed through the API, so its line in usersFile has no effect (expected: delete the line, or mqttctl users remove NAME --useFile)",
-                    name);
-        }
-        return value.equals(AccessStore.REVOKED)
-                ? Optional.empty()
-                : Optional.of(new UserEntry(PasswordHash.parse(user.hash()), true, user.generation()));
-    }
-
-    /** A file ends no login: that of the gateway which accepted the client may differ from this one. */
     @Override
     public CompletionStage<Standing> standingOf(Authorizer.Person person) {
-        String name = person.user();
-        return stored.find(name).thenApply(row -> {
-            if (row.isEmpty() && UserEntry.isFromFile(person.stamp())) {
-                return Standing.VALID;
-            }
-            return (row.isEmpty() ? ofFile(name) : ofMetadata(name, row.get()))
-                    .map(entry -> entry.standingOf(person.stamp()))
-                    .orElse(Standing.REMOVED);
-        });
+        return lookup.standingOf(person);
     }
 
     @Override
@@ -178,19 +146,18 @@ public final class FileAuthenticator implements QueuingAuthenticator, LoginCheck
         if (name == null) {
             return CompletableFuture.completedStage(new Abstained());
         }
-        return find(name).thenCompose(entry -> decide(name, credentials.password(), entry.orElse(null), attempt));
+        return find(credentials, name)
+                .thenCompose(entry -> decide(name, credentials.password(), entry.orElse(null), attempt));
     }
 
     private CompletionStage<Verdict> decide(
-            String name, @Nullable Payload password, @Nullable UserEntry entry, LoginAttempt attempt) {
+            String name, @Nullable Payload password, @Nullable Found entry, LoginAttempt attempt) {
         if (password == null || password.isEmpty()) {
             return CompletableFuture.completedStage(
                     entry == null ? new Abstained() : RefusalReason.WRONG_PASSWORD.verdict());
         } else if (entry != null) {
             return verify(name, password, entry.hash(), attempt)
-                    .thenApply(correct -> correct
-                            ? new Accepted(name).withStamp(entry.stamp())
-                            : RefusalReason.WRONG_PASSWORD.verdict());
+                    .thenApply(correct -> correct ? entry.login() : RefusalReason.WRONG_PASSWORD.verdict());
         } else if (last) { // the result is not cached, because a fast answer would show that the decoy matched
             String key = fingerprints.of(password, name);
             PasswordHash decoy =
@@ -222,13 +189,14 @@ public final class FileAuthenticator implements QueuingAuthenticator, LoginCheck
     public @Nullable Exchange begin(String method, Credentials credentials, LoginAttempt attempt) {
         return method.equals(ScramExchange.METHOD)
                 ? new ScramExchange(
-                        user -> find(user).thenApply(entry -> scramUser(user, entry)),
+                        user -> find(credentials, user)
+                                .thenApply(entry -> scramUser(lookup.qualify(credentials.tenant(), user), entry)),
                         Base64.getEncoder().encodeToString(randomBytes(NONCE_BYTES)),
                         credentials)
                 : null;
     }
 
-    private ScramExchange.User scramUser(String name, Optional<UserEntry> entry) {
+    private ScramExchange.User scramUser(String name, Optional<Found> entry) {
         ScramKeys decoy = stored.sample().stream()
                 .flatMap(hash -> Stream.ofNullable(hash.scram()))
                 .findFirst()
@@ -236,7 +204,7 @@ public final class FileAuthenticator implements QueuingAuthenticator, LoginCheck
                 .decoy(scramDecoys, name); // also for known users: takes the same time
         return new ScramExchange.User(
                 entry.map(known -> known.hash().scram()).orElse(decoy),
-                entry.map(UserEntry::stamp).orElse(0L));
+                entry.map(Found::login).orElse(new Accepted("")));
     }
 
     private byte[] randomBytes(int length) {

@@ -49,6 +49,9 @@ final class HttpAuthJson {
         }
         request.addProperty("address", credentials.remoteAddress());
         request.addProperty("certificateSubject", subject(credentials));
+        request.addProperty(
+                "tenant",
+                credentials.tenant().isDefault() ? null : credentials.tenant().name());
         return GSON.toJson(request);
     }
 
@@ -73,15 +76,17 @@ final class HttpAuthJson {
     }
 
     /** @throws GatewayException RETRY if the response is not valid */
-    static Verdict verdict(byte[] body, Credentials credentials, LoginRuleReader rules) {
+    static Verdict verdict(byte[] body, Credentials credentials, LoginRuleReader rules, TenantField tenant) {
         try {
             if (!(JsonParser.parseString(new String(body, StandardCharsets.UTF_8)) instanceof JsonObject response)) {
                 throw new IllegalArgumentException("not a JSON object");
             }
             return switch (String.valueOf(string(response, "result"))) {
-                case "allow" ->
-                    rules.withRules(
-                            accepted(response, credentials, rules.isEnabled()), GSON.fromJson(response, Map.class));
+                case "allow" -> {
+                    Map<?, ?> members = GSON.fromJson(response, Map.class);
+                    yield tenant.addTo(
+                            rules.withRules(accepted(response, credentials, rules.isEnabled()), members), members);
+                }
                 case "deny" -> new Refused(Cause.BAD_CREDENTIALS);
                 case "ignore" -> new Abstained();
                 default -> throw new IllegalArgumentException("no result (expected: allow, deny or ignore)");

@@ -12,12 +12,19 @@ import java.time.Duration;
  * @param maxPending most requests at a time; further clients are refused
  * @param remembered how long a result is cached; zero: not at all
  * @param rulesMember member of the answer with access rules; empty: none
+ * @param tenantMember member of the answer with the tenant; empty: none
  */
 public record HttpAuthSettings(
-        URI url, String token, Duration timeout, int maxPending, Duration remembered, String rulesMember) {
+        URI url,
+        String token,
+        Duration timeout,
+        int maxPending,
+        Duration remembered,
+        String rulesMember,
+        String tenantMember) {
 
     public HttpAuthSettings(URI url, String token, Duration timeout, int maxPending, Duration remembered) {
-        this(url, token, timeout, maxPending, remembered, "");
+        this(url, token, timeout, maxPending, remembered, "", "");
     }
 
     /** Omits the token. */

@@ -90,6 +90,7 @@ public final class HttpAuthenticator implements Authenticator, AutoCloseable {
                 credentials.client().value(),
                 credentials.username(),
                 credentials.remoteAddress(),
+                credentials.tenant().name(),
                 HttpAuthJson.subject(credentials));
         Verdict cached = verdicts.getIfPresent(key);
         if (cached != null && !isExpired(cached)) {
@@ -150,7 +151,8 @@ public final class HttpAuthenticator implements Authenticator, AutoCloseable {
 
     private Verdict verdict(HttpResponse<byte[]> response, Credentials credentials) {
         Verdict verdict = switch (response.statusCode()) {
-            case HttpURLConnection.HTTP_OK -> HttpAuthJson.verdict(response.body(), credentials, rules);
+            case HttpURLConnection.HTTP_OK ->
+                HttpAuthJson.verdict(response.body(), credentials, rules, new TenantField(settings.tenantMember()));
             case HttpURLConnection.HTTP_NO_CONTENT -> new Abstained();
             default ->
                 throw new GatewayException(

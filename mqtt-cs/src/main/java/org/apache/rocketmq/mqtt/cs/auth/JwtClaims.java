@@ -26,10 +26,12 @@ final class JwtClaims {
 
     private final JwtSettings settings;
     private final LoginRuleReader rules;
+    private final TenantField tenant;
 
     JwtClaims(Host host, JwtSettings settings) {
         this.settings = settings;
         this.rules = new LoginRuleReader(host, settings.rulesClaim());
+        this.tenant = new TenantField(settings.tenantClaim());
     }
 
     /** @throws ParseException if a claim is not of its type */
@@ -41,7 +43,9 @@ final class JwtClaims {
         if (isExpired || (begin != null && begin.minus(SKEW).isAfter(now))) {
             return (until != null && isExpired ? RefusalReason.TOKEN_EXPIRED : RefusalReason.TOKEN_INVALID).verdict();
         }
-        return isForThisGateway(claims) ? accept(claims, username, until) : new Refused(Cause.NOT_AUTHORIZED);
+        return isForThisGateway(claims)
+                ? tenant.addTo(accept(claims, username, until), claims.getClaims())
+                : new Refused(Cause.NOT_AUTHORIZED);
     }
 
     private boolean isForThisGateway(JWTClaimsSet claims) {

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param threads number of threads that check signatures
  * @param rulesClaim claim with access rules; empty: none
  * @param missingUser for tokens without {@code userClaim}
+ * @param tenantClaim claim with the tenant; empty: none
  */
 public record JwtSettings(
         From from,
@@ -39,7 +40,8 @@ public record JwtSettings(
         boolean requireExpiry,
         int threads,
         String rulesClaim,
-        MissingUser missingUser) {
+        MissingUser missingUser,
+        String tenantClaim) {
 
     /** Which user a token without one stands for. */
     public enum MissingUser {
@@ -86,7 +88,8 @@ public record JwtSettings(
                 requireExpiry,
                 threads,
                 "",
-                MissingUser.REFUSE);
+                MissingUser.REFUSE,
+                "");
     }
 
     /** Omits the secret. */

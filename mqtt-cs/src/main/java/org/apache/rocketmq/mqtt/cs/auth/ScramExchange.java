@@ -34,9 +34,10 @@ final class ScramExchange implements Exchange {
     private final Credentials credentials;
     private @Nullable Challenge challenge;
 
-    record User(ScramKeys keys, long stamp) {}
+    /** @param login the verdict if the client proves that it has the password */
+    record User(ScramKeys keys, Accepted login) {}
 
-    private record Challenge(ScramMessage.First first, ScramKeys keys, long stamp, String nonce, String text) {}
+    private record Challenge(ScramMessage.First first, ScramKeys keys, Accepted login, String nonce, String text) {}
 
     /**
      * @param users returns the keys of a user, also of an unknown one
@@ -67,7 +68,7 @@ final class ScramExchange implements Exchange {
         ScramKeys keys = user.keys();
         String nonce = first.nonce() + serverNonce;
         String text = "r=" + nonce + "," + keys.attributes();
-        challenge = new Challenge(first, keys, user.stamp(), nonce, text);
+        challenge = new Challenge(first, keys, user.login(), nonce, text);
         return new Continue(Payload.ofUtf8(text));
     }
 
@@ -85,7 +86,7 @@ final class ScramExchange implements Exchange {
             return refused("wrong password, or no such user with a hash for SCRAM");
         }
         String signature = Base64.getEncoder().encodeToString(sent.keys().signature(authMessage));
-        return new Done(new Accepted(sent.first().user()).withStamp(sent.stamp()), Payload.ofUtf8("v=" + signature));
+        return new Done(sent.login(), Payload.ofUtf8("v=" + signature));
     }
 
     private Step refused(@Nullable String reason) {

@@ -19,6 +19,8 @@ import org.apache.rocketmq.mqtt.common.internal.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore.Row;
 import org.apache.rocketmq.mqtt.common.internal.MemoryAccessStore;
 import org.apache.rocketmq.mqtt.common.internal.StoredUser;
+import org.apache.rocketmq.mqtt.common.internal.Tenants;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 
@@ -34,6 +36,7 @@ public final class StoredUsers implements AccessFeed.Follower {
     private static final int SAMPLE_ROWS = 20;
 
     private final AccessFeed feed;
+    private final Tenants tenants;
     private final Consumer<Predicate<String>> onChange;
     private volatile boolean hasRows = true;
     private volatile List<PasswordHash> sample = List.of();
@@ -42,16 +45,27 @@ public final class StoredUsers implements AccessFeed.Follower {
     private final Map<String, CompletableFuture<Optional<String>>> waiting = new LinkedHashMap<>();
     private boolean isAsking;
 
-    private StoredUsers(AccessFeed feed, Consumer<Predicate<String>> onChange) {
+    private StoredUsers(AccessFeed feed, Tenants tenants, Consumer<Predicate<String>> onChange) {
         this.feed = feed;
+        this.tenants = tenants;
         this.onChange = onChange;
     }
 
-    /** @param onChange gets the names whose connections must be checked */
-    public static StoredUsers of(AccessFeed feed, Consumer<Predicate<String>> onChange) {
-        StoredUsers users = new StoredUsers(feed, onChange);
+    /** @param onChange gets the qualified names whose connections must be checked */
+    public static StoredUsers of(AccessFeed feed, Tenants tenants, Consumer<Predicate<String>> onChange) {
+        StoredUsers users = new StoredUsers(feed, tenants, onChange);
         feed.follow(AccessStore.USERS, users);
+        tenants.followAssignments(users);
         return users;
+    }
+
+    /** Without tenants. */
+    public static StoredUsers of(AccessFeed feed, Consumer<Predicate<String>> onChange) {
+        return of(feed, Tenants.none(), onChange);
+    }
+
+    Tenants tenants() {
+        return tenants;
     }
 
     static StoredUsers none() {
@@ -63,7 +77,7 @@ public final class StoredUsers implements AccessFeed.Follower {
         return feed.isCurrent() && !hasRows;
     }
 
-    /** The hashes of the first users, whose cost an unknown user should have. */
+    /** The hashes of the first users of the common list, whose cost an unknown user should have. */
     List<PasswordHash> sample() {
         return sample;
     }
@@ -139,23 +153,33 @@ public final class StoredUsers implements AccessFeed.Follower {
         return changed(name -> true);
     }
 
-    /** An added name counts too, because it replaces the user of a file. */
+    /** An added name counts too, because it replaces the user of a file. A common user may be in any tenant. */
     @Override
     public CompletionStage<Void> apply(AccessStore.Write write) {
         Set<String> names = new HashSet<>(write.added());
         names.addAll(write.changed());
-        return changed(names::contains);
+        return changed(name -> names.contains(name) || names.contains(Tenant.local(name)));
     }
 
     private CompletionStage<Void> changed(Predicate<String> names) {
-        return feed.store().list(AccessStore.USERS, "", "", SAMPLE_ROWS).thenAccept(first -> {
-            hasRows = !first.isEmpty();
+        return firstRows().thenAccept(first -> {
             sample = first.stream()
+                    .filter(row -> Tenant.of(row.name()).isDefault())
                     .map(row -> StoredUser.parse(row.value()).hash())
                     .filter(value -> !value.equals(AccessStore.REVOKED))
                     .map(PasswordHash::parse)
                     .toList();
             onChange.accept(names);
+        });
+    }
+
+    /** Passes over the users of tenants, which must not choose what the logins of others cost. */
+    private CompletionStage<List<Row>> firstRows() {
+        return feed.store().list(AccessStore.USERS, "", "", SAMPLE_ROWS).thenCompose(first -> {
+            hasRows = !first.isEmpty();
+            return hasRows && first.get(0).name().startsWith(Tenant.MARK)
+                    ? feed.store().list(AccessStore.USERS, "", Tenant.MARK + '~', SAMPLE_ROWS)
+                    : CompletableFuture.completedStage(first);
         });
     }
 }

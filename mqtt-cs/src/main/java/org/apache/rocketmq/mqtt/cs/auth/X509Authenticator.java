@@ -33,6 +33,7 @@ public final class X509Authenticator implements Authenticator {
 
     private final Name name;
     private final As as;
+    private final String tenantPart;
     private final InstantSource clock;
 
     /** The kind of name to use, with its number among the subject alternative names (RFC 5280 section 4.2.1.6). */
@@ -59,6 +60,12 @@ public final class X509Authenticator implements Authenticator {
     }
 
     public X509Authenticator(Name name, As as, InstantSource clock) {
+        this(name, as, "", clock);
+    }
+
+    /** @param tenantPart of the subject that names the tenant, such as {@code OU}; empty: none */
+    public X509Authenticator(Name name, As as, String tenantPart, InstantSource clock) {
+        this.tenantPart = tenantPart;
         this.name = name;
         this.as = as;
         this.clock = clock;
@@ -84,7 +91,24 @@ public final class X509Authenticator implements Authenticator {
                     names.size() + " names of kind " + name + " (expected: one valid name)");
         }
         String only = names.get(0);
-        return new Accepted(only, as == As.CLIENT ? new ClientId(only) : null, end);
+        Accepted login = new Accepted(only, as == As.CLIENT ? new ClientId(only) : null, end);
+        return tenantPart.isEmpty() ? login : inTenant(login, certificate, credentials);
+    }
+
+    private Verdict inTenant(Accepted login, X509Certificate certificate, Credentials credentials) {
+        List<String> tenants;
+        try {
+            tenants = partsOfSubject(certificate, tenantPart);
+        } catch (NamingException e) {
+            return refused(credentials, RefusalReason.CERTIFICATE_INVALID, "invalid subject: " + e.getMessage());
+        }
+        if (tenants.size() > 1 || tenants.contains("")) {
+            return refused(
+                    credentials,
+                    RefusalReason.CERTIFICATE_INVALID,
+                    tenants.size() + " parts " + tenantPart + " (expected: at most one, with a text)");
+        }
+        return tenants.isEmpty() ? login : TenantField.inTenant(login, tenants.get(0));
     }
 
     private static Verdict refused(Credentials client, RefusalReason reason, String detail) {
@@ -94,7 +118,7 @@ public final class X509Authenticator implements Authenticator {
 
     private List<String> namesOf(X509Certificate certificate) {
         try {
-            return name == Name.CN ? commonNames(certificate) : alternativeNames(certificate);
+            return name == Name.CN ? partsOfSubject(certificate, "CN") : alternativeNames(certificate);
         } catch (NamingException | CertificateParsingException e) {
             LOG.debug("certificate with an invalid name", e);
             return List.of();
@@ -102,11 +126,11 @@ public final class X509Authenticator implements Authenticator {
     }
 
     /** One part of a subject may contain several names. */
-    private static List<String> commonNames(X509Certificate certificate) throws NamingException {
+    private static List<String> partsOfSubject(X509Certificate certificate, String type) throws NamingException {
         LdapName subject = new LdapName(certificate.getSubjectX500Principal().getName(X500Principal.RFC2253));
         List<String> names = new ArrayList<>();
         for (Rdn part : subject.getRdns()) {
-            Attribute named = part.toAttributes().get("CN");
+            Attribute named = part.toAttributes().get(type);
             for (int i = 0; named != null && i < named.size(); i++) {
                 names.add(named.get(i) instanceof String text ? text : "");
             }

@@ -47,7 +47,8 @@ final class ConnAckProperties {
         PacketProperties answer = new PacketProperties();
         PacketProperties requested = connect.properties();
         if (connect.clientId().isEmpty()) {
-            answer.with(Property.ASSIGNED_CLIENT_IDENTIFIER, person.client().value()); // [MQTT5-3.2.2-16]
+            answer.with(
+                    Property.ASSIGNED_CLIENT_IDENTIFIER, person.local().client().value()); // [MQTT5-3.2.2-16]
         }
         if (expirySeconds(connect) == ClaimRequest.LONGEST) {
             answer.with(Property.SESSION_EXPIRY, settings.sessionExpiry().toSeconds());
@@ -71,11 +72,12 @@ final class ConnAckProperties {
 
     /** The beginning of topics to which the client may subscribe for responses; null if it may not. */
     private @Nullable String responseInformation(Person person) {
-        ClientId client = person.client();
+        ClientId client = person.local().client();
         String prefix = RESPONSES + client.value() + '/';
         boolean isAllowed = TopicFilter.fault(prefix + '#') == null
                 && prefix.indexOf('+') < 0
-                && permissions.maySubscribe(person, new TopicFilter(prefix + '#'), Qos.AT_LEAST_ONCE);
+                && permissions.maySubscribe(
+                        person, person.tenant().admit(new TopicFilter(prefix + '#')), Qos.AT_LEAST_ONCE);
         return isAllowed ? prefix : null;
     }
 }

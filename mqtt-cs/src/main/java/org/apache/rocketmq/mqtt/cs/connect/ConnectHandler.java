@@ -14,6 +14,7 @@ import org.apache.rocketmq.mqtt.common.internal.RefusalReason;
 import org.apache.rocketmq.mqtt.common.internal.RefusedConnection;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.Will;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Accepted;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Cause;
@@ -69,6 +70,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
     private final Channel channel;
     private final PacketDecoder inbound;
     private final ConnAckProperties properties;
+    private final TenantCheck tenants;
     private State state = State.AWAITING_CONNECT;
     private Dialect dialect = Dialect.V3_1_1;
     private String clientId = "";
@@ -101,6 +103,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         this.channel = channel;
         this.inbound = inbound;
         this.properties = new ConnAckProperties(node.settings(), node.permissions());
+        this.tenants = new TenantCheck(node.devices().tenants(), channel);
     }
 
     private long now() {
@@ -175,18 +178,28 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         userChanges = node.rechecks().userChanges();
         inbound.hold(HoldReason.CONNECTING); // [MQTT-3.1.4-5]
         ClientId id = connect.idOrNew(node.host());
-        if (id == null || node.permissions().clientId(connect.clientId()) != null) { // [MQTT-3.1.3-8] [MQTT-3.1.3-9]
-            clientId = LogText.of(connect.clientId());
+        Tenant entrance = tenants.entrance();
+        if (id == null
+                || Tenant.faultOfLocal(id.value()) != null
+                || node.permissions().clientId(connect.clientId()) != null) { // [MQTT-3.1.3-8] [MQTT-3.1.3-9]
+            clientId = tenants.nameOf(LogText.of(connect.clientId()), entrance);
             end(Result.IDENTIFIER_REJECTED, "client id is empty, not acceptable, or longer than maxClientIdLength");
             return;
         }
-        clientId = id.value();
+        clientId = tenants.nameOf(id.value(), entrance);
         ConnectionOrigin origin = ConnectionOrigin.of(channel);
-        if (isLimited(node.connectionLimiter().reasonToReject(id, origin.address(), connectedAt))) {
+        if (isDenied(tenants.beforeLogin(id, connect.login().username()))
+                || isLimited(node.connectionLimiter()
+                        .reasonToReject(entrance.qualify(id), tenants.isDecided(), origin.address(), connectedAt))) {
             return;
         }
         Credentials credentials = new Credentials(
-                id, connect.login().username(), connect.login().password(), origin.address(), origin.certificate());
+                id,
+                connect.login().username(),
+                connect.login().password(),
+                origin.address(),
+                origin.certificate(),
+                entrance);
         String method = connect.properties().text(Property.AUTHENTICATION_METHOD);
         login = loginOf(connect, credentials);
         ConnectAuthentication authentication = new ConnectAuthentication(
@@ -257,6 +270,14 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         return reason != null;
     }
 
+    private boolean isDenied(TenantCheck.@Nullable Denial denial) {
+        if (denial != null) {
+            report(denial.reason(), denial.detail());
+            end(Result.NOT_AUTHORIZED, denial.detail());
+        }
+        return denial != null;
+    }
+
     private void authenticated(Verdict verdict, ConnectAuthentication authentication, Connect connect, ClientId id) {
         if (!(verdict instanceof Accepted)) {
             countAuthFailure(id); // even if the client has hung up: it may be guessing passwords
@@ -284,6 +305,15 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
 
     private void authorize(
             Accepted accepted, ConnectAuthentication authentication, Connect connect, ClientId requested) {
+        TenantCheck.Denial denial = tenants.afterLogin(accepted, requested);
+        if (denial != null && denial.reason() == RefusalReason.WRONG_TENANT) {
+            countAuthFailure(requested);
+        } else {
+            clientId = tenants.nameOf(requested.value(), accepted.tenant());
+        }
+        if (isDenied(denial)) {
+            return;
+        }
         ClientId required = accepted.client();
         if (required != null
                 && !required.equals(requested)
@@ -293,18 +323,32 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
             end(Result.NOT_AUTHORIZED, "client id is not that of user " + accepted.user());
             return;
         }
-        ClientId id = required == null ? requested : required;
+        Person person = accepted.person(requested, address());
+        ClientId id = person.client();
         clientId = id.value();
-        Person person = accepted.person(id, address());
-        Will will = connect.will();
+        Will will = willOf(connect, person);
         if (will != null && node.permissions().will(person, will) != null) {
-            report(RefusalReason.WILL_DENIED, will.topic().value());
+            report(RefusalReason.WILL_DENIED, Tenant.local(will.topic().value()));
             end(Result.NOT_AUTHORIZED, "will not allowed");
         } else if (!node.ports().nodes().isLeaseSure()) { // the request would wait until the client gives up
             end(Result.UNAVAILABLE, "no contact with the metadata");
         } else if (!isLimited(node.connectionLimiter().countConnect(id, address(), now()))) {
             unlessOvertaken(id, () -> acquireSession(connect, person, authentication, accepted));
         }
+    }
+
+    private static @Nullable Will willOf(Connect connect, Person person) {
+        Will sent = connect.will();
+        return sent == null
+                ? null
+                : new Will(
+                        person.tenant().admit(sent.topic()),
+                        sent.payload(),
+                        sent.qos(),
+                        sent.retain(),
+                        sent.delaySeconds(),
+                        sent.expirySeconds(),
+                        sent.properties());
     }
 
     /** Had the front not held this CONNECT, a connection that the client has made since would have taken it over. */
@@ -343,7 +387,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
                 person.client(),
                 connect.cleanSession(),
                 properties.expirySeconds(connect),
-                connect.will());
+                willOf(connect, person));
         ownership = requested;
         requested.acquire(
                 person,
@@ -372,7 +416,9 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
 
     private void refuseForeign(Person person) {
         node.connectionLimiter().forgive(person.client()); // or the attempts would get the session's own device banned
-        report(RefusalReason.FOREIGN_SESSION, "user " + LogText.of(person.user()));
+        report(
+                RefusalReason.FOREIGN_SESSION,
+                "user " + LogText.of(person.local().user()));
         end(Result.NOT_AUTHORIZED, "the session belongs to another user");
     }
 

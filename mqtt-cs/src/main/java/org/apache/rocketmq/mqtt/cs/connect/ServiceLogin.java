@@ -11,6 +11,7 @@ import org.apache.rocketmq.mqtt.common.internal.ServiceIds;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.MqttText;
 import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Accepted;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Verdict;
@@ -45,6 +46,7 @@ public final class ServiceLogin {
     private final NodeServices node;
     private final ConnectMeters meters;
     private final Channel channel;
+    private final TenantCheck tenants;
     private final long openedAt;
     private @Nullable PendingLogin login;
     private String clientId = "";
@@ -72,6 +74,7 @@ public final class ServiceLogin {
         this.node = loop.node();
         this.meters = meters;
         this.channel = channel;
+        this.tenants = new TenantCheck(node.devices().tenants(), channel);
         this.openedAt = now();
     }
 
@@ -83,9 +86,20 @@ public final class ServiceLogin {
         return loop.executor().ticker().nanoTime();
     }
 
+    /** Whether {@link #authenticate} must wait for {@link #enter}, because each tenant has its own users. */
+    public boolean needsVirtualHost() {
+        return tenants.hasTenants();
+    }
+
+    /** @param host the tenant that the virtual host names, which need not exist; the default tenant if it names none */
+    public void enter(Tenant host) {
+        tenants.useVirtualHost(host);
+    }
+
     /** @param id an authenticator may replace it */
     public void authenticate(String id, @Nullable String user, @Nullable Payload password, Callbacks then) {
-        clientId = LogText.of(id);
+        Tenant entrance = tenants.entrance();
+        clientId = tenants.nameOf(LogText.of(id), entrance);
         userName = Objects.requireNonNullElse(user, "");
         startedAt = now();
         userChanges = node.rechecks().userChanges();
@@ -101,7 +115,11 @@ public final class ServiceLogin {
             return;
         }
         ClientId requested = new ClientId(id);
-        RejectReason limit = node.connectionLimiter().reasonToReject(requested, userName, address(), now());
+        if (isDenied(tenants.beforeLogin(requested, user), then)) {
+            return;
+        }
+        RejectReason limit =
+                node.connectionLimiter().reasonToReject(entrance.qualify(requested), userName, address(), now());
         if (limit != null) {
             finish(Result.TURNED_AWAY);
             then.unavailable(limit.tag());
@@ -112,7 +130,8 @@ public final class ServiceLogin {
                 user,
                 password,
                 address(),
-                ConnectionOrigin.of(channel).certificate());
+                ConnectionOrigin.of(channel).certificate(),
+                entrance);
         PendingLogin attempt = new PendingLogin(
                 null,
                 PendingLogin.weightOf(credentials),
@@ -128,8 +147,14 @@ public final class ServiceLogin {
 
     private void judge(Verdict verdict, ClientId requested, Callbacks then) {
         if (verdict instanceof Accepted accepted) {
-            node.connectionLimiter().authenticated(requested, userName, address());
-            if (!isDone) {
+            TenantCheck.Denial denial = tenants.afterLogin(accepted, requested);
+            if (denial != null && denial.reason() == RefusalReason.WRONG_TENANT) {
+                node.connectionLimiter().countAuthFailure(requested, userName, address(), now());
+            } else {
+                node.connectionLimiter().authenticated(requested, userName, address());
+                clientId = tenants.nameOf(LogText.of(requested.value()), accepted.tenant());
+            }
+            if (!isDone && !isDenied(denial, then)) {
                 then.authenticated(accepted.person(requested, address()), accepted.until());
             }
             return;
@@ -145,9 +170,19 @@ public final class ServiceLogin {
         then.denied();
     }
 
+    private boolean isDenied(TenantCheck.@Nullable Denial denial, Callbacks then) {
+        if (denial != null) {
+            refuse(Result.NOT_AUTHORIZED, denial.reason(), denial.detail());
+            then.denied();
+        }
+        return denial != null;
+    }
+
     /** Registers the connection under an id of its own, since a service has many connections with the same login. */
     public void open(ServiceClient client, InboundFlow inbound, Callbacks then) {
-        if (!node.ports().nodes().isLeaseSure()) {
+        if (isDenied(tenants.check(client.person().tenant()), then)) {
+            return;
+        } else if (!node.ports().nodes().isLeaseSure()) {
             unavailable("no contact with the metadata", null, then);
             return;
         } else if (!node.ports().nodes().allSupport(Feature.NAMED_QUEUES)) {

@@ -54,6 +54,7 @@ final class GatewayLink extends LinkHandler {
     private int streamsAtStop;
     private int lastStream;
     private boolean frontStops;
+    private boolean knowsTenants;
 
     GatewayLink(LinkSide side, Channel channel, Router router, GatewayStates.Entry status) {
         super(side, channel);
@@ -75,6 +76,8 @@ final class GatewayLink extends LinkHandler {
             read(stream, client, frame);
         } else if (frame instanceof LinkFrame.State state) {
             change(state.availability(), state.stopMillis());
+        } else if (frame == LinkFrame.Signal.KNOWS_TENANTS) {
+            knowsTenants = true;
         }
     }
 
@@ -125,6 +128,11 @@ final class GatewayLink extends LinkHandler {
     }
 
     void open(ClientHandler client) {
+        if (!knowsTenants && client.isAtListenerOfTenant()) { // a cluster with such a gateway has no tenants
+            client.close(
+                    FrontMeters.Reason.NO_GATEWAY, "its listener has a tenant (expected: gateways that know tenants)");
+            return;
+        }
         do {
             lastStream++;
         } while (lastStream == LinkOutput.NO_STREAM || streams.containsKey(lastStream));

@@ -17,6 +17,7 @@ import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.TrafficObserver;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Network;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.topic.SipHash;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
@@ -227,7 +228,12 @@ public final class ConnectionLimiter {
 
     /** Returns why a client is rejected before it is authenticated, already counted; null if it is not. */
     public @Nullable RejectReason reasonToReject(ClientId client, String address, long now) {
-        return reasonToReject(client, null, address, now);
+        return reasonToReject(client, true, address, now);
+    }
+
+    /** @param isTenantKnown if not, a flapping client with this id may be of another tenant, so {@link #countConnect} decides */
+    public @Nullable RejectReason reasonToReject(ClientId client, boolean isTenantKnown, String address, long now) {
+        return reasonToReject(client, null, isTenantKnown, address, now);
     }
 
     /**
@@ -237,12 +243,17 @@ public final class ConnectionLimiter {
      */
     public @Nullable RejectReason reasonToReject(
             ClientId client, @Nullable String serviceUser, String address, long now) {
+        return reasonToReject(client, serviceUser, serviceUser == null, address, now);
+    }
+
+    private @Nullable RejectReason reasonToReject(
+            ClientId client, @Nullable String serviceUser, boolean checksFlapping, String address, long now) {
         RejectReason reason = null;
         if (draining.getAsBoolean()) {
             reason = RejectReason.DRAINING;
         } else if (overloaded.getAsBoolean()) {
             reason = RejectReason.OVERLOADED;
-        } else if (serviceUser == null && clientBans.isBanned(hash(client.value()), now)) {
+        } else if (checksFlapping && clientBans.isBanned(hash(client.value()), now)) {
             reason = RejectReason.CLIENT_FLAPS;
         } else if (isAddressBanned(client, serviceUser, address, now)) {
             reason = RejectReason.ADDRESS_FAILS;
@@ -304,8 +315,10 @@ public final class ConnectionLimiter {
         clientBans.forgive(hash(client.value()));
     }
 
+    /** Uses the local id, because the tenant may be unknown before the login. */
     private long keyOf(ClientId client, @Nullable String serviceUser, String address) {
-        return hash(keyOf(address) + " " + client.value() + (serviceUser == null ? "" : "\0" + serviceUser));
+        return hash(
+                keyOf(address) + " " + Tenant.local(client.value()) + (serviceUser == null ? "" : "\0" + serviceUser));
     }
 
     /** The same for all addresses in an IPv6 network of 64 bits, because one customer usually has such a network. */

@@ -35,6 +35,7 @@ final class FrontLink extends LinkHandler {
     protected void authenticated() {
         LOG.debug("front={} linked", channel.remoteAddress());
         onAuthenticated.run();
+        output().send(LinkFrame.Signal.KNOWS_TENANTS);
         announce();
         repeat(STATE_INTERVAL, this::announce);
     }

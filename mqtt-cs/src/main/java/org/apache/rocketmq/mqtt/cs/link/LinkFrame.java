@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
 import org.apache.rocketmq.mqtt.cs.FrontConnection.Handover;
 import org.jspecify.annotations.Nullable;
@@ -38,14 +39,7 @@ public sealed interface LinkFrame {
             case Proof.TYPE -> new Proof(readPayload(in));
             case State.TYPE ->
                 new State(Availability.of(in.readUnsignedByte()), in.isReadable(Integer.BYTES) ? in.readInt() : 0);
-            case Open.TYPE ->
-                new Open(
-                        Source.read(in),
-                        readHandover(in),
-                        in.readInt(),
-                        in.readBoolean(),
-                        readBytes(in),
-                        in.isReadable(Integer.BYTES) ? in.readInt() : 0);
+            case Open.TYPE -> Open.read(in);
             case Data.TYPE -> new Data(in);
             case Credit.TYPE -> new Credit(in.readInt());
             case Left.TYPE -> new Left(readHandover(in), readBytes(in));
@@ -87,19 +81,30 @@ public sealed interface LinkFrame {
     /**
      * @param handover has an empty ticket for a new connection
      * @param credit the window without the bytes that still wait for the client; may be negative
-     * @param heldMillis see {@code FrontConnection.heldFor}; left out if it is 0
+     * @param heldMillis see {@code FrontConnection.heldFor}; left out if it is 0 and nothing follows
      */
     record Open(Source source, Handover handover, int credit, boolean inputEnded, ByteBuf unread, int heldMillis)
             implements LinkFrame {
         static final int TYPE = 4;
+
+        private static Open read(ByteBuf in) {
+            Source source = Source.read(in);
+            Handover handover = readHandover(in);
+            int credit = in.readInt();
+            boolean inputEnded = in.readBoolean();
+            ByteBuf unread = readBytes(in);
+            int heldMillis = in.isReadable(Integer.BYTES) ? in.readInt() : 0;
+            return new Open(source.readEntrance(in), handover, credit, inputEnded, unread, heldMillis);
+        }
 
         @Override
         public void write(ByteBuf out) {
             source.write(out.writeByte(TYPE));
             writeHandover(out, handover);
             writeBytes(out.writeInt(credit).writeBoolean(inputEnded), unread);
-            if (heldMillis != 0) {
+            if (heldMillis != 0 || source.hasEntrance()) {
                 out.writeInt(heldMillis);
+                source.writeEntrance(out);
             }
         }
     }
@@ -150,7 +155,9 @@ public sealed interface LinkFrame {
         PAUSE(13),
         STAYS(14),
         RESUMED(15),
-        CLOSED(16);
+        CLOSED(16),
+        /** It reads the tenant of a {@link Source}. An earlier release would take the client for one of the default tenant. */
+        KNOWS_TENANTS(20);
 
         private static final Map<Integer, Signal> BY_TYPE =
                 Arrays.stream(values()).collect(Collectors.toUnmodifiableMap(each -> each.type, each -> each));
@@ -172,13 +179,23 @@ public sealed interface LinkFrame {
      *
      * @param port of the front's listener
      * @param certificate in DER; empty if the client has none
+     * @param serverName of the TLS handshake; empty if none
+     * @param tenant of the front's listener
      */
-    record Source(int port, String address, Payload certificate) {
+    record Source(int port, String address, Payload certificate, String serverName, Tenant tenant) {
+        public Source(int port, String address, Payload certificate) {
+            this(port, address, certificate, "", Tenant.DEFAULT);
+        }
+
         public static Source of(int port, ConnectionOrigin origin) {
             X509Certificate shown = origin.certificate();
             try {
                 return new Source(
-                        port, origin.address(), shown == null ? Payload.EMPTY : Payload.of(shown.getEncoded()));
+                        port,
+                        origin.address(),
+                        shown == null ? Payload.EMPTY : Payload.of(shown.getEncoded()),
+                        origin.serverName(),
+                        origin.tenant());
             } catch (CertificateEncodingException e) {
                 throw new IllegalStateException("a verified certificate has no encoding", e);
             }
@@ -186,11 +203,14 @@ public sealed interface LinkFrame {
 
         ConnectionOrigin origin() throws CertificateException {
             if (certificate.isEmpty()) {
-                return new ConnectionOrigin(address, null);
+                return new ConnectionOrigin(address, null, serverName, tenant);
             }
             InputStream der = new ByteArrayInputStream(certificate.bytes());
-            return new ConnectionOrigin(address, (X509Certificate)
-                    CertificateFactory.getInstance("X.509").generateCertificate(der));
+            return new ConnectionOrigin(
+                    address,
+                    (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(der),
+                    serverName,
+                    tenant);
         }
 
         private static Source read(ByteBuf in) {
@@ -200,6 +220,29 @@ public sealed interface LinkFrame {
         private void write(ByteBuf out) {
             writePayload(out.writeInt(port), Payload.ofUtf8(address));
             writePayload(out, certificate);
+        }
+
+        private boolean hasEntrance() {
+            return !serverName.isEmpty() || !tenant.isDefault();
+        }
+
+        /** Fronts of earlier releases leave these fields out. */
+        private Source readEntrance(ByteBuf in) {
+            return in.isReadable(Integer.BYTES)
+                    ? new Source(
+                            port,
+                            address,
+                            certificate,
+                            readPayload(in).utf8(),
+                            new Tenant(readPayload(in).utf8()))
+                    : this;
+        }
+
+        private void writeEntrance(ByteBuf out) {
+            if (hasEntrance()) {
+                writePayload(out, Payload.ofUtf8(serverName));
+                writePayload(out, Payload.ofUtf8(tenant.name()));
+            }
         }
     }
 

@@ -15,6 +15,7 @@ import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.SessionRoutes;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Credentials;
@@ -189,7 +190,13 @@ public final class Arrival extends ChannelInboundHandlerAdapter {
         Ticket.Login login = ticket.login();
         ConnectionOrigin origin = ConnectionOrigin.of(channel);
         ClientId id = ticket.claim().client();
-        Credentials credentials = new Credentials(id, login.user(), null, origin.address(), origin.certificate());
+        Credentials credentials = new Credentials(
+                Tenant.local(id),
+                Tenant.local(login.user()),
+                null,
+                origin.address(),
+                origin.certificate(),
+                Tenant.of(id));
         Authenticator authenticator = node.ports().authenticator();
         String method = login.method();
         SessionOwner connection = owner; // the session must not keep this handler and its ticket

@@ -77,7 +77,7 @@ public record NodeServices(
         ports.sessions().onLoss(registry::disconnectAll);
         Permissions permissions = new Permissions(
                 host, settings.clientLimits(), ports.authorizer(), devices.replies(), ports.events(), ports.meters());
-        LateChecks lateChecks = new LateChecks(permissions, ports.authenticator(), ports.meters());
+        LateChecks lateChecks = new LateChecks(permissions, ports.authenticator(), devices.tenants(), ports.meters());
         WillPublisher wills = new WillPublisher(host, store, lateChecks, ports, pendingWrites, meters.willFailed);
         Takeovers takeovers = new Takeovers(host, ports, registry, wills, settings.takeoverTimeout());
         ports.routes().listen(takeovers);
@@ -113,7 +113,7 @@ public record NodeServices(
                 subscribeChecks,
                 new Succession(ports, registry, permissions, subscribeChecks, lateChecks),
                 survey,
-                new Rechecks(registry, lateChecks, survey),
+                Rechecks.of(registry, lateChecks, survey, devices.tenants()),
                 new NodeEvents(host, ports, registry),
                 observer,
                 new TenantRates(host, devices.quotas(), devices.tenants()));

@@ -5,6 +5,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Accepted;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Done;
+import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
 import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket;
 import org.apache.rocketmq.mqtt.cs.codec.Packet.Auth;
@@ -74,10 +75,12 @@ final class Reauthentication {
         AuthExchange finished = exchange;
         exchange = null;
         isPending = false;
+        Person person = connection.client().person();
+        Person local = person.local();
         boolean isSameUser = done.verdict() instanceof Accepted accepted
-                && accepted.user().equals(connection.client().person().user())
-                && (accepted.client() == null
-                        || accepted.client().equals(connection.client().id()));
+                && accepted.tenant().equals(person.tenant())
+                && accepted.user().equals(local.user())
+                && (accepted.client() == null || accepted.client().equals(local.client()));
         if (finished == null || !isSameUser) { // [MQTT5-4.12.1-2]
             connection.close(DisconnectReason.NOT_AUTHORIZED, "authentication refused, or for another user");
             return;

@@ -3,9 +3,11 @@ package org.apache.rocketmq.mqtt.cs.session;
 
 import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -18,6 +20,9 @@ import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.LoginCheck.Standing;
 import org.apache.rocketmq.mqtt.common.internal.Retry;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.internal.TenantEntry;
+import org.apache.rocketmq.mqtt.common.internal.Tenants;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.RulesChanged;
@@ -27,7 +32,7 @@ import org.apache.rocketmq.mqtt.cs.session.SessionSurvey.Surveyed;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Applies changes of users and rules to the connections of this node. Safe for any thread. */
+/** Applies changes of users, rules and tenants to the connections of this node. Safe for any thread. */
 public final class Rechecks implements AccessChanges {
 
     private static final Logger LOG = LoggerFactory.getLogger(Rechecks.class);
@@ -37,21 +42,47 @@ public final class Rechecks implements AccessChanges {
     private final ConnectionRegistry registry;
     private final LateChecks checks;
     private final SessionSurvey survey;
+    private final Tenants tenants;
     private final AtomicInteger userChanges = new AtomicInteger();
 
     // Separate, because only users must wait for the metadata.
     private final Sweep rules = new Sweep(this::checkRules);
     private final Sweep users = new Sweep(this::checkLogins);
 
-    Rechecks(ConnectionRegistry registry, LateChecks checks, SessionSurvey survey) {
+    private final Sweep suspensions = new Sweep(sessions -> tell(sessions.toList(), EndRequest.DISMISSED_WITHOUT_WILL));
+    /** Guarded by this. */
+    private Set<Tenant> active = Set.of();
+
+    private Rechecks(ConnectionRegistry registry, LateChecks checks, SessionSurvey survey, Tenants tenants) {
         this.survey = survey;
         this.registry = registry;
         this.checks = checks;
+        this.tenants = tenants;
+    }
+
+    static Rechecks of(ConnectionRegistry registry, LateChecks checks, SessionSurvey survey, Tenants tenants) {
+        Rechecks rechecks = new Rechecks(registry, checks, survey, tenants);
+        tenants.listen(rechecks::tenantsChanged);
+        rechecks.tenantsChanged();
+        return rechecks;
+    }
+
+    /** Visits the sessions only if a tenant is no longer active. */
+    private synchronized void tenantsChanged() {
+        Set<Tenant> ended = new HashSet<>(active);
+        active = tenants.all().stream()
+                .filter(entry -> entry.state() == TenantEntry.State.ACTIVE)
+                .map(TenantEntry::tenant)
+                .collect(Collectors.toSet());
+        ended.removeAll(active);
+        if (!ended.isEmpty()) {
+            suspensions.request(user -> ended.contains(Tenant.of(user)));
+        }
     }
 
     @Override
-    public void rulesChanged() {
-        rules.request(user -> true);
+    public void rulesChanged(Tenant tenant) {
+        rules.request(user -> Tenant.of(user).equals(tenant));
     }
 
     @Override
@@ -67,12 +98,16 @@ public final class Rechecks implements AccessChanges {
 
     /** A session has begun. A change during its login has not found it. */
     public void loggedIn(Person person, SessionOwner connection, int userChangesBefore) {
-        if (userChanges.get() != userChangesBefore) {
+        if (userChanges.get() != userChangesBefore || !tenants.isActive(person.tenant())) {
             checkLogin(person, connection);
         }
     }
 
     void checkLogin(Person person, SessionOwner connection) {
+        if (!tenants.isActive(person.tenant())) {
+            connection.end(EndRequest.DISMISSED_WITHOUT_WILL);
+            return;
+        }
         CompletionStage<Void> unused =
                 ifRevoked(person, connection.executor(), () -> connection.end(EndRequest.REVOKED));
     }

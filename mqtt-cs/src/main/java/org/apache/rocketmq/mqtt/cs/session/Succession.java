@@ -21,6 +21,7 @@ import org.apache.rocketmq.mqtt.common.internal.PeerService;
 import org.apache.rocketmq.mqtt.common.internal.ServerSubscriptions;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.Will;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
@@ -135,28 +136,30 @@ final class Succession {
 
     private Evidence evidenceOf(Person next, TopicFilter filter, Qos qos) {
         List<String> levels = levelsOf(filter);
+        Person local = next.local();
         if (checks.mayHave(next, filter, qos) || permissions.maySubscribeInPart(next, filter, qos)) {
-            if (isReservedFor(next.user(), next, filter, qos)) {
+            if (isReservedFor(local.user(), next, filter, qos)) {
                 return Evidence.OF_THIS_USER;
             }
-            return levels.contains(next.client().value()) ? Evidence.OF_THIS_CLIENT : Evidence.ALLOWED;
+            return levels.contains(local.client().value()) ? Evidence.OF_THIS_CLIENT : Evidence.ALLOWED;
         }
         return levels.stream()
                         .limit(SEARCHED_LEVELS)
-                        .anyMatch(name -> !name.equals(next.user()) && isReservedFor(name, next, filter, qos))
+                        .anyMatch(name -> !name.equals(local.user()) && isReservedFor(name, next, filter, qos))
                 ? Evidence.OF_ANOTHER_USER
                 : Evidence.DENIED;
     }
 
     /** Whether a filter names a user, and the rules allow it because of that name. */
     private boolean isReservedFor(String user, Person at, TopicFilter filter, Qos qos) {
+        String qualified = at.tenant().qualify(user);
         return levelsOf(filter).contains(user)
-                && checks.mayHave(new Person(at.client(), user, at.address(), at.rules()), filter, qos)
-                && !checks.mayHave(new Person(at.client(), user + '~', at.address(), at.rules()), filter, qos);
+                && checks.mayHave(new Person(at.client(), qualified, at.address(), at.rules()), filter, qos)
+                && !checks.mayHave(new Person(at.client(), qualified + '~', at.address(), at.rules()), filter, qos);
     }
 
     private static List<String> levelsOf(TopicFilter filter) {
-        return List.of(filter.value().split("/", -1));
+        return List.of(Tenant.local(filter.value()).split("/", -1));
     }
 
     /** A renewed token keeps a part of the rights of the last one. That of another device has rights of its own. */
@@ -176,7 +179,8 @@ final class Succession {
     private CompletionStage<Boolean> mayReadDirectQueue(Person next, Person holder, SessionOwner asking) {
         List<Right> all = permissions.rightsToCompare(next, holder);
         List<Right> ofId = all.stream()
-                .filter(right -> levelsOf(right.topics()).contains(next.client().value()))
+                .filter(right ->
+                        levelsOf(right.topics()).contains(next.local().client().value()))
                 .toList();
         return anyOf(ofId, right -> permissions.has(holder, right), asking)
                 .thenCompose(hasSome -> hasAll(next, holder, hasSome ? ofId : all, asking));

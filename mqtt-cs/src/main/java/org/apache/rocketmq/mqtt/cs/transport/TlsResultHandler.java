@@ -16,6 +16,7 @@ import java.security.cert.CertificateExpiredException;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles the result of a TLS handshake: stores the client's certificate in the channel before the first packet is
+ * Handles the result of a TLS handshake: stores the client's certificate and the server name in the channel before the first packet is
  * decoded, reports failures as a {@link Fault}, and reports when the client has closed TLS. Stands after the TLS
  * handler. Event loop only.
  */
@@ -39,7 +40,7 @@ final class TlsResultHandler extends ChannelInboundHandlerAdapter {
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof SslHandshakeCompletionEvent handshake) {
             if (handshake.isSuccess()) {
-                storeCertificate(ctx, certificate(ctx));
+                storeOrigin(ctx, certificate(ctx));
             } else {
                 fail(ctx, handshake.cause());
             }
@@ -54,23 +55,27 @@ final class TlsResultHandler extends ChannelInboundHandlerAdapter {
     }
 
     /** Checks the dates of the certificate again, because a resumed TLS session does not. */
-    private void storeCertificate(ChannelHandlerContext ctx, @Nullable X509Certificate certificate) {
-        if (certificate == null) {
-            return;
-        }
+    private void storeOrigin(ChannelHandlerContext ctx, @Nullable X509Certificate certificate) {
         try {
-            certificate.checkValidity();
-            new ConnectionOrigin(ConnectionOrigin.of(ctx.channel()).address(), certificate).put(ctx.channel());
+            if (certificate != null) {
+                certificate.checkValidity();
+            }
+            ConnectionOrigin known = ConnectionOrigin.of(ctx.channel());
+            String serverName = ConnectionOrigin.serverNameOf(session(ctx));
+            new ConnectionOrigin(known.address(), certificate, serverName, known.tenant()).put(ctx.channel());
         } catch (CertificateException e) {
             fail(ctx, e);
         }
     }
 
+    private static SSLSession session(ChannelHandlerContext ctx) {
+        return ctx.pipeline().get(SslHandler.class).engine().getSession();
+    }
+
     /** Returns the verified certificate of the client; null if it sent none. */
     private static @Nullable X509Certificate certificate(ChannelHandlerContext ctx) {
         try {
-            return (X509Certificate)
-                    ctx.pipeline().get(SslHandler.class).engine().getSession().getPeerCertificates()[0];
+            return (X509Certificate) session(ctx).getPeerCertificates()[0];
         } catch (SSLPeerUnverifiedException e) {
             LOG.trace("remote={} shows no certificate", ctx.channel().remoteAddress(), e);
             return null;

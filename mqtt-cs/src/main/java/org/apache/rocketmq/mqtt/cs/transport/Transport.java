@@ -54,8 +54,9 @@ public final class Transport {
         pipeline.addBefore(next, "proxy", new ProxyProtocolHandler(onOrigin));
     }
 
-    /** Adds the handlers for TLS and WebSocket before the named one. */
+    /** Notes the listener's tenant in the origin, and adds the handlers for TLS and WebSocket before the named one. */
     public void addHandlers(ChannelPipeline pipeline, String next, TlsHandshakeQueue handshakes) {
+        ConnectionOrigin.of(pipeline.channel()).with(listener.tenant()).put(pipeline.channel());
         if (tls != null) {
             pipeline.addBefore(next, "client-hello", handshakes.newHandler());
             pipeline.addBefore(next, "tls", tls.newHandler(pipeline.channel().alloc()));

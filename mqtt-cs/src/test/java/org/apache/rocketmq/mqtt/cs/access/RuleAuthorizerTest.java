@@ -125,7 +125,7 @@ final class RuleAuthorizerTest {
     void asksTheStoredRulesFirstAndWarnsAboutTheDenialsThatTheyHide() throws IOException {
         RuleAuthorizer rules = open("deny publish topic=a\nallow both");
         List<Boolean> seen = new ArrayList<>();
-        rules.onChange(() -> seen.add(mayPublish(rules, "a")));
+        rules.onChange(tenant -> seen.add(mayPublish(rules, "a")));
 
         rules.useStored("allow both topic=a/#");
         assertThat(rules.listing().warningTexts()).singleElement().asString().contains("stored rules:1 allows");

@@ -41,7 +41,21 @@ final class LoginRulesTest {
         return new JwtClaims(
                 Host.system(),
                 new JwtSettings(
-                        from, Set.of(), "", null, null, Duration.ZERO, "", "", "sub", "", false, 1, field, missing));
+                        from,
+                        Set.of(),
+                        "",
+                        null,
+                        null,
+                        Duration.ZERO,
+                        "",
+                        "",
+                        "sub",
+                        "",
+                        false,
+                        1,
+                        field,
+                        missing,
+                        ""));
     }
 
     private static Verdict login(String field, String members) throws ParseException {
@@ -51,7 +65,8 @@ final class LoginRulesTest {
         assertThat(HttpAuthJson.verdict(
                         json.getBytes(StandardCharsets.UTF_8),
                         TestCredentials.by("c", "alice", "p"),
-                        new LoginRuleReader(Host.system(), field)))
+                        new LoginRuleReader(Host.system(), field),
+                        new TenantField("")))
                 .isEqualTo(ofToken);
         return ofToken;
     }

@@ -30,7 +30,7 @@ final class ScramExchangeTest {
             "pencil".getBytes(StandardCharsets.UTF_8), Base64.getDecoder().decode("W22ZaJ0SNY7soEsUEjb6gQ=="), 4_096);
 
     private final ScramExchange exchange = new ScramExchange(
-            user -> CompletableFuture.completedStage(new ScramExchange.User(KEYS, 0)),
+            user -> CompletableFuture.completedStage(new ScramExchange.User(KEYS, new Accepted(user))),
             SERVER_NONCE,
             by("c", null, null));
     private final ScramClient client = new ScramClient("n,,", "n=user,r=rOprNGfwEbeRWgbNEkqO", "pencil");

@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.cs.FrontConnection.Handover;
 import org.junit.jupiter.api.Test;
@@ -48,6 +49,15 @@ final class LinkFormatTest {
                         new LinkFrame.Open(
                                 source, new Handover(Payload.EMPTY, Duration.ZERO), 1, true, bytes("10"), 258),
                         "04 0000075b 000000033a3a31 0000000143 00000000 0000000000000000 00000001 01 0000000110 00000102"),
+                Arguments.of(
+                        new LinkFrame.Open(
+                                new LinkFrame.Source(1883, "::1", Payload.EMPTY, "n", new Tenant("t")),
+                                TICKET,
+                                1,
+                                true,
+                                bytes("10"),
+                                0),
+                        "04 0000075b 000000033a3a31 00000000 0000000154 000000000000ea60 00000001 01 0000000110 00000000 000000016e 0000000174"),
                 Arguments.of(new LinkFrame.Credit(258), "06 00000102"),
                 Arguments.of(new LinkFrame.Left(TICKET, bytes("c000")), "07 0000000154 000000000000ea60 00000002c000"),
                 Arguments.of(LinkFrame.Signal.HEARTBEAT, "08"),
@@ -59,6 +69,7 @@ final class LinkFormatTest {
                 Arguments.of(LinkFrame.Signal.STAYS, "0e"),
                 Arguments.of(LinkFrame.Signal.RESUMED, "0f"),
                 Arguments.of(LinkFrame.Signal.CLOSED, "10"),
+                Arguments.of(LinkFrame.Signal.KNOWS_TENANTS, "14"),
                 Arguments.of(LinkFrame.Signal.STOP, "11"));
     }
 
