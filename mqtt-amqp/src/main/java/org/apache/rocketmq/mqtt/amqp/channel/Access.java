@@ -166,9 +166,8 @@ record Access(Permissions permissions, Person person, Tenant tenant) {
     private static void check(@Nullable Refusal refusal, String action, String topic) {
         if (refusal != null) {
             throw refusal.kind() == Refusal.Kind.NOT_AUTHORIZED
-                    ? ReplyCode.ACCESS_REFUSED.because(
-                            "no access rule allows this user to " + action + " " + Tenant.local(topic))
-                    : ReplyCode.PRECONDITION_FAILED.because(Tenant.local(refusal.detail()));
+                    ? ReplyCode.ACCESS_REFUSED.because("no access rule allows this user to " + action + " " + topic)
+                    : ReplyCode.PRECONDITION_FAILED.because(refusal.detail());
         }
     }
 }

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.amqp.codec;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.amqp.mapping.ShortStrings;
 import org.apache.rocketmq.mqtt.common.internal.PlainText;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 
 /** An error that the client is told when its channel or connection is closed. Has no stack trace. */
 public final class AmqpException extends RuntimeException {
@@ -11,7 +12,7 @@ public final class AmqpException extends RuntimeException {
     public final ReplyCode code;
 
     AmqpException(ReplyCode code, String detail) {
-        super(code + " - " + PlainText.of(detail, '?'), null, false, false);
+        super(code + " - " + PlainText.of(Tenant.localIn(detail), '?'), null, false, false);
         this.code = code;
     }
 

@@ -23,6 +23,7 @@ import org.apache.rocketmq.mqtt.amqp.codec.Command;
 import org.apache.rocketmq.mqtt.amqp.codec.FrameDecoder;
 import org.apache.rocketmq.mqtt.amqp.codec.FrameWriter;
 import org.apache.rocketmq.mqtt.amqp.codec.ReplyCode;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
@@ -38,7 +39,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A connection until {@code connection.open-ok}: authenticates the client, agrees on the limits, and then replaces itself
- * with an {@link AmqpConnection}. Event loop only.
+ * with an {@link AmqpConnection}. While the cluster has tenants, the authentication waits for the virtual host, which tells whose
+ * user is meant. Event loop only.
  */
 public final class Handshake extends ChannelInboundHandlerAdapter implements ServiceLogin.Callbacks {
     private static final Logger LOG = LoggerFactory.getLogger(Handshake.class);
@@ -83,12 +85,14 @@ public final class Handshake extends ChannelInboundHandlerAdapter implements Ser
     // Each is null until its step is done.
     private @Nullable ClientHello hello;
     private @Nullable ServiceClient client;
+    private Connection.@Nullable TuneOk limits;
     private @Nullable Heartbeat heartbeat;
     private @Nullable VirtualHost host;
 
     /** The answer to {@code connection.open}, if the client could not be authenticated now. */
     private @Nullable AmqpException postponed;
 
+    private boolean isTuneSent;
     private boolean isRefused;
 
     public Handshake(
@@ -176,20 +180,17 @@ public final class Handshake extends ChannelInboundHandlerAdapter implements Ser
                     "channel " + command.channel() + " (expected: connection.open first)");
         } else if (method instanceof Connection.StartOk start && hello == null) {
             hello = ClientHello.of(start);
-            decoder.hold(HoldReason.CONNECTING);
-            login.authenticate(hello.clientId(), hello.user(), hello.password(), this);
+            if (login.needsVirtualHost()) {
+                proposeLimits();
+            } else {
+                authenticate(hello);
+            }
         } else if (method instanceof Connection.TuneOk tune && hello != null && heartbeat == null) {
             tune(tune);
         } else if (method instanceof Connection.Open && postponed != null) {
             refuse(postponed);
-        } else if (method instanceof Connection.Open open && client != null && heartbeat != null && host == null) {
-            host = HOSTS.get(open.getVirtualHost());
-            if (host == null) {
-                throw ReplyCode.NOT_ALLOWED.because(
-                        "vhost " + open.getVirtualHost() + " not found (expected: /; access rules keep users apart)");
-            }
-            decoder.hold(HoldReason.CONNECTING);
-            login.open(client, decoder, this);
+        } else if (method instanceof Connection.Open open && heartbeat != null && host == null) {
+            enter(open.getVirtualHost());
         } else if (method instanceof Connection.Close) {
             writer.send(0, new Connection.CloseOk());
             close();
@@ -198,22 +199,56 @@ public final class Handshake extends ChannelInboundHandlerAdapter implements Ser
         }
     }
 
+    private void enter(String name) {
+        boolean namesTenant = client == null && Tenant.fault(name) == null;
+        host = namesTenant ? VirtualHost.ROOT : HOSTS.get(name);
+        if (host == null) {
+            throw ReplyCode.NOT_ALLOWED.because("vhost " + name + " not found (expected: /, or the name of a tenant)");
+        }
+        login.enter(namesTenant ? new Tenant(name) : Tenant.DEFAULT);
+        if (client == null) {
+            authenticate(Objects.requireNonNull(hello));
+        } else {
+            decoder.hold(HoldReason.CONNECTING);
+            login.open(client, decoder, this);
+        }
+    }
+
+    private void authenticate(ClientHello said) {
+        decoder.hold(HoldReason.CONNECTING);
+        login.authenticate(said.clientId(), said.user(), said.password(), this);
+    }
+
     @Override
     public void authenticated(Person person, @Nullable Instant until) {
         client = new ServiceClient(person, PROTOCOL, until);
-        proposeLimits();
+        allowMessages();
+        if (host == null) {
+            proposeLimits();
+        } else {
+            login.open(client, decoder, this);
+        }
     }
 
     private void proposeLimits() {
+        isTuneSent = true;
         writer.send(0, new Connection.Tune(MAX_CHANNELS, MAX_FRAME_SIZE, limitHeartbeat(HEARTBEAT_SECONDS)));
         decoder.release(HoldReason.CONNECTING);
     }
 
     private void tune(Connection.TuneOk chosen) {
         int frameSize = agreed("frame_max", chosen.getFrameMax(), FrameWriter.MIN_FRAME_SIZE, MAX_FRAME_SIZE);
-        decoder.tune(frameSize, agreed("channel_max", chosen.getChannelMax(), 1, MAX_CHANNELS));
+        limits = new Connection.TuneOk(agreed("channel_max", chosen.getChannelMax(), 1, MAX_CHANNELS), frameSize, 0);
+        allowMessages();
         writer.tune(frameSize);
         heartbeat = new Heartbeat(limitHeartbeat(chosen.getHeartbeat()), decoder, writer);
+    }
+
+    /** A client that is not authenticated gets no memory for messages. */
+    private void allowMessages() {
+        if (client != null && limits != null) {
+            decoder.tune(limits.getFrameMax(), limits.getChannelMax());
+        }
     }
 
     private int limitHeartbeat(int seconds) {
@@ -253,7 +288,7 @@ public final class Handshake extends ChannelInboundHandlerAdapter implements Ser
 
     @Override
     public void denied() {
-        if (hello != null && hello.understands("authentication_failure_close")) {
+        if (isTuneSent || (hello != null && hello.understands("authentication_failure_close"))) {
             refuse(ReplyCode.ACCESS_REFUSED.because("Login was refused. The gateway's console shows why."));
         } else {
             close();
@@ -264,7 +299,7 @@ public final class Handshake extends ChannelInboundHandlerAdapter implements Ser
     @Override
     public void unavailable(String reason) {
         AmqpException error = ReplyCode.CONNECTION_FORCED.because(reason);
-        if (client == null) {
+        if (!isTuneSent) {
             postponed = error;
             proposeLimits();
         } else {
@@ -292,7 +327,7 @@ public final class Handshake extends ChannelInboundHandlerAdapter implements Ser
             close();
         } else if (event instanceof EndRequest && hello != null && !isRefused) {
             login.cancel();
-            if (client == null && postponed == null) {
+            if (!isTuneSent) {
                 proposeLimits(); // see unavailable
             }
             refuse(ReplyCode.CONNECTION_FORCED.because("the gateway ends this connection (expected: connect again)"));

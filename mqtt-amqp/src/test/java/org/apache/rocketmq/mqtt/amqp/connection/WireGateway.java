@@ -23,10 +23,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.amqp.AmqpProtocol;
 import org.apache.rocketmq.mqtt.amqp.AmqpSettings;
+import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.MemoryAccessStore;
 import org.apache.rocketmq.mqtt.common.internal.MemoryBudget.Use;
 import org.apache.rocketmq.mqtt.common.internal.RefusalReason;
 import org.apache.rocketmq.mqtt.common.internal.RefusedConnection;
+import org.apache.rocketmq.mqtt.common.internal.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.TrafficObserver;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -41,6 +44,7 @@ import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
 import org.apache.rocketmq.mqtt.cs.DenyingAuthorizer;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
+import org.apache.rocketmq.mqtt.cs.access.AutoSubscriptions;
 import org.apache.rocketmq.mqtt.cs.connect.ConnectMeters;
 import org.apache.rocketmq.mqtt.cs.session.EventLoopServices;
 import org.apache.rocketmq.mqtt.cs.session.LocalClients;
@@ -60,6 +64,7 @@ final class WireGateway implements AutoCloseable {
     final DenyingAuthorizer rules = new DenyingAuthorizer();
     final List<ClientEvent> events = new ArrayList<>();
     final List<RefusalReason> refusals = new ArrayList<>();
+    final Tenants tenants = Tenants.of(new MemoryAccessStore().newFeed());
     final NodeServices node;
 
     private final ManualSocket clock = new ManualSocket();
@@ -110,13 +115,24 @@ final class WireGateway implements AutoCloseable {
     WireGateway(Consumer<ConnectSettings.Builder> settings) {
         fakes.events = new Recorder();
         fakes.authorizer = rules;
+        DevicePorts none = DevicePorts.NONE;
         node = NodeServices.of(
                 Host.system(),
                 ConnectSettings.builder()
                         .with(s -> s.eventLoops = 1)
                         .with(settings)
                         .build(),
-                fakes.ports());
+                fakes.ports(),
+                new DevicePorts(
+                        none.delays(),
+                        none.receipts(),
+                        none.replays(),
+                        none.replies(),
+                        none.quotas(),
+                        none.topics(),
+                        none.backlogs(),
+                        tenants),
+                AutoSubscriptions.NONE);
         node.observer().use(new Recorder());
         loop = new EventLoopServices(node, clock.eventLoop());
         protocol = new AmqpProtocol(
@@ -124,7 +140,7 @@ final class WireGateway implements AutoCloseable {
                 new AmqpSettings(100, Duration.ofSeconds(CONSUMER_TIMEOUT_SECONDS), "2.0"),
                 fakes.metadata,
                 new EmptyDirectory(),
-                node.devices().tenants(),
+                tenants,
                 node.ports());
         log.start();
         root.addAppender(log);
