@@ -72,6 +72,7 @@
     <micrometer.version>1.17.2</micrometer.version>
     <prometheus.version>1.7.0</prometheus.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <kwik.version>0.10.8</kwik.version>
     <jmh.version>1.37</jmh.version>
     <hivemq-mqtt-client.version>1.4.0</hivemq-mqtt-client.version>
     <paho.version>1.2.5</paho.version>
@@ -494,6 +495,12 @@
           <!-- It asks for a newer Netty than ours, for a transport that is not used. -->
           <exclusion><groupId>io.netty</groupId><artifactId>*</artifactId></exclusion>
         </exclusions>
+      </dependency>
+      <dependency>
+        <!-- A QUIC client that shares no code with Netty's. LGPL: only for tests, never shipped. -->
+        <groupId>tech.kwik</groupId>
+        <artifactId>kwik</artifactId>
+        <version>${kwik.version}</version>
       </dependency>
       <dependency>
         <groupId>com.code-intelligence</groupId>

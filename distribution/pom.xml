@@ -132,6 +132,11 @@
           <scope>test</scope>
         </dependency>
         <dependency>
+          <groupId>tech.kwik</groupId>
+          <artifactId>kwik</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
           <groupId>${project.groupId}</groupId>
           <artifactId>mqtt-embedded</artifactId>
           <scope>test</scope>

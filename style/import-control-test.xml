@@ -29,6 +29,7 @@
     <allow pkg="io.netty"/>
     <allow pkg="com.hivemq.client"/>
     <allow pkg="org.eclipse.paho"/>
+    <allow pkg="tech.kwik"/>
 
     <!-- Looks for inputs that do harm. -->
     <subpackage name="hostile">

@@ -23,7 +23,7 @@ ENV MQTT_HOME=/home/mqtt
 # With an archive of the loaded classes, containers start faster.
 RUN ["/opt/rocketmq-mqtt/bin/mqtt.sh", "archive"]
 VOLUME ["/home/mqtt/data", "/home/mqtt/logs"]
-EXPOSE 1883 7001 7002 8081 9090 9091 9092
+EXPOSE 1883 7001 7002 8081 9090 9091 9092 14567/udp
 
 # The script hands signals on to Java and ends with it.
 ENTRYPOINT ["/opt/rocketmq-mqtt/bin/mqtt.sh"]

@@ -11,13 +11,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name unique in a gateway; appears in logs and metrics
  * @param host address to bind
- * @param port TCP port; 0 selects a free one
+ * @param port TCP port, or UDP port for QUIC; 0 selects a free one
  * @param tls null: without TLS
  * @param webSocketPath path of the WebSocket endpoint, beginning with a slash, or {@link #ANY_PATH}; null: without
  *     WebSocket
  * @param balancers networks of the load balancers. Connections from there must begin with a PROXY protocol header,
  *     which names the client's address; other connections must not.
  * @param tenant the only one whose clients may connect here; the default tenant: all may
+ * @param isQuic whether clients use QUIC instead of TCP; it needs TLS settings, and has no WebSocket and no balancers
  */
 public record Listener(
         String name,
@@ -26,34 +27,43 @@ public record Listener(
         @Nullable TlsSettings tls,
         @Nullable String webSocketPath,
         List<Network> balancers,
-        Tenant tenant) {
+        Tenant tenant,
+        boolean isQuic) {
 
     /** Accepts WebSocket requests for every path. */
     public static final String ANY_PATH = "*";
 
     /** MQTT over TCP. */
     public static Listener tcp(String name, String host, int port) {
-        return new Listener(name, host, port, null, null, List.of(), Tenant.DEFAULT);
+        return new Listener(name, host, port, null, null, List.of(), Tenant.DEFAULT, false);
+    }
+
+    /** MQTT over QUIC. */
+    public static Listener quic(String name, String host, int port, TlsSettings tls) {
+        return new Listener(name, host, port, tls, null, List.of(), Tenant.DEFAULT, true);
     }
 
     public Listener with(TlsSettings settings) {
-        return new Listener(name, host, port, settings, webSocketPath, balancers, tenant);
+        return new Listener(name, host, port, settings, webSocketPath, balancers, tenant, isQuic);
     }
 
     public Listener withWebSocket(String path) {
-        return new Listener(name, host, port, tls, path, balancers, tenant);
+        return new Listener(name, host, port, tls, path, balancers, tenant, isQuic);
     }
 
     public Listener withBalancers(List<Network> networks) {
-        return new Listener(name, host, port, tls, webSocketPath, networks, tenant);
+        return new Listener(name, host, port, tls, webSocketPath, networks, tenant, isQuic);
     }
 
     public Listener with(Tenant only) {
-        return new Listener(name, host, port, tls, webSocketPath, balancers, only);
+        return new Listener(name, host, port, tls, webSocketPath, balancers, only, isQuic);
     }
 
-    /** {@code tcp}, {@code tls}, {@code ws} or {@code wss}. */
+    /** {@code tcp}, {@code tls}, {@code ws}, {@code wss} or {@code quic}. */
     public String scheme() {
+        if (isQuic) {
+            return "quic";
+        }
         if (webSocketPath == null) {
             return tls == null ? "tcp" : "tls";
         }

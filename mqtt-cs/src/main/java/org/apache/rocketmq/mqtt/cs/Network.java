@@ -19,6 +19,11 @@ public interface Network {
 
     ServerChannel newServerSocket();
 
+    /** Several of these can bind one port; the kernel divides the senders among them. */
+    default Channel newSharedUdpSocket() {
+        throw new UnsupportedOperationException(this + " has no UDP");
+    }
+
     /** Limits the bytes that wait in the kernel for each accepted socket, where that is possible. */
     default ServerBootstrap limitUnsent(ServerBootstrap bootstrap, long bytes) {
         return bootstrap;

@@ -10,23 +10,27 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import java.io.IOException;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
+import java.nio.channels.ByteChannel;
 import java.nio.channels.SocketChannel;
 
 /** Connects the embedded channel of a {@link TestClient} with a socket. Only the thread of the test uses it. */
 final class SocketRelay extends SimpleChannelInboundHandler<ByteBuf> {
 
-    private final SocketChannel socket;
+    private final ByteChannel socket;
     private final Channel client;
 
-    SocketRelay(SocketChannel socket, Channel client) throws IOException {
-        this.socket = socket.setOption(StandardSocketOptions.TCP_NODELAY, true);
+    SocketRelay(ByteChannel socket, Channel client) throws IOException {
+        if (socket instanceof SocketChannel tcp) {
+            tcp.setOption(StandardSocketOptions.TCP_NODELAY, true);
+        }
+        this.socket = socket;
         this.client = client;
     }
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
         try {
-            socket.configureBlocking(true);
+            setBlocking(true);
             socket.write(bytes.nioBuffer());
         } catch (IOException expected) {
             // The gateway has closed the connection, which the next read finds.
@@ -55,10 +59,16 @@ final class SocketRelay extends SimpleChannelInboundHandler<ByteBuf> {
 
     private int read(ByteBuffer bytes) {
         try {
-            socket.configureBlocking(false);
+            setBlocking(false);
             return socket.read(bytes);
         } catch (IOException reset) {
             return -1;
+        }
+    }
+
+    private void setBlocking(boolean blocks) throws IOException {
+        if (socket instanceof SocketChannel tcp) {
+            tcp.configureBlocking(blocks);
         }
     }
 

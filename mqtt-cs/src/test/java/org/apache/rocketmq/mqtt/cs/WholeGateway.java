@@ -3,7 +3,7 @@ package org.apache.rocketmq.mqtt.cs;
 
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
-import java.nio.channels.SocketChannel;
+import java.nio.channels.ByteChannel;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -13,7 +13,7 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 public interface WholeGateway {
 
     /** Returns when the gateway has accepted the connection. */
-    SocketChannel connect() throws IOException;
+    ByteChannel connect() throws IOException;
 
     /** Returns when the gateway has done all that follows from the bytes that were sent to it. */
     void awaitIdle();

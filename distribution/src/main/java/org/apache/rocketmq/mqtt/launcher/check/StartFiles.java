@@ -94,7 +94,7 @@ final class StartFiles {
                 .map(Listener::tls)
                 .filter(Objects::nonNull)
                 .distinct()
-                .forEach(tls -> measured(meters -> Transports.checkFiles(Host.system(), tls, meters)));
+                .forEach(tls -> measured(meters -> Transports.checkFiles(Host.system(), tls, listeners, meters)));
     }
 
     private void identity(TlsFiles files) {

@@ -23,6 +23,8 @@ final class ListenerKeys {
             PORTS.key("mqttWsPort", "off", Syntax.portOrOff()).describe("Port for MQTT over WebSocket, usually 8888.");
     static final Key<OptionalInt> MQTT_WSS_PORT = PORTS.key("mqttWssPort", "off", Syntax.portOrOff())
             .describe("Port for MQTT over WebSocket and TLS, usually 8443.");
+    static final Key<OptionalInt> MQTT_QUIC_PORT = PORTS.key("mqttQuicPort", "off", Syntax.portOrOff())
+            .describe("UDP port for MQTT over QUIC, usually 14567.");
     static final Key<String> BIND_ADDRESS = PORTS.key("bindAddress", "0.0.0.0", Syntax.host())
             .describe("Address on which these ports listen; `127.0.0.1`: only for this host.");
     static final Key<String> WEB_SOCKET_PATH = PORTS.key("webSocketPath", Listener.ANY_PATH, Syntax.webSocketPath())

@@ -20,14 +20,15 @@ import org.apache.rocketmq.mqtt.common.model.Network;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.TlsSettings;
+import org.apache.rocketmq.mqtt.cs.quic.QuicTls;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the listeners for clients from the configuration, once. */
 final class ListenerSettings {
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,50}");
-    private static final Set<String> SCHEMES = Set.of("tcp", "tls", "ws", "wss", "amqp", "amqps");
-    private static final Set<String> ENCRYPTED = Set.of("tls", "wss", "amqps");
+    private static final Set<String> SCHEMES = Set.of("tcp", "tls", "ws", "wss", "quic", "amqp", "amqps");
+    private static final Set<String> ENCRYPTED = Set.of("tls", "wss", "quic", "amqps");
     private static final Set<String> OPTIONS =
             new TreeSet<>(Set.of("client", "cert", "key", "ca", "crl", "proxy", "tenant"));
     private static final int HIGHEST_PORT = 65_535;
@@ -41,6 +42,7 @@ final class ListenerSettings {
             new Usual("mqtt-tls", "tls", ListenerKeys.MQTT_TLS_PORT),
             new Usual("mqtt-ws", "ws", ListenerKeys.MQTT_WS_PORT),
             new Usual("mqtt-wss", "wss", ListenerKeys.MQTT_WSS_PORT),
+            new Usual("mqtt-quic", "quic", ListenerKeys.MQTT_QUIC_PORT),
             new Usual("amqp", "amqp", AmqpKeys.PORT),
             new Usual("amqps", "amqps", AmqpKeys.TLS_PORT));
 
@@ -118,11 +120,27 @@ final class ListenerSettings {
         USUAL.forEach(this::addOnBindAddress);
         List<String> more = Syntax.split(checked.get(ListenerKeys.LISTENERS), ",");
         more.forEach(this::addNamed);
+        if (checked.faults() == before && (!needsMqtt || !configuredForMqtt().isEmpty())) {
+            checkUnusedKeys();
+            dropUnavailableQuic(needsMqtt);
+        }
         if (needsMqtt && configuredForMqtt().isEmpty() && checked.faults() == before) {
             checked.fault(ListenerKeys.MQTT_PORT, "off", "a port, because there is no other listener for MQTT");
         }
-        if (checked.faults() == before) {
-            checkUnusedKeys();
+    }
+
+    /** A platform without QUIC still serves its other listeners. */
+    private void dropUnavailableQuic(boolean needsMqtt) {
+        for (Listener each : listeners.stream().filter(Listener::isQuic).toList()) {
+            QuicTls.whyUnavailable().ifPresent(why -> {
+                listeners.remove(each);
+                if (needsMqtt && configuredForMqtt().isEmpty()) {
+                    checked.fault(keyOf(checked, each), "there is no other listener for MQTT, and " + why);
+                } else {
+                    checked.warn(
+                            checked.where(keyOf(checked, each)) + ": the listener " + each.name() + " is off: " + why);
+                }
+            });
         }
     }
 
@@ -162,7 +180,7 @@ final class ListenerSettings {
                     || Urls.portOf(uri) > HIGHEST_PORT
                     || uri.getUserInfo() != null
                     || uri.getFragment() != null) {
-                refuse(text, "name=tcp|tls|ws|wss|amqp|amqps://host:port, such as plant=tls://10.0.0.1:8883");
+                refuse(text, "name=tcp|tls|ws|wss|quic|amqp|amqps://host:port, such as plant=tls://10.0.0.1:8883");
                 return;
             }
             addNamed(text, name, uri);
@@ -222,7 +240,7 @@ final class ListenerSettings {
             if (tls == null) {
                 return;
             }
-            listener = listener.with(tls);
+            listener = scheme.equals("quic") ? quic(source, listener, tls, options) : listener.with(tls);
         }
         listeners.add(listener);
         if (scheme.startsWith("amqp")) {
@@ -236,6 +254,20 @@ final class ListenerSettings {
             checked.fault(source.key(), source.part("tenant") + ": " + fault);
         }
         return option == null || fault != null ? Tenant.DEFAULT : new Tenant(option);
+    }
+
+    private Listener quic(Source source, Listener plain, TlsSettings tls, Map<String, String> options) {
+        String proxy = options.getOrDefault("proxy", "none");
+        if (!proxy.equalsIgnoreCase("none")) {
+            checked.fault(source.key(), source.part("proxy") + ": " + proxy, "none: QUIC has no PROXY protocol");
+        }
+        if (!tls.protocols().contains("TLSv1.3")) {
+            checked.fault(
+                    ListenerKeys.TLS_PROTOCOLS,
+                    String.join(",", tls.protocols()),
+                    "also TLSv1.3, because of " + source);
+        }
+        return Listener.quic(plain.name(), plain.host(), plain.port(), tls).with(plain.tenant());
     }
 
     private List<Network> balancers(Source source, @Nullable String option) {
@@ -322,10 +354,11 @@ final class ListenerSettings {
         boolean isEncrypted = listeners.stream().anyMatch(listener -> listener.tls() != null);
         checked.find(ListenerKeys.TLS_CERTIFICATE)
                 .filter(set -> !isEncrypted)
-                .ifPresent(set -> checked.fault(
-                        ListenerKeys.TLS_CERTIFICATE,
-                        set,
-                        "not set, or a listener with TLS: mqttTlsPort, mqttWssPort, amqpTlsPort or listeners"));
+                .ifPresent(
+                        set -> checked.fault(
+                                ListenerKeys.TLS_CERTIFICATE,
+                                set,
+                                "not set, or a listener with TLS: mqttTlsPort, mqttWssPort, mqttQuicPort, amqpTlsPort or listeners"));
         boolean asksClients =
                 listeners.stream().map(Listener::tls).anyMatch(tls -> tls != null && tls.clients() != null);
         if (!asksClients

@@ -74,7 +74,7 @@ record Syntax<T>(String expectation, Function<String, Optional<T>> parser) {
     /** {@link ListenerSettings} checks each listener. */
     static Syntax<String> listeners() {
         return texts(
-                "name=tcp|tls|ws|wss|amqp|amqps://host:port[?option=value], more of them separated by commas; or empty",
+                "name=tcp|tls|ws|wss|quic|amqp|amqps://host:port[?option=value], more of them separated by commas; or empty",
                 text -> true);
     }
 

@@ -202,7 +202,7 @@ final class ConfigurationReaderTest {
         assertThat(faults())
                 .singleElement()
                 .asString()
-                .endsWith("enableQuic: true (expected: not set): there is no MQTT over QUIC");
+                .endsWith("enableQuic: true (expected: not set): set mqttQuicPort");
     }
 
     @Test

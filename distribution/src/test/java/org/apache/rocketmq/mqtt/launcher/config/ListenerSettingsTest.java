@@ -12,10 +12,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.rocketmq.mqtt.common.model.Network;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.TlsSettings;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -184,7 +187,7 @@ final class ListenerSettingsTest {
                 "plant|MQTT_LISTENERS: plant (expected: name=tcp",
                 "=tcp://127.0.0.1:1|MQTT_LISTENERS: =tcp://127.0.0.1:1 (expected: name=tcp",
                 "a b=tcp://127.0.0.1:1|(expected: name=tcp",
-                "a=quic://127.0.0.1:1|(expected: name=tcp",
+                "a=udp://127.0.0.1:1|(expected: name=tcp",
                 "a=tcp://127.0.0.1|(expected: name=tcp",
                 "a=tcp://127.0.0.1:70000|(expected: name=tcp",
                 "a=tcp://:1|(expected: name=tcp",
@@ -256,6 +259,39 @@ final class ListenerSettingsTest {
                 .singleElement()
                 .asString()
                 .contains(variable + ": " + value);
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void quicUsesTheCertificatesButNoBalancers() {
+        TlsSettings tls = TlsSettings.of(home.resolve("server.pem"), home.resolve("server.key"));
+
+        assertThat(listeners(
+                        Map.of(
+                                "MQTT_MQTT_PORT",
+                                "off",
+                                "MQTT_MQTT_QUIC_PORT",
+                                "14567",
+                                "MQTT_PROXY_FROM",
+                                "10.0.0.0/28",
+                                "MQTT_LISTENERS",
+                                "cars=quic://127.0.0.1:443?tenant=acme"),
+                        TLS))
+                .containsExactly(
+                        Listener.quic("mqtt-quic", "0.0.0.0", 14_567, tls),
+                        Listener.quic("cars", "127.0.0.1", 443, tls).with(new Tenant("acme")));
+    }
+
+    @Test
+    void quicRefusesWhatItLacks() {
+        assertThat(faults(Map.of("MQTT_LISTENERS", "cars=quic://127.0.0.1:443?proxy=10.0.0.0/8"), TLS))
+                .singleElement()
+                .asString()
+                .contains("QUIC has no PROXY protocol");
+        assertThat(faults(Map.of("MQTT_MQTT_QUIC_PORT", "14567", "MQTT_TLS_PROTOCOLS", "TLSv1.2"), TLS))
+                .singleElement()
+                .asString()
+                .contains("also TLSv1.3, because of mqttQuicPort");
     }
 
     @Test

@@ -102,7 +102,7 @@ final class ObservedGateway implements BeanPostProcessor, WholeGateway {
 
     @Override
     public SocketChannel connect() throws IOException {
-        MqttServer server = beans.getBean(MqttServer.class);
+        MqttServer server = server();
         String before = server.guardStatus();
         SocketChannel socket = SocketChannel.open(server.address());
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
@@ -128,6 +128,10 @@ final class ObservedGateway implements BeanPostProcessor, WholeGateway {
     private void runLoop() {
         WholeGateway.runLoop(beans.getBean(ClientLoops.class).group(), LOOP_ROUNDS)
                 .join();
+    }
+
+    MqttServer server() {
+        return beans.getBean(MqttServer.class);
     }
 
     boolean hasDepartures() {

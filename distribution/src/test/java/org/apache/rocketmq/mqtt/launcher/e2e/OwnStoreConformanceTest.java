@@ -4,16 +4,23 @@ package org.apache.rocketmq.mqtt.launcher.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
+import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
+import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.cs.ClientLimits;
 import org.apache.rocketmq.mqtt.cs.ConformanceRun;
 import org.apache.rocketmq.mqtt.cs.WholeGateway;
 import org.apache.rocketmq.mqtt.cs.front.ObservedFront;
+import org.apache.rocketmq.mqtt.cs.net.ObservedQuic;
 import org.apache.rocketmq.mqtt.embedded.FreePorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -32,7 +39,7 @@ final class OwnStoreConformanceTest {
 
     @Test
     void passesAllTestsThatSpeakOnlyMqtt() throws Exception {
-        GatewayUnderTest gateway = start(false);
+        GatewayUnderTest gateway = start(false, Map.of());
         try (gateway) {
             passes(ObservedGateway.STARTED.get());
         }
@@ -41,7 +48,7 @@ final class OwnStoreConformanceTest {
     @ParameterizedTest(name = "with a move after each packet: {0}")
     @ValueSource(booleans = {false, true})
     void passesThemThroughAFront(boolean moves) throws Exception {
-        GatewayUnderTest gateway = start(moves);
+        GatewayUnderTest gateway = start(moves, Map.of());
         ObservedGateway observed = ObservedGateway.STARTED.get();
         try (gateway;
                 ObservedFront front =
@@ -51,8 +58,28 @@ final class OwnStoreConformanceTest {
         }
     }
 
-    private GatewayUnderTest start(boolean moves) throws IOException {
-        return ExampleStore.gateway(Map.of(
+    @Test
+    @EnabledIfSystemProperty(named = "quic", matches = "true", disabledReason = "hundreds of handshakes take too long")
+    void passesThemOverQuic(@TempDir Path folder) throws Exception {
+        TlsFiles files = TestAuthority.in(folder, "root").server("gateway").write(folder, "gateway");
+        GatewayUnderTest gateway = start(
+                false,
+                Map.of(
+                        "MQTT_MQTT_QUIC_PORT",
+                        "0",
+                        "MQTT_TLS_CERTIFICATE",
+                        files.certificate().toString(),
+                        "MQTT_TLS_KEY",
+                        files.key().toString()));
+        try (gateway) {
+            ObservedGateway observed = ObservedGateway.STARTED.get();
+            passes(new ObservedQuic(observed, observed.server(), "mqtt-quic"));
+        }
+    }
+
+    private GatewayUnderTest start(boolean moves, Map<String, String> more) throws IOException {
+        Map<String, String> environment = new HashMap<>(more);
+        environment.putAll(Map.of(
                 "MQTT_FRONT_LINK_PORT",
                 Integer.toString(linkPort),
                 "MQTT_FRONT_SECRET",
@@ -69,6 +96,7 @@ final class OwnStoreConformanceTest {
                 "0",
                 "MQTT_MAX_TOPIC_LENGTH",
                 Integer.toString(ClientLimits.DEFAULTS.maxTopicLength())));
+        return ExampleStore.gateway(environment);
     }
 
     private static void passes(WholeGateway gateway) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.bench.load;
 
+import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import org.apache.rocketmq.mqtt.bench.load.Timings.Phase;
@@ -8,7 +9,7 @@ import org.apache.rocketmq.mqtt.bench.mqtt.MqttServers;
 import org.apache.rocketmq.mqtt.bench.mqtt.Transport;
 
 /**
- * Compares MQTT over TCP with something else.
+ * Compares MQTT over TCP or TLS with something else.
  *
  * @param transports with another transport, or else with the RocketMQ SDK
  */
@@ -20,18 +21,32 @@ public record CompareTest(boolean transports) implements Scenario {
     public void run(Options options, Report report) throws Exception {
         ServerFigures figures = ServerFigures.of(options);
         String over = transports ? options.get("over") : "tcp";
+        String against = transports ? options.get("against") : "tcp";
         String otherPort = options.get(transports ? "other-port" : "port");
-        try (MqttServers servers = options.servers();
+        try (MqttServers servers = options.servers(options.get("port"), Transport.of(against));
                 MqttServers others = options.servers(otherPort, Transport.of(over));
                 RocketMqClients rocketMq = new RocketMqClients(options, true);
                 LoadClients tcp = open(options, "tcp", servers);
                 LoadClients other = transports ? open(options, "other", others) : rocketMq.open()) {
             figures.begin();
             Side one = transports ? new Side(over, other) : new Side("mqtt", tcp);
-            Side two = transports ? new Side("tcp", tcp) : new Side("rocketmq", other);
+            Side two = transports ? new Side(against, tcp) : new Side("rocketmq", other);
             byTurns(options, one, two, (name, turn) -> turn.run(), report);
             figures.end(report, tcp.published() + other.published());
+            if (transports && options.number("connects") > 0) {
+                connect(options, List.of(new ConnectTimes(over, others), new ConnectTimes(against, servers)), report);
+            }
         }
+    }
+
+    private static void connect(Options options, List<ConnectTimes> sides, Report report) {
+        for (int i = 0; i < options.number("connects"); i++) {
+            for (ConnectTimes side : sides) {
+                side.connect();
+                Pacer.sleep(0.025);
+            }
+        }
+        sides.forEach(side -> side.report(report));
     }
 
     private static LoadClients open(Options options, String name, MqttServers servers) {

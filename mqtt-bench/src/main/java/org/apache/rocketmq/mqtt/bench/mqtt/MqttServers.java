@@ -8,9 +8,11 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
+import io.netty.channel.epoll.EpollDatagramChannel;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.EventExecutor;
 import java.net.InetSocketAddress;
@@ -127,11 +129,16 @@ public final class MqttServers implements AutoCloseable {
     public Bootstrap bootstrap(int index, int node, ChannelHandler client) {
         Bootstrap bootstrap = new Bootstrap()
                 .group(loop(index))
-                .channel(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)
-                .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, timeoutMillis)
                 .handler(transport.below(client))
                 .remoteAddress(node(node));
+        if (transport.quic()) {
+            bootstrap.channel(Epoll.isAvailable() ? EpollDatagramChannel.class : NioDatagramChannel.class);
+        } else {
+            bootstrap
+                    .channel(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)
+                    .option(ChannelOption.TCP_NODELAY, true);
+        }
         int source = index / CONNECTIONS_PER_SOURCE;
         return source == 0 ? bootstrap : from(bootstrap, node, "127.0.0." + (1 + source % 250));
     }
@@ -140,7 +147,7 @@ public final class MqttServers implements AutoCloseable {
     Bootstrap from(Bootstrap bootstrap, int node, String source) {
         if (node(node).getHostString().startsWith("127.")) {
             bootstrap.localAddress(new InetSocketAddress(source, 0));
-            if (Epoll.isAvailable()) {
+            if (Epoll.isAvailable() && !transport.quic()) {
                 bootstrap.option(EpollChannelOption.IP_BIND_ADDRESS_NO_PORT, true);
             }
         }

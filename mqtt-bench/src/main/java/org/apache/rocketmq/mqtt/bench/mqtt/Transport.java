@@ -22,17 +22,20 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The layers between TCP and MQTT.
+ * The layers between TCP or UDP and MQTT.
  *
  * @param tls null: not encrypted
  */
-public record Transport(@Nullable SslContext tls, boolean webSocket) {
-    public static final Transport TCP = new Transport(null, false);
+public record Transport(@Nullable SslContext tls, boolean webSocket, boolean quic) {
+    public static final Transport TCP = new Transport(null, false, false);
 
-    /** @param name tcp, tls, ws or wss */
+    /** @param name tcp, tls, ws, wss or quic */
     public static Transport of(String name) throws SSLException {
+        if (name.equals("quic")) {
+            return new Transport(QuicStreamHandler.context(), false, true);
+        }
         boolean encrypted = name.equals("tls") || name.equals("wss");
-        return new Transport(encrypted ? context() : null, name.startsWith("ws"));
+        return new Transport(encrypted ? context() : null, name.startsWith("ws"), false);
     }
 
     /** TLS 1.3 without resumption. The certificate of the server is not checked. */
@@ -49,7 +52,9 @@ public record Transport(@Nullable SslContext tls, boolean webSocket) {
         return new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel channel) {
-                if (tls != null) {
+                if (tls != null && quic) {
+                    QuicStreamHandler.addTo(channel, tls);
+                } else if (tls != null) {
                     channel.pipeline().addLast(tls.newHandler(channel.alloc()));
                 }
                 if (webSocket) {

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.internal.Host;
@@ -97,7 +98,10 @@ public final class Front implements AutoCloseable {
                 .childOption(ChannelOption.AUTO_CLOSE, false);
         try {
             for (Listener each : settings.listeners()) {
-                listening.bind(each, bootstrap.clone().childHandler(new ClientPipeline(transports.of(each), routers)));
+                listening.bind(
+                        transports.of(each),
+                        bootstrap.clone().childHandler(new ClientPipeline(transports.of(each), routers)),
+                        loop -> Objects.requireNonNull(routers.get(loop)).loop.handshakes());
             }
         } catch (GatewayException e) {
             close();
@@ -166,6 +170,7 @@ public final class Front implements AutoCloseable {
         transports.close();
         Blocking.shutDown(host, acceptor);
         routers.forEach((loop, router) -> host.join(CompletableFuture.runAsync(router::close, loop)));
+        listening.closeUdp();
         Blocking.shutDown(host, workers);
     }
 

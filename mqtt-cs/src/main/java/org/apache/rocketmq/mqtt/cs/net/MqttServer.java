@@ -69,6 +69,7 @@ import org.apache.rocketmq.mqtt.cs.session.SubscriptionEditor;
 import org.apache.rocketmq.mqtt.cs.session.SubscriptionSurvey;
 import org.apache.rocketmq.mqtt.cs.transport.ServerSockets;
 import org.apache.rocketmq.mqtt.cs.transport.TlsHandshakeQueue;
+import org.apache.rocketmq.mqtt.cs.transport.Transport;
 import org.apache.rocketmq.mqtt.cs.transport.Transports;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -93,7 +94,7 @@ public final class MqttServer implements AutoCloseable {
     private final NodeServices node;
     private final LocalSubscriptions subscriptions;
     private volatile boolean draining;
-    private final OpenChannels connections = new OpenChannels();
+    final OpenChannels connections = new OpenChannels();
     private final Map<EventExecutor, EventLoopServices> loops = new LinkedHashMap<>();
     private final Map<Listener, Protocol> protocols = new LinkedHashMap<>();
 
@@ -163,7 +164,7 @@ public final class MqttServer implements AutoCloseable {
         protocols.forEach((each, protocol) -> {
             ListenerPipeline pipeline =
                     new ListenerPipeline(transports.of(each), protocol, loops, handshakes, connections, connectMeters);
-            bind(each, bootstrap.clone().childHandler(pipeline));
+            bind(transports.of(each), bootstrap.clone().childHandler(pipeline), handshakes);
         });
         tick(acceptor.next());
         node.overload().start(acceptor.next(), loops.keySet());
@@ -172,9 +173,10 @@ public final class MqttServer implements AutoCloseable {
         LOG.debug("MQTT on {} io={} loops={}", addresses(), network, settings.eventLoops());
     }
 
-    private void bind(Listener listener, ServerBootstrap bootstrap) {
+    private void bind(
+            Transport transport, ServerBootstrap bootstrap, Map<EventExecutor, TlsHandshakeQueue> handshakes) {
         try {
-            listening.bind(listener, bootstrap);
+            listening.bind(transport, bootstrap, loop -> Objects.requireNonNull(handshakes.get(loop)));
         } catch (GatewayException e) {
             close();
             throw e;
@@ -360,6 +362,7 @@ public final class MqttServer implements AutoCloseable {
                 node.pendingWrites().finished(),
                 Math.max(deadline, host.nanos() + MIN_WAIT_FOR_WRITES_NANOS),
                 "some sessions or wills were not stored");
+        listening.closeUdp();
         Blocking.shutDown(host, current.acceptor);
         if (sharedLoops == null) {
             current.workers.close();

@@ -7,15 +7,21 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
+import io.netty.util.concurrent.EventExecutor;
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.cs.Blocking;
 import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.Network;
+import org.apache.rocketmq.mqtt.cs.quic.QuicListener;
 
 /** The listening sockets of a gateway or a front. One thread uses it. */
 public final class ServerSockets {
@@ -26,7 +32,9 @@ public final class ServerSockets {
 
     private final Host host;
     private final Network network;
-    private final Map<String, Channel> byName = new LinkedHashMap<>();
+    private final Map<String, InetSocketAddress> addresses = new LinkedHashMap<>();
+    private final List<Channel> tcp = new ArrayList<>();
+    private final List<QuicListener> quic = new ArrayList<>();
 
     public ServerSockets(Host host, Network network) {
         this.host = host;
@@ -53,30 +61,68 @@ public final class ServerSockets {
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
     }
 
-    /** @throws GatewayException FATAL if the address cannot be bound */
+    /**
+     * Binds a listener for clients.
+     *
+     * @param handshakes the queue of each event loop
+     * @throws GatewayException FATAL if the address cannot be bound
+     */
+    public void bind(
+            Transport transport, ServerBootstrap bootstrap, Function<EventExecutor, TlsHandshakeQueue> handshakes) {
+        Listener listener = transport.listener();
+        if (!listener.isQuic()) {
+            bind(listener, bootstrap);
+            return;
+        }
+        QuicListener sockets = transport.newQuicListener(host, network, bootstrap);
+        quic.add(sockets);
+        try {
+            InetSocketAddress wanted = new InetSocketAddress(listener.host(), listener.port());
+            addresses.put(listener.name(), sockets.bind(wanted, loop -> handshakes.apply(loop)::addStep));
+        } catch (IOException e) {
+            throw unbound(listener, e);
+        }
+    }
+
+    /** @throws GatewayException FATAL if the TCP address cannot be bound */
     public InetSocketAddress bind(Listener listener, ServerBootstrap bootstrap) {
         ChannelFuture bound = Blocking.await(host, bootstrap.bind(listener.host(), listener.port()));
         if (!bound.isSuccess()) {
-            throw new GatewayException(
-                    Category.FATAL,
-                    "cannot listen on " + listener.host() + ":" + listener.port() + " for " + listener.name() + ": "
-                            + bound.cause(),
-                    bound.cause());
+            throw unbound(listener, bound.cause());
         }
         // after Netty's own handler, which pauses the socket after a failure
         bound.channel().pipeline().addLast(new AcceptFailureLogger(host, listener.name()));
-        byName.put(listener.name(), bound.channel());
-        return (InetSocketAddress) bound.channel().localAddress();
+        tcp.add(bound.channel());
+        InetSocketAddress address = (InetSocketAddress) bound.channel().localAddress();
+        addresses.put(listener.name(), address);
+        return address;
+    }
+
+    private static GatewayException unbound(Listener listener, Throwable cause) {
+        return new GatewayException(
+                Category.FATAL,
+                "cannot listen on " + listener.host() + ":" + listener.port() + " for " + listener.name() + ": "
+                        + cause,
+                cause);
     }
 
     /** By listener name, in the order of binding. */
     public Map<String, InetSocketAddress> addresses() {
-        Map<String, InetSocketAddress> addresses = new LinkedHashMap<>();
-        byName.forEach((name, channel) -> addresses.put(name, (InetSocketAddress) channel.localAddress()));
-        return addresses;
+        return new LinkedHashMap<>(addresses);
     }
 
+    /** Accepts no further connections. */
     public void close() {
-        byName.values().forEach(channel -> host.join(Blocking.endOf(channel.close())));
+        tcp.forEach(channel -> host.join(Blocking.endOf(channel.close())));
+        for (QuicListener each : quic) { // a method reference would load the classes of QUIC
+            each.stopAccepting();
+        }
+    }
+
+    /** To be called when all clients are closed, because those of QUIC use the sockets of their listener. */
+    public void closeUdp() {
+        for (QuicListener each : quic) {
+            each.close();
+        }
     }
 }

@@ -30,6 +30,7 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.tls.Pem;
 import org.apache.rocketmq.mqtt.common.tls.TrustStore;
 import org.apache.rocketmq.mqtt.cs.TlsSettings;
+import org.apache.rocketmq.mqtt.cs.quic.QuicTls;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,20 +52,26 @@ final class TlsContext {
 
     private final Host host;
     private final TlsSettings settings;
+    private final boolean servesQuic;
     private final WatchedFiles<Loaded> files;
 
-    /** @param boringSsl null if the JDK encrypts all connections */
+    /**
+     * @param boringSsl null if the JDK encrypts all connections
+     * @param quic null if no listener uses QUIC
+     */
     private record Loaded(
             SslContext jdk,
             @Nullable SslContext boringSsl,
+            @Nullable SslContext quic,
             Set<Integer> suitesOfBoringSsl,
             X509Certificate certificate,
             @Nullable TrustStore trust) {}
 
     /** @throws GatewayException FATAL if a file is invalid; the message names it */
-    TlsContext(Host host, TlsSettings settings, Meters meters) {
+    TlsContext(Host host, TlsSettings settings, boolean servesQuic, Meters meters) {
         this.host = host;
         this.settings = settings;
+        this.servesQuic = servesQuic;
         this.files = new WatchedFiles<>(
                 paths(settings),
                 false,
@@ -91,6 +98,10 @@ final class TlsContext {
         return loaded.boringSsl == null
                 ? newHandler(loaded.jdk, allocator)
                 : new TlsLibraryChoice(loaded.jdk, loaded.boringSsl, loaded.suitesOfBoringSsl);
+    }
+
+    SslContext quic() {
+        return Objects.requireNonNull(files.current().quic);
     }
 
     static SslHandler newHandler(SslContext context, ByteBufAllocator allocator) {
@@ -174,7 +185,10 @@ final class TlsContext {
             Set<Integer> suites = TlsLibraryChoice.suitesOfBoringSsl(settings, key);
             SslContext boringSsl =
                     usesBoringSsl(key) && !suites.isEmpty() ? context(SslProvider.OPENSSL, key, chain, trust) : null;
-            return new Loaded(jdk, boringSsl, suites, leaf, trust);
+            SslContext quic = servesQuic
+                    ? QuicTls.context(key, chain, trust == null ? null : trust.manager(), clientAuth())
+                    : null;
+            return new Loaded(jdk, boringSsl, quic, suites, leaf, trust);
         } catch (IOException | RuntimeException e) { // mostly IllegalArgumentException
             throw invalid("cannot be used: " + e.getMessage(), e);
         }
@@ -192,12 +206,18 @@ final class TlsContext {
                 .ciphers(ciphers, SupportedCipherSuiteFilter.INSTANCE)
                 .sessionCacheSize(MAX_SESSIONS)
                 .sessionTimeout(SESSION_SECONDS);
-        TlsSettings.Clients clients = settings.clients();
-        if (clients != null && trust != null) {
-            builder.trustManager(trust.manager())
-                    .clientAuth(clients.required() ? ClientAuth.REQUIRE : ClientAuth.OPTIONAL);
+        if (trust != null) {
+            builder.trustManager(trust.manager()).clientAuth(clientAuth());
         }
         return builder.build();
+    }
+
+    private ClientAuth clientAuth() {
+        TlsSettings.Clients clients = settings.clients();
+        if (clients == null) {
+            return ClientAuth.NONE;
+        }
+        return clients.required() ? ClientAuth.REQUIRE : ClientAuth.OPTIONAL;
     }
 
     private GatewayException invalid(String why, @Nullable Exception cause) {

@@ -12,6 +12,7 @@ import java.util.Deque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,10 +27,23 @@ public final class TlsHandshakeQueue {
 
     private static final long PATIENCE_NANOS = Duration.ofSeconds(3).toNanos();
 
+    /** Steps of QUIC stay in the queue when their connection closes. Further ones run without waiting. */
+    private static final int MAX_STEPS = 10_000;
+
     private final EventExecutor loop;
     private final LongSupplier clock;
-    private final Deque<ClientHelloBuffer> waiting = new ArrayDeque<>();
+    private final Deque<Waiting> waiting = new ArrayDeque<>();
     private boolean startedInThisIteration;
+
+    private interface Handshake {
+        void startHandshake();
+
+        default boolean isClosed() {
+            return false;
+        }
+    }
+
+    private record Waiting(Handshake client, long queuedAt) {}
 
     public TlsHandshakeQueue(EventExecutor loop) {
         this(loop, loop.ticker()::nanoTime);
@@ -45,18 +59,22 @@ public final class TlsHandshakeQueue {
         return new ClientHelloBuffer();
     }
 
+    /** Queues a step of a QUIC handshake after the current task, so that a refused connection is closed before it. */
+    void addStep(Runnable step) {
+        PortCall.execute(loop, waiting.size() < MAX_STEPS ? () -> add(step::run) : step);
+    }
+
     /** Starts the handshake of a client, or queues the client if one has started in this iteration. */
-    private void add(ClientHelloBuffer client) {
+    private void add(Handshake client) {
         if (startedInThisIteration) {
-            client.queuedAt = clock.getAsLong();
-            waiting.add(client);
+            waiting.add(new Waiting(client, clock.getAsLong()));
         } else {
             start(client);
         }
     }
 
     @SuppressWarnings("FutureReturnValueIgnored")
-    private void start(ClientHelloBuffer client) {
+    private void start(Handshake client) {
         startedInThisIteration = true;
         // unlike execute, schedule lets the event loop read its sockets first
         loop.schedule(this::startNext, 0, TimeUnit.NANOSECONDS);
@@ -64,7 +82,7 @@ public final class TlsHandshakeQueue {
     }
 
     private void startNext() {
-        ClientHelloBuffer next = next();
+        Handshake next = next();
         if (next == null) {
             startedInThisIteration = false;
         } else {
@@ -72,33 +90,32 @@ public final class TlsHandshakeQueue {
         }
     }
 
-    private @Nullable ClientHelloBuffer next() {
-        while (!waiting.isEmpty() && waiting.getFirst().ctx == null) {
+    private @Nullable Handshake next() {
+        while (!waiting.isEmpty() && waiting.getFirst().client.isClosed()) {
             waiting.removeFirst();
         }
-        while (!waiting.isEmpty() && waiting.getLast().ctx == null) {
+        while (!waiting.isEmpty() && waiting.getLast().client.isClosed()) {
             waiting.removeLast();
         }
         if (waiting.isEmpty()) {
             return null;
         }
         return clock.getAsLong() - waiting.getFirst().queuedAt > PATIENCE_NANOS
-                ? waiting.removeLast()
-                : waiting.removeFirst();
+                ? waiting.removeLast().client
+                : waiting.removeFirst().client;
     }
 
     /**
      * Holds a client's first bytes, its TLS ClientHello, and stops reading, until the handshake starts. Owns
      * the bytes of one read. Removed from the pipeline when the handshake starts.
      */
-    private final class ClientHelloBuffer extends ChannelInboundHandlerAdapter {
+    private final class ClientHelloBuffer extends ChannelInboundHandlerAdapter implements Handshake {
 
         private final Queue<Object> held = new ArrayDeque<>(1);
         /** Null when the connection is closed or the handshake has started. */
         private @Nullable ChannelHandlerContext ctx;
 
         private boolean queued;
-        private long queuedAt;
 
         @Override
         public void handlerAdded(ChannelHandlerContext ctx) {
@@ -123,7 +140,13 @@ public final class TlsHandshakeQueue {
             }
         }
 
-        void startHandshake() {
+        @Override
+        public boolean isClosed() {
+            return ctx == null;
+        }
+
+        @Override
+        public void startHandshake() {
             ChannelHandlerContext context = ctx;
             if (context == null) {
                 return;

@@ -1,12 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.transport;
 
+import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
 import java.net.InetSocketAddress;
+import java.util.Objects;
 import java.util.function.Predicate;
+import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
 import org.apache.rocketmq.mqtt.cs.Listener;
+import org.apache.rocketmq.mqtt.cs.Network;
+import org.apache.rocketmq.mqtt.cs.quic.QuicListener;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,11 +35,21 @@ public final class Transport {
     private final Listener listener;
     private final @Nullable TlsContext tls;
     private final int maxPacketSize;
+    private final Meters meters;
 
-    Transport(Listener listener, @Nullable TlsContext tls, int maxPacketSize) {
+    Transport(Listener listener, @Nullable TlsContext tls, int maxPacketSize, Meters meters) {
         this.listener = listener;
         this.tls = tls;
         this.maxPacketSize = maxPacketSize;
+        this.meters = meters;
+    }
+
+    Listener listener() {
+        return listener;
+    }
+
+    QuicListener newQuicListener(Host host, Network network, ServerBootstrap clients) {
+        return new QuicListener(host, network, meters, Objects.requireNonNull(tls)::quic, clients);
     }
 
     /** Whether a connection comes from a load balancer, so that it must begin with a PROXY protocol header. */
@@ -57,7 +73,7 @@ public final class Transport {
     /** Notes the listener's tenant in the origin, and adds the handlers for TLS and WebSocket before the named one. */
     public void addHandlers(ChannelPipeline pipeline, String next, TlsHandshakeQueue handshakes) {
         ConnectionOrigin.of(pipeline.channel()).with(listener.tenant()).put(pipeline.channel());
-        if (tls != null) {
+        if (tls != null && !listener.isQuic()) { // QUIC has its own TLS
             pipeline.addBefore(next, "client-hello", handshakes.newHandler());
             pipeline.addBefore(next, "tls", tls.newHandler(pipeline.channel().alloc()));
             pipeline.addBefore(next, "tls-result", new TlsResultHandler());

@@ -32,8 +32,8 @@ public final class Transports implements AutoCloseable {
         this.thread = host.newScheduler("mqtt-tls-files");
         for (Listener each : listeners) {
             TlsSettings settings = each.tls();
-            TlsContext context = settings == null ? null : context(settings, each.name(), meters);
-            byListener.put(each.name(), new Transport(each, context, maxPacketSize));
+            TlsContext context = settings == null ? null : context(settings, each.name(), listeners, meters);
+            byListener.put(each.name(), new Transport(each, context, maxPacketSize, meters));
         }
         contexts.forEach((settings, context) -> {
             if (!settings.reload().isZero()) {
@@ -43,12 +43,17 @@ public final class Transports implements AutoCloseable {
     }
 
     /** @throws GatewayException as the constructor does */
-    public static void checkFiles(Host host, TlsSettings settings, Meters meters) {
-        TlsContext unused = new TlsContext(host, settings, meters);
+    public static void checkFiles(Host host, TlsSettings settings, Collection<Listener> listeners, Meters meters) {
+        TlsContext unused = load(host, settings, listeners, meters);
     }
 
-    private TlsContext context(TlsSettings settings, String listener, Meters meters) {
-        TlsContext context = contexts.computeIfAbsent(settings, absent -> new TlsContext(host, absent, meters));
+    private static TlsContext load(Host host, TlsSettings settings, Collection<Listener> listeners, Meters meters) {
+        boolean servesQuic = listeners.stream().anyMatch(each -> each.isQuic() && settings.equals(each.tls()));
+        return new TlsContext(host, settings, servesQuic, meters);
+    }
+
+    private TlsContext context(TlsSettings settings, String listener, Collection<Listener> all, Meters meters) {
+        TlsContext context = contexts.computeIfAbsent(settings, absent -> load(host, absent, all, meters));
         meters.gauge("mqtt_tls_certificate_seconds_left", context::secondsLeft, "listener", listener);
         if (settings.revoked() != null) {
             meters.gauge("mqtt_tls_crl_seconds_left", context::secondsOfListsLeft, "listener", listener);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.Channel;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -53,6 +54,10 @@ final class ServerUnderTest implements Closeable {
 
     InetSocketAddress address(String listener) {
         return Objects.requireNonNull(server.addresses().get(listener), listener);
+    }
+
+    List<Channel> channels() {
+        return server.connections.all();
     }
 
     InetSocketAddress acceptFronts(LinkSecurity security) {

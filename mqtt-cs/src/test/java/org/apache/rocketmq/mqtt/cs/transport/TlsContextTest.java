@@ -42,7 +42,7 @@ final class TlsContextTest {
                 TlsSettings.CIPHERS,
                 library,
                 TlsSettings.DEFAULT_RELOAD);
-        TlsContext context = new TlsContext(Host.system(), settings, new CountingMeters());
+        TlsContext context = new TlsContext(Host.system(), settings, false, new CountingMeters());
         assertThat(context.newHandler(UnpooledByteBufAllocator.DEFAULT) instanceof TlsLibraryChoice)
                 .isEqualTo(expected);
     }

@@ -1,0 +1,366 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.net;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.netty.channel.socket.DuplexChannel;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
+import org.apache.rocketmq.mqtt.common.port.CountingMeters;
+import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
+import org.apache.rocketmq.mqtt.common.tls.TestIdentity;
+import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
+import org.apache.rocketmq.mqtt.cs.Bytes;
+import org.apache.rocketmq.mqtt.cs.Bytes5;
+import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
+import org.apache.rocketmq.mqtt.cs.Listener;
+import org.apache.rocketmq.mqtt.cs.TlsSettings;
+import org.apache.rocketmq.mqtt.cs.front.Front;
+import org.apache.rocketmq.mqtt.cs.front.FrontSettings;
+import org.apache.rocketmq.mqtt.cs.link.LinkSecurity;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import tech.kwik.core.QuicClientConnection;
+import tech.kwik.core.QuicStream;
+import tech.kwik.core.impl.QuicClientConnectionImpl;
+import tech.kwik.core.impl.TransportParameters;
+
+@EnabledOnOs(value = OS.LINUX, disabledReason = "the native library is shipped for Linux only")
+final class QuicListenerTest {
+    private static final Listener TCP = Listener.tcp("tcp", "127.0.0.1", 0);
+    private static final String LARGE = "x".repeat(500_000);
+
+    @TempDir
+    Path folder;
+
+    private TestAuthority authority;
+    private TlsFiles files;
+
+    @BeforeEach
+    void sign() {
+        authority = TestAuthority.in(folder, "root");
+        files = authority.server("first").write(folder, "server");
+    }
+
+    private Listener quic(int port, TlsSettings.Clients clients) {
+        return Listener.quic(
+                "quic",
+                "127.0.0.1",
+                port,
+                new TlsSettings(
+                        files.certificate(),
+                        files.key(),
+                        clients,
+                        TlsSettings.PROTOCOLS,
+                        TlsSettings.CIPHERS,
+                        TlsSettings.Library.AUTO,
+                        Duration.ofMillis(20)));
+    }
+
+    private ServerUnderTest server() {
+        return new ServerUnderTest(quic(0, null), TCP);
+    }
+
+    private static KwikClient open(ServerUnderTest server) throws IOException {
+        return server.with(new KwikClient(server.address("quic")));
+    }
+
+    private static RawClient watcher(ServerUnderTest server) throws IOException {
+        RawClient watcher = server.with(RawClient.connected(server.address("tcp"), "watcher"));
+        watcher.subscribe("t/a", 0);
+        return watcher;
+    }
+
+    @Test
+    void carriesLargeMessagesAndWillsAtAGateway() throws Exception {
+        try (ServerUnderTest server = server()) {
+            carriesLargeMessagesAndWills(server.address("quic"));
+        }
+    }
+
+    @Test
+    void carriesLargeMessagesAndWillsAtAFront() throws Exception {
+        LinkSecurity secret = new LinkSecurity("a secret of the fronts", null);
+        try (ServerUnderTest server = new ServerUnderTest()) {
+            ConnectSettings.Builder clients = ConnectSettings.builder();
+            clients.eventLoops = 2;
+            clients.listeners = List.of(quic(0, null));
+            List<String> gateways =
+                    List.of("127.0.0.1:" + server.acceptFronts(secret).getPort());
+            try (Front front =
+                    Servers.startFront(new FrontSettings(clients.build(), gateways, secret), new CountingMeters())) {
+                carriesLargeMessagesAndWills(front.addresses().get("quic"));
+            }
+        }
+    }
+
+    private static void carriesLargeMessagesAndWills(InetSocketAddress address) throws IOException {
+        try (KwikClient subscriber = new KwikClient(address).login(Bytes.connect("subscriber"))) {
+            subscriber.subscribe("t/a", 0);
+            try (KwikClient publisher = new KwikClient(address).login(Bytes.connectWithWill("p", "t/a", "gone"))) {
+                publisher.send(Bytes.publish("t/a", LARGE));
+                subscriber.expect(Bytes.publish("t/a", LARGE));
+            }
+            subscriber.expect(Bytes.publish("t/a", "gone"));
+            subscriber.send(Bytes.pingReq(), Bytes.disconnect());
+            assertThat(subscriber.in.readAllBytes()).isEqualTo(Bytes.bytes(0xD0, 0));
+        }
+    }
+
+    @ParameterizedTest(name = "with a spare connection ID: {0}")
+    @ValueSource(booleans = {false, true})
+    void aChangeOfAddressCausesNoWillAndNoRepeat(boolean isPlanned) throws Exception {
+        try (ServerUnderTest server = server();
+                UdpRelay relay = new UdpRelay(server.address("quic"));
+                KwikClient car = new KwikClient(relay.address()).login(Bytes.connectWithWill("car", "t/a", "gone"))) {
+            RawClient watcher = watcher(server);
+            car.subscribe("t/b", 0);
+
+            for (int i = 1; i <= 12; i++) {
+                relay.changeAddress("127.0.0." + (1 + i / 2)); // every second change is one of the port only
+                if (isPlanned) {
+                    await().until(() -> car.connection.nextDestinationConnectionId() != null);
+                    car.connection.retireDestinationConnectionId(i - 1);
+                }
+                watcher.send(Bytes.publish("t/b", "down " + i)); // is lost on its way to the former address
+                watcher.ping();
+                car.send(Bytes.publish("t/a", "up " + i));
+
+                assertThat(watcher.receivePublish()).isEqualTo("up " + i);
+                car.expect(Bytes.publish("t/b", "down " + i));
+                long changes = i;
+                await().until(() -> server.fakes.meters.count("mqtt_quic_address_changes") >= changes);
+            }
+
+            car.ping();
+            watcher.ping();
+            assertThat(server.seen).hasSize(2);
+        }
+    }
+
+    @Test
+    void validatesTheAddressFirstAndGrantsOneStream() throws Exception {
+        try (ServerUnderTest server = server();
+                UdpRelay relay = new UdpRelay(server.address("quic"));
+                KwikClient client = new KwikClient(relay.address())) {
+            TransportParameters granted = client.connection.getPeerTransportParameters();
+
+            assertThat(relay.answers.get(0) >> 4).as("a Retry packet").isEqualTo(0xF);
+            assertThat(granted.getInitialMaxStreamsBidi()).isOne();
+            assertThat(granted.getInitialMaxStreamsUni()).isZero();
+            assertThat(granted.getMaxIdleTimeout())
+                    .as("beyond the longest keep alive")
+                    .isGreaterThan(65_535 * 1_500L);
+        }
+    }
+
+    @Test
+    void ticketsAllowNoEarlyData() throws Exception {
+        try (ServerUnderTest server = server()) {
+            KwikClient first = open(server).login(Bytes.connect("first"));
+            await().until(() -> !first.connection.getNewSessionTickets().isEmpty());
+            QuicClientConnectionImpl second = (QuicClientConnectionImpl) KwikClient.builder(server.address("quic"))
+                    .sessionTicket(first.connection.getNewSessionTickets().get(0))
+                    .build();
+            server.with(second::close);
+
+            QuicStream stream = second.connect(
+                            List.of(new QuicClientConnection.StreamEarlyData(Bytes.connect("second"), false)))
+                    .get(0);
+
+            assertThat(second.getEarlyDataStatus()).isNotEqualTo(QuicClientConnectionImpl.EarlyDataStatus.Accepted);
+            assertThat(stream.getInputStream().readNBytes(4)).isEqualTo(Bytes.bytes(0x20, 2, 0, 0));
+        }
+    }
+
+    @Test
+    void repeatsTheLastPacketBeforeItCloses() throws Exception {
+        try (ServerUnderTest server = server();
+                UdpRelay relay = new UdpRelay(server.address("quic"));
+                KwikClient client = new KwikClient(relay.address())) {
+            await().until(() -> !client.connection.getNewSessionTickets().isEmpty());
+            relay.losses.set(3);
+
+            client.send(Bytes.connect("MQTT", 9, 2, 0, Bytes.text("c")));
+
+            assertThat(client.in.readAllBytes()).isEqualTo(Bytes.bytes(0x20, 2, 0, 1));
+        }
+    }
+
+    @Test
+    void aStopReachesTheClientAndFreesThePort() throws Exception {
+        try (ServerUnderTest server = server()) {
+            KwikClient client = open(server);
+            client.send(Bytes5.connect("c"));
+            client.expect(Bytes.bytes(0x20));
+            client.in.skipNBytes(client.in.readUnsignedByte());
+
+            CompletableFuture<Void> stopped = CompletableFuture.runAsync(server::stop);
+            byte[] last = client.in.readAllBytes();
+            assertThatThrownBy(() -> open(server)).isInstanceOf(IOException.class);
+            client.close();
+            stopped.join();
+
+            assertThat(new byte[] {last[0], last[2]}).isEqualTo(Bytes.bytes(0xE0, 0x8B));
+            new DatagramSocket(server.address("quic")).close();
+        }
+    }
+
+    @Test
+    void aPausedClientCannotSendMoreThanItsWindow() throws Exception {
+        try (ServerUnderTest server = server()) {
+            RawClient watcher = watcher(server);
+            KwikClient client = open(server);
+            server.fakes.claims.shut();
+            FutureTask<Void> sent = new FutureTask<>(() -> {
+                client.send(Bytes.connect("c"), Bytes.publish("t/a", LARGE));
+                return null;
+            });
+            new Thread(sent).start();
+
+            await().until(() -> client.connection.getStats().dataBytesSent() >= 32 << 10);
+            watcher.ping();
+            assertThat(client.connection.getStats().dataBytesSent()).isLessThan(64 << 10);
+            assertThat(sent).isNotDone();
+
+            server.fakes.claims.open();
+            assertThat(watcher.receivePublish()).isEqualTo(LARGE);
+            sent.get();
+        }
+    }
+
+    @Test
+    void readsTheDisconnectOfAPausedClientThatHasClosed() throws Exception {
+        try (ServerUnderTest server = server()) {
+            RawClient watcher = watcher(server);
+            KwikClient client = open(server);
+            String payload = "x".repeat(10_000);
+            byte[] all = Bytes.joined(
+                    Bytes.connectWithWill("c", "t/a", "gone"), Bytes.publish("t/a", payload), Bytes.disconnect());
+            server.fakes.claims.shut();
+
+            client.send(all);
+            await().until(() -> client.connection.getStats().dataBytesSent() >= all.length);
+            client.close();
+            await().until(() -> server.channels().stream().anyMatch(each -> ((DuplexChannel) each).isInputShutdown()));
+            server.fakes.claims.open();
+
+            assertThat(watcher.receivePublish()).isEqualTo(payload);
+            await().until(() -> server.channels().size() == 1);
+            assertThat(server.fakes.store.appended()).hasSize(1);
+        }
+    }
+
+    @Test
+    void theLimitOfConnectionsCoversHandshakes() throws Exception {
+        try (ServerUnderTest server =
+                new ServerUnderTest(ConnectSettings.builder().with(s -> s.maxConnections = 1), quic(0, null))) {
+            KwikClient first = open(server);
+
+            assertThatThrownBy(() -> open(server)).hasMessageContaining("transport error 2");
+
+            assertThat(server.fakes.meters.count("mqtt_discard", "reason", "too_many_connections"))
+                    .isPositive();
+            first.login(Bytes.connect("first"));
+        }
+    }
+
+    @Test
+    void acceptsOnlyClientsWithACertificateOfItsAuthority() throws Exception {
+        TestIdentity device = authority.client("device");
+        try (ServerUnderTest server =
+                new ServerUnderTest(quic(0, new TlsSettings.Clients(authority.file(), true, null)))) {
+            showing(server, device).login(Bytes.connect("c"));
+
+            assertThat(server.seen.get(0).certificate()).isEqualTo(device.certificate());
+            assertThat(server.seen.get(0).remoteAddress()).isEqualTo("127.0.0.1");
+
+            TestIdentity stranger =
+                    TestAuthority.in(folder.resolve("other"), "root").client("device");
+            assertThatThrownBy(() -> showing(server, stranger).login(Bytes.connect("s")))
+                    .isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> open(server).login(Bytes.connect("n"))).isInstanceOf(IOException.class);
+            await().until(() -> server.faults("tls") >= 2);
+            assertThat(server.seen).hasSize(1);
+        }
+    }
+
+    @Test
+    void theOriginHasTheServerNameAndTheTenantOfTheListener() throws Exception {
+        Tenant tenant = new Tenant("acme");
+        try (ServerUnderTest server = new ServerUnderTest(quic(0, null).with(tenant))) {
+            open(server);
+
+            await().untilAsserted(() -> assertThat(
+                            ConnectionOrigin.of(server.channels().get(0)))
+                    .isEqualTo(new ConnectionOrigin("127.0.0.1", null, "localhost", tenant)));
+        }
+    }
+
+    private static KwikClient showing(ServerUnderTest server, TestIdentity identity) throws IOException {
+        return server.with(new KwikClient(KwikClient.builder(server.address("quic"))
+                .clientCertificate(identity.certificate())
+                .clientCertificateKey(identity.key())));
+    }
+
+    @Test
+    void newConnectionsGetAReplacedCertificate() throws Exception {
+        try (ServerUnderTest server = server()) {
+            KwikClient before = open(server).login(Bytes.connect("before"));
+
+            authority.server("second").write(folder, "server");
+            await().until(() -> server.fakes.meters.count("mqtt_tls_reloads", "result", "done") > 0);
+
+            assertThat(open(server).serverName()).isEqualTo("CN=second");
+            assertThat(before.serverName()).isEqualTo("CN=first");
+            before.ping();
+        }
+    }
+
+    @Test
+    void refusesOtherProtocolsAndSurvivesBrokenDatagrams() throws Exception {
+        try (ServerUnderTest server = server();
+                DatagramSocket socket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+            InetSocketAddress address = server.address("quic");
+            for (byte[] bytes :
+                    List.of(Bytes.bytes(0xC0, 0, 0, 0, 1, 0, 0, 0, 0), Bytes.bytes(0x40), new byte[1_500])) {
+                socket.send(new DatagramPacket(bytes, bytes.length, address));
+            }
+
+            assertThatThrownBy(() -> new KwikClient(KwikClient.builder(address).applicationProtocol("h3")))
+                    .isInstanceOf(IOException.class);
+
+            open(server).login(Bytes.connect("c"));
+            await().until(() -> server.fakes.meters.count("mqtt_discard", "reason", "quic_datagram") > 0);
+        }
+    }
+
+    @Test
+    void aSecondServerCannotTakeThePort() throws Exception {
+        try (ServerUnderTest server = server()) {
+            Listener same = quic(server.address("quic").getPort(), null);
+
+            assertThatThrownBy(() -> new ServerUnderTest(same))
+                    .hasMessageContaining("cannot listen on")
+                    .hasCauseInstanceOf(BindException.class);
+        }
+    }
+}
