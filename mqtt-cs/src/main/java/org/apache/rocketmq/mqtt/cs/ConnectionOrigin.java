@@ -6,6 +6,7 @@ import io.netty.util.AttributeKey;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import javax.net.ssl.ExtendedSSLSession;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SNIServerName;
@@ -30,16 +31,15 @@ public record ConnectionOrigin(
         this(address, certificate, "", Tenant.DEFAULT);
     }
 
-    /** The server name of a finished handshake; empty if the client has sent none. */
+    /** The server name of a finished handshake; empty if the client has sent none, or one that is no host name. */
     public static String serverNameOf(SSLSession session) {
-        if (session instanceof ExtendedSSLSession extended) {
-            for (SNIServerName name : extended.getRequestedServerNames()) {
-                if (name instanceof SNIHostName host) {
-                    return host.getAsciiName();
-                }
-            }
+        List<SNIServerName> names;
+        try {
+            names = session instanceof ExtendedSSLSession extended ? extended.getRequestedServerNames() : List.of();
+        } catch (IllegalArgumentException e) { // BoringSSL accepts names that the JDK cannot represent
+            return "";
         }
-        return "";
+        return !names.isEmpty() && names.get(0) instanceof SNIHostName host ? host.getAsciiName() : "";
     }
 
     public ConnectionOrigin with(Tenant ofListener) {

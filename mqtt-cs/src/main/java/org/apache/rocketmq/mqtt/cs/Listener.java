@@ -33,6 +33,17 @@ public record Listener(
     /** Accepts WebSocket requests for every path. */
     public static final String ANY_PATH = "*";
 
+    /** For the clients of all tenants. */
+    public Listener(
+            String name,
+            String host,
+            int port,
+            @Nullable TlsSettings tls,
+            @Nullable String webSocketPath,
+            List<Network> balancers) {
+        this(name, host, port, tls, webSocketPath, balancers, Tenant.DEFAULT, false);
+    }
+
     /** MQTT over TCP. */
     public static Listener tcp(String name, String host, int port) {
         return new Listener(name, host, port, null, null, List.of(), Tenant.DEFAULT, false);

@@ -40,7 +40,11 @@ public record AccessSettings(List<Method> methods) {
 
     /** @param tenantPart of the subject; empty: none */
     public record Certificate(X509Authenticator.Name name, X509Authenticator.As as, String tenantPart)
-            implements Method {}
+            implements Method {
+        public Certificate(X509Authenticator.Name name, X509Authenticator.As as) {
+            this(name, as, "");
+        }
+    }
 
     public record Http(HttpAuthSettings settings) implements Method {}
 

@@ -94,6 +94,20 @@ final class AccessSettingsTest {
     }
 
     @Test
+    void keysNameWhereALoginHasItsTenant() {
+        assertThat(methods(Map.of(
+                        "MQTT_AUTH", "x509,jwt,http",
+                        "MQTT_X509_TENANT", "ou",
+                        "MQTT_LOGIN_TENANT_FIELD", "org",
+                        "MQTT_JWT_SECRET", "s".repeat(32),
+                        "MQTT_HTTP_AUTH_URL", "https://example.org/auth")))
+                .satisfiesExactly(
+                        method -> assertThat(method).hasFieldOrPropertyWithValue("tenantPart", "OU"),
+                        method -> assertThat(method).hasFieldOrPropertyWithValue("settings.tenantClaim", "org"),
+                        method -> assertThat(method).hasFieldOrPropertyWithValue("settings.tenantMember", "org"));
+    }
+
+    @Test
     void certificateKeysSelectNameAndUse() {
         assertThat(methods(Map.of("MQTT_AUTH", "x509", "MQTT_X509_NAME", "dns", "MQTT_X509_AS", "user")))
                 .containsExactly(new Certificate(X509Authenticator.Name.DNS, X509Authenticator.As.USER, ""));

@@ -44,6 +44,17 @@ final class ListenerSettingsTest {
     }
 
     @Test
+    void aListenerCanBeReservedForATenant() {
+        assertThat(listeners(Map.of("MQTT_LISTENERS", "plant=tcp://127.0.0.1:1884?tenant=acme")))
+                .extracting(Listener::tenant)
+                .containsExactly(Tenant.DEFAULT, new Tenant("acme"));
+        assertThat(faults(Map.of("MQTT_LISTENERS", "plant=tcp://127.0.0.1:1884?tenant=Acme"), Map.of()))
+                .singleElement()
+                .asString()
+                .contains("plant: tenant: not a name");
+    }
+
+    @Test
     void eachPortIsAListener() {
         List<Listener> listeners = listeners(
                 Map.of(
@@ -194,7 +205,7 @@ final class ListenerSettingsTest {
                 "a=tcp://no.such.host.invalid:1|not no.such.host.invalid",
                 "mqtt=tcp://127.0.0.1:1|a name of its own, not mqtt once more",
                 "a=tcp://127.0.0.1:1/mqtt|no path without a WebSocket, not /mqtt",
-                "a=tcp://127.0.0.1:1?x=y|of ca, cert, client, crl, key, proxy, not x=y",
+                "a=tcp://127.0.0.1:1?x=y|of ca, cert, client, crl, key, proxy, tenant, not x=y",
                 "a=tcp://127.0.0.1:1?proxy=none&proxy=none|not proxy=none",
                 "a=tcp://127.0.0.1:1?proxy=10.0.0.1/8|MQTT_LISTENERS: a: proxy: network: 10.0.0.1/8 (expected: no bit set",
                 "a=tls://127.0.0.1:1?client=perhaps|client: perhaps (expected: none or optional or required)",

@@ -78,6 +78,6 @@ public final class TenantAuthorizer implements Authorizer {
     }
 
     private static boolean isInTenant(Person client) {
-        return client.client().value().startsWith(Tenant.MARK);
+        return client.client().value().contains(Tenant.MARK);
     }
 }

@@ -11,10 +11,13 @@ import io.netty.handler.codec.haproxy.HAProxyMessage;
 import io.netty.handler.codec.haproxy.HAProxyMessageDecoder;
 import io.netty.handler.codec.haproxy.HAProxyProtocolException;
 import io.netty.handler.codec.haproxy.HAProxyProxiedProtocol;
+import io.netty.handler.codec.haproxy.HAProxyTLV;
 import io.netty.util.ReferenceCountUtil;
 import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
 import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.model.Network;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
 
@@ -26,6 +29,8 @@ import org.apache.rocketmq.mqtt.cs.codec.Fault;
  * <p>Event loop only. Passes nothing on if the header is invalid or the connection is rejected.
  */
 final class ProxyProtocolHandler extends ChannelInboundHandlerAdapter {
+
+    private static final int MAX_SERVER_NAME = 255;
 
     private final Predicate<ConnectionOrigin> onOrigin;
     private boolean failed;
@@ -73,19 +78,29 @@ final class ProxyProtocolHandler extends ChannelInboundHandlerAdapter {
             case TCP4, TCP6 -> {
                 InetAddress source = Network.addressOf(String.valueOf(header.sourceAddress()));
                 if (source != null) {
-                    useAddress(ctx, source.getHostAddress());
+                    useAddress(ctx, source.getHostAddress(), header);
                 } else {
                     fail(ctx, "no source address in the PROXY header");
                 }
             }
             case UNKNOWN, UNIX_STREAM ->
-                useAddress(ctx, ConnectionOrigin.of(ctx.channel()).address());
+                useAddress(ctx, ConnectionOrigin.of(ctx.channel()).address(), header);
             case UDP4, UDP6, UNIX_DGRAM -> fail(ctx, "PROXY header for " + protocol + " (expected: TCP)");
         }
     }
 
-    private void useAddress(ChannelHandlerContext ctx, String address) {
-        if (onOrigin.test(new ConnectionOrigin(address, null))) {
+    /** A balancer that ends TLS can pass on the server name. */
+    private static String serverNameIn(HAProxyMessage header) {
+        return header.tlvs().stream()
+                .filter(field -> field.type() == HAProxyTLV.Type.PP2_TYPE_AUTHORITY
+                        && field.content().readableBytes() <= MAX_SERVER_NAME)
+                .map(field -> field.content().toString(StandardCharsets.US_ASCII))
+                .findFirst()
+                .orElse("");
+    }
+
+    private void useAddress(ChannelHandlerContext ctx, String address, HAProxyMessage header) {
+        if (onOrigin.test(new ConnectionOrigin(address, null, serverNameIn(header), Tenant.DEFAULT))) {
             ctx.pipeline().remove(this);
         } else {
             failed = true;

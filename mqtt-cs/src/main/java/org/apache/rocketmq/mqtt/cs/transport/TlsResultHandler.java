@@ -61,7 +61,9 @@ final class TlsResultHandler extends ChannelInboundHandlerAdapter {
                 certificate.checkValidity();
             }
             ConnectionOrigin known = ConnectionOrigin.of(ctx.channel());
-            String serverName = ConnectionOrigin.serverNameOf(session(ctx));
+            // a load balancer that encrypts again has passed on the client's own name
+            String serverName =
+                    known.serverName().isEmpty() ? ConnectionOrigin.serverNameOf(session(ctx)) : known.serverName();
             new ConnectionOrigin(known.address(), certificate, serverName, known.tenant()).put(ctx.channel());
         } catch (CertificateException e) {
             fail(ctx, e);
