@@ -9,11 +9,13 @@ import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
 import org.apache.rocketmq.mqtt.api.cluster.Operation;
 import org.apache.rocketmq.mqtt.common.internal.Forward;
 import org.apache.rocketmq.mqtt.common.internal.StoredForwards;
+import org.apache.rocketmq.mqtt.common.internal.Tenants;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the forwards that fail or do not run. Unlike the list of forwards, it asks no broker. */
 final class ForwardFailures {
     private final StoredForwards stored;
+    private final Tenants tenants;
     private final Operation<NoDetails, Part> read;
 
     record NoDetails() {}
@@ -27,6 +29,7 @@ final class ForwardFailures {
 
     ForwardFailures(ApiPorts.Devices devices, GatewayCalls calls) {
         this.stored = devices.forwards();
+        this.tenants = devices.ports().tenants();
         this.read = calls.define(
                 "forwards.problems",
                 NoDetails.class,
@@ -48,6 +51,7 @@ final class ForwardFailures {
                         ? CompletableFuture.completedStage(List.of())
                         : read.askLiving(new NoDetails())
                                 .thenApply(answers -> all.stream()
+                                        .filter(each -> tenants.isActive(each.tenant()))
                                         .flatMap(each -> failuresOf(each, answers).stream())
                                         .toList()));
     }

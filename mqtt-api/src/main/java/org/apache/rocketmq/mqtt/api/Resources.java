@@ -208,7 +208,14 @@ final class Resources {
         routes.addAll(new QueueResource(
                         new Queues(ports.directory(), clients.backlog(), groups), devices.namedQueues(), checks)
                 .routes());
-        routes.addAll(new ForwardResource(devices.forwards(), devices.forwarding(), clients, checks, calls).routes());
+        routes.addAll(new ForwardResource(
+                        devices.forwards(),
+                        devices.forwarding(),
+                        clients,
+                        checks,
+                        devices.ports().tenants(),
+                        calls)
+                .routes());
     }
 
     private void addAccess(Access access) {

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.api.report.SystemSource;
 import org.apache.rocketmq.mqtt.common.internal.Count;
 import org.apache.rocketmq.mqtt.common.internal.LocalSubscriptions;
@@ -121,6 +122,37 @@ final class ConsoleTest {
         assertThat(browser.run("return document.querySelectorAll('main dd, main .actions').length")
                         .getAsInt())
                 .isZero();
+    }
+
+    @Test
+    void addsATenantAndWorksWithinIt() throws Exception {
+        show("#/tenants");
+        browser.type("main [name=name]", "acme");
+        browser.click("button", "Save tenant");
+        browser.click("td button", "Suspend");
+        browser.click("dialog button", "Suspend");
+        browser.click("td button", "Resume");
+        browser.await("td", "active");
+        gateway.clients.connect("$tenant:acme/valve", "$tenant:acme/anna");
+        try {
+            browser.click("td button", "Open");
+            browser.await("h1", "Tenant acme");
+            show("#/clients");
+
+            assertThat(browser.run("return document.querySelector('main').textContent")
+                            .getAsString())
+                    .contains("valve", "anna")
+                    .doesNotContain("pump", "$tenant:");
+            assertThat(browser.run("return document.querySelector('.rail nav').textContent")
+                            .getAsString())
+                    .contains("Users")
+                    .doesNotContain("Cluster", "Tenants", "Configuration");
+        } finally {
+            CompletionStage<Void> unused = gateway.clients.forget(new ClientId("$tenant:acme/valve"));
+            browser.run("sessionStorage.clear()");
+            browser.open(url);
+            browser.await("h1", "Overview");
+        }
     }
 
     @Test

@@ -222,6 +222,22 @@ final class DeviceRoutesTest {
     }
 
     @Test
+    void mqttctlSaysLastWhetherABridgeIsConnectedOrDeleted() {
+        assertThat(ctl("forwards", "bridge", "b", "mqtt://127.0.0.1:1", "out:a"))
+                .isZero();
+        assertThat(printed().strip()).endsWith("the bridge b is saved and connected");
+
+        gateway.devices.problem = "not connected";
+        assertThat(ctl("forwards", "bridge", "b", "mqtt://127.0.0.1:1", "out:a"))
+                .isZero();
+        assertThat(printed().strip())
+                .endsWith("is saved, but NOT CONNECTED, and keeps trying: <b>connection</b> refused");
+
+        assertThat(ctl("forwards", "delete", "b")).isZero();
+        assertThat(printed().strip()).endsWith("deleted: b");
+    }
+
+    @Test
     void aDirectionIsNotSilentlyTakenAsPartOfAFilter() throws Exception {
         assertThat(ctl("forwards", "save", "old", "mqtt://127.0.0.1:1", "out:a/#"))
                 .isEqualTo(1);

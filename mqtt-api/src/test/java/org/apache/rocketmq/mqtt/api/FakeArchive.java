@@ -11,6 +11,7 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.MessageArchive;
 
@@ -29,7 +30,7 @@ record FakeArchive(QueueName queue) implements MessageArchive {
 
     @Override
     public String idOf(TopicName topic, String key) {
-        return topic.firstLevel() + "." + key;
+        return FakeDevices.idOf(topic, key);
     }
 
     @Override
@@ -59,6 +60,17 @@ record FakeArchive(QueueName queue) implements MessageArchive {
     public CompletionStage<Optional<Found>> find(String id) {
         if (id.startsWith("at.")) { // at.MILLIS.QOS.KIND, where the kind is plain, retained, deleting or expired
             return CompletableFuture.completedStage(Optional.of(described(List.of(id.split("\\.", -1)))));
+        }
+        if (id.endsWith("plant.1")) { // each namespace has this one
+            Tenant tenant = new Tenant(id.substring(0, Math.max(0, id.indexOf('%'))));
+            Message message = new Message(
+                    tenant.qualify(new TopicName("plant/1")),
+                    Payload.ofUtf8("of-" + tenant),
+                    Qos.AT_LEAST_ONCE,
+                    false,
+                    null);
+            return CompletableFuture.completedStage(Optional.of(new Found(message, "b", 5, 1_000, Set.of(), true))
+                    .filter(found -> id.indexOf('%') == id.lastIndexOf('%')));
         }
         if (id.startsWith("own.")) { // published by the client "car" at the time in its id
             Message own = new Message(MESSAGE.topic(), MESSAGE.payload(), MESSAGE.qos(), false, new ClientId("car"));

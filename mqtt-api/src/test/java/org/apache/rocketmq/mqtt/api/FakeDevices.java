@@ -27,6 +27,7 @@ import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
@@ -38,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 final class FakeDevices implements Delays, Receipts, Forwarding, ServerSubscriptions {
 
     final FakeTimetable delayed = new FakeTimetable();
+    final FakeTimetable awaited = new FakeTimetable();
     final FakeReplays replays = new FakeReplays();
     final StoredForwards forwards;
     /** By client and filter, with a space between them. */
@@ -58,6 +60,11 @@ final class FakeDevices implements Delays, Receipts, Forwarding, ServerSubscript
         this.forwards = new StoredForwards(bookmarks);
     }
 
+    static String idOf(TopicName topic, String key) {
+        Tenant tenant = Tenant.of(topic);
+        return (tenant.isDefault() ? "" : tenant + "%") + Tenant.local(topic).firstLevel() + '.' + key;
+    }
+
     ApiPorts.Devices ports(FakeNamedQueues queues, Tenants tenants) {
         return new ApiPorts.Devices(
                 new DevicePorts(
@@ -70,7 +77,7 @@ final class FakeDevices implements Delays, Receipts, Forwarding, ServerSubscript
                         backlogs,
                         tenants),
                 delayed,
-                new FakeTimetable(),
+                awaited,
                 id -> CompletableFuture.completedStage(receipts.getOrDefault(id, List.of())),
                 forwards,
                 () -> this,
@@ -84,13 +91,12 @@ final class FakeDevices implements Delays, Receipts, Forwarding, ServerSubscript
         Message later = new Message(topic.topic(), message.payload(), message.qos(), message.retain(), null);
         long dueAt = topic.dueAtMillis(System.currentTimeMillis());
         return delayed.add(
-                new Timetable.Entry(topic.topic().firstLevel() + '.' + key, key, "", dueAt, later, false),
-                Timetable.Quota.NONE);
+                new Timetable.Entry(idOf(topic.topic(), key), key, "", dueAt, later, false), Timetable.Quota.NONE);
     }
 
     @Override
     public CompletionStage<Message> expect(Message message, String reference, String key, @Nullable Person author) {
-        String id = message.topic().firstLevel() + '.' + key;
+        String id = idOf(message.topic(), key);
         JsonObject receipt = new JsonObject();
         Map.of(
                         "id",
@@ -111,7 +117,7 @@ final class FakeDevices implements Delays, Receipts, Forwarding, ServerSubscript
                         "one")
                 .forEach(receipt::addProperty);
         receipts.put(id, List.of(receipt.toString()));
-        TopicName events = new TopicName("$SYS/brokers/one/clients/car/receipt");
+        TopicName events = Tenant.of(message.topic()).qualify(new TopicName("$SYS/brokers/one/clients/car/receipt"));
         return store.append(new Message(events, Payload.ofUtf8(receipt.toString()), Qos.AT_LEAST_ONCE, false, null))
                 .thenApply(stored -> message);
     }
@@ -140,7 +146,11 @@ final class FakeDevices implements Delays, Receipts, Forwarding, ServerSubscript
                                 each.bridge() == null
                                         ? null
                                         : new Bridge.State(
-                                                Bridge.Phase.CONNECTED, 1_000, 5, "<b>connection</b> refused", 500)))
+                                                problem == null ? Bridge.Phase.CONNECTED : Bridge.Phase.DISCONNECTED,
+                                                1_000,
+                                                5,
+                                                "<b>connection</b> refused",
+                                                500)))
                         .toList());
     }
 

@@ -18,6 +18,7 @@ import org.apache.rocketmq.mqtt.common.internal.LocalSubscriptions;
 import org.apache.rocketmq.mqtt.common.internal.TopicLevels;
 import org.apache.rocketmq.mqtt.common.internal.Unread;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
 import org.jspecify.annotations.Nullable;
 
@@ -92,10 +93,13 @@ final class FakeSystem implements SystemSource, LocalSubscriptions {
         return Unread.of(Count.exactly(messages));
     }
 
-    /** All connected clients. */
+    /** All connected clients of its tenant. */
     @Override
     public CompletionStage<List<ConnectedClients.Connection>> members(ClientId group, int most) {
-        return clients.behind(most);
+        return clients.behind(most)
+                .thenApply(all -> all.stream()
+                        .filter(each -> Tenant.of(each.client()).equals(Tenant.of(group)))
+                        .toList());
     }
 
     @Override

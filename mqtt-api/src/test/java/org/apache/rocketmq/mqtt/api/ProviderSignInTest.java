@@ -35,6 +35,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.signin.ClaimMapping;
+import org.apache.rocketmq.mqtt.api.signin.Grant;
 import org.apache.rocketmq.mqtt.api.signin.SignInSettings;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -78,7 +79,13 @@ final class ProviderSignInTest {
                         new ClaimMapping(
                                 "preferred_username",
                                 "groups",
-                                Map.of("admins", Role.ADMIN, "staff", Role.VIEWER, "senders", Role.OPERATOR)))));
+                                Map.of(
+                                        "admins",
+                                        new Grant(Role.ADMIN),
+                                        "staff",
+                                        new Grant(Role.VIEWER),
+                                        "senders",
+                                        new Grant(Role.OPERATOR))))));
     }
 
     private void answer(HttpExchange exchange) throws IOException {

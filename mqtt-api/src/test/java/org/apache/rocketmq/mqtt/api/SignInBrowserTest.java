@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.signin.ClaimMapping;
+import org.apache.rocketmq.mqtt.api.signin.Grant;
 import org.apache.rocketmq.mqtt.api.signin.SignInSettings;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -74,7 +75,7 @@ final class SignInBrowserTest {
                 "the secret: 100%",
                 URI.create(url),
                 "profile",
-                new ClaimMapping("preferred_username", "groups", Map.of("admin", Role.ADMIN)));
+                new ClaimMapping("preferred_username", "groups", Map.of("admin", new Grant(Role.ADMIN))));
     }
 
     @AfterAll

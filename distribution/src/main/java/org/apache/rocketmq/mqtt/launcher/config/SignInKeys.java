@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.signin.ClaimMapping;
+import org.apache.rocketmq.mqtt.api.signin.Grant;
 import org.apache.rocketmq.mqtt.api.signin.SignInSettings;
 
 /** How people sign in to the console. */
@@ -45,13 +45,14 @@ final class SignInKeys {
             .describe("Claim with the name of the person, for the audit log and the access rules.");
     static final Key<String> ROLE_CLAIM = SIGN_IN.key("oidcRoleClaim", "groups", Syntax.text())
             .describe("Claim that decides the role; dots lead into objects, as in `realm_access.roles`.");
-    static final Key<Map<String, Role>> ROLES = SIGN_IN.key(
+    static final Key<Map<String, Grant>> ROLES = SIGN_IN.key(
                     "oidcRoles",
                     "",
                     new Syntax<>(
                             "VALUE=ROLE with viewer, publisher, operator or admin, more of them separated by commas; or empty",
                             ClaimMapping::parseRoles))
-            .describe("Role for each value of that claim, such as `mqtt-admins=admin`; other people are refused.");
+            .describe(
+                    "Role for each value of that claim, such as `mqtt-admins=admin`, or `team=admin@acme` within a tenant; other people are refused.");
 
     private static boolean isPlain(URI url) {
         return url.getRawQuery() == null && url.getRawFragment() == null;

@@ -24,6 +24,11 @@ public record Caller(String name, Role role, @Nullable Via via) {
         this(name, role, null);
     }
 
+    /** Null for a caller of the whole cluster. */
+    public @Nullable String tenantName() {
+        return tenant().isDefault() ? null : tenant().name();
+    }
+
     /** The default one for a caller of the whole cluster. */
     public Tenant tenant() {
         return Tenant.of(name);

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +37,7 @@ public record Operator(Role role, Caller.Via via, String credential, List<SignIn
     }
 
     public static boolean isName(String text) {
-        return NAME.matcher(text).matches();
+        return NAME.matcher(Tenant.local(text)).matches();
     }
 
     public Operator withRole(Role other) {

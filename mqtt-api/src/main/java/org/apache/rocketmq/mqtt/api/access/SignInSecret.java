@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 record SignInSecret(String name, long revision, String random) {
 
-    private static final Pattern TEXT = Pattern.compile("person\\.((?:[0-9a-f]{2}){1,512}+)\\.(\\d{1,18})\\.([\\w-]+)");
+    private static final Pattern TEXT = Pattern.compile("person\\.((?:[0-9a-f]{2}){1,600}+)\\.(\\d{1,18})\\.([\\w-]+)");
 
     /** Returns null for any other text, such as a token. */
     static @Nullable SignInSecret parse(String text) {

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.runtime.Sha256;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +27,8 @@ public record Token(
 
     /** @throws IllegalArgumentException if a value is not valid */
     public Token {
-        if (!NAME.matcher(name).matches()) {
+        if (!name.equals(Tenant.of(name).qualify(Tenant.local(name)))
+                || !NAME.matcher(Tenant.local(name)).matches()) {
             throw new IllegalArgumentException(
                     "name: " + name + " (expected: 1 to 64 letters, digits, dots, dashes or underscores)");
         }

@@ -22,6 +22,7 @@ import org.apache.rocketmq.mqtt.common.internal.AccessCopy;
 import org.apache.rocketmq.mqtt.common.internal.AccessFeed;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.MemoryAccessStore;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.jspecify.annotations.Nullable;
@@ -173,6 +174,9 @@ public final class Tokens {
     /** Returns nothing for a line with only blanks or a comment. */
     private static Optional<Token> tokenIn(String line) {
         String words = COMMENT.matcher(BLANK.matcher(line).replaceAll(" ")).replaceFirst("");
+        if (Tenant.faultOfLocal(words) != null) {
+            throw new IllegalArgumentException("a token of a tenant (expected: mqttctl --tenant NAME tokens create)");
+        }
         return words.isBlank() ? Optional.empty() : Optional.of(Token.parse(words));
     }
 

@@ -46,7 +46,11 @@ record Command(
         /** A warning if the option {@code mode} is missing. */
         MODE_WARNING,
         /** Before the question: a warning if no other gateway is ready. */
-        OTHER_GATEWAYS
+        OTHER_GATEWAYS,
+        /** At the end: whether the bridge is connected. */
+        BRIDGE_STATE,
+        /** Instead of a table: that the thing is deleted. */
+        DELETED
     }
 
     /** The parameter that is the body of the request. */

@@ -159,6 +159,8 @@ public final class Ctl {
         if (isTable && command.addition() == Command.Addition.ONLY_TEXT) {
             out.writeBytes(shown.get("text").getAsString().getBytes(StandardCharsets.UTF_8));
             messages.println("mqttctl: revision " + shown.get("revision"));
+        } else if (isTable && command.addition() == Command.Addition.DELETED) {
+            out.println("deleted: " + Printer.printable(shown.get("name").getAsString()));
         } else if (isTable) {
             Printer printer = new Printer(out);
             printer.object(shown);
@@ -166,7 +168,15 @@ public final class Ctl {
                 messages.println(NONE_FOUND);
             }
             switch (command.addition()) {
-                case NONE, OTHER_GATEWAYS, MARKS, ONE_PAGE, ONLY_TEXT, ACCEPTANCE, MODE_WARNING -> {}
+                case NONE,
+                        OTHER_GATEWAYS,
+                        MARKS,
+                        ONE_PAGE,
+                        ONLY_TEXT,
+                        ACCEPTANCE,
+                        MODE_WARNING,
+                        BRIDGE_STATE,
+                        DELETED -> {}
                 case ATTENTION -> new Attention(api).print(printer);
                 case RECENT_EVENTS -> new RecentEvents(api).print(path, printer);
             }
@@ -185,6 +195,9 @@ public final class Ctl {
                     .filter(Bridge::beginsWithDirection)
                     .forEach(filter -> messages.println("mqttctl: the filter " + Printer.printable(filter)
                             + " is taken literally (expected: no direction, which only a bridge has)"));
+        }
+        if (command.addition() == Command.Addition.BRIDGE_STATE) {
+            messages.println("mqttctl: " + Printer.printable(Summary.ofBridge(shown)));
         }
         if (command.addition() == Command.Addition.ACCEPTANCE) {
             return shown.get("isAccepted").getAsBoolean() ? 0 : FAILED;

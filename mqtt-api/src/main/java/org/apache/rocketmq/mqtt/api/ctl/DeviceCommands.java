@@ -100,7 +100,8 @@ final class DeviceCommands {
                                     "keyFile",
                                     "reason"),
                             "adds or replaces a bridge to an mqtt:// or mqtts:// URL, with filters such as out:a/#, in:b/# and both:c/#; login and certificates stay unless the URL changes")
-                    .with("PUT"),
+                    .with("PUT")
+                    .with(Command.Addition.BRIDGE_STATE),
             Command.show(
                             "forwards test",
                             List.of("NAME", Command.OPTIONAL_BODY),
@@ -111,6 +112,7 @@ final class DeviceCommands {
                     .with(Command.Addition.ACCEPTANCE),
             Command.show("forwards delete", List.of("NAME"), "/forwards/{name}", List.of("reason"), "deletes a forward")
                     .with("DELETE")
+                    .with(Command.Addition.DELETED)
                     .confirmed("Delete the forward NAME, with its waiting messages?"),
             Command.show(
                             "forwards move",

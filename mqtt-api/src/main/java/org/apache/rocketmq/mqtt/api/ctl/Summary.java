@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Shortens the overview for people, so that it tells each problem once. */
+/** Shortens answers for people. */
 final class Summary {
 
     private Summary() {}
@@ -21,6 +21,19 @@ final class Summary {
                         .forEach(each.getAsJsonObject()::remove));
         summary.add("problems", merged(summary.getAsJsonArray("problems")));
         return summary;
+    }
+
+    /** Whether a bridge that was just saved works. */
+    static String ofBridge(JsonObject forward) {
+        JsonObject bridge = forward.getAsJsonObject("bridge");
+        String saved = "the bridge " + forward.get("name").getAsString() + " is saved";
+        boolean isConnected =
+                bridge.has("state") && bridge.get("state").getAsString().equals("connected");
+        JsonElement cause =
+                isConnected || !bridge.has("lastFailure") ? forward.get("problem") : bridge.get("lastFailure");
+        return saved
+                + (isConnected ? " and connected" : ", but NOT CONNECTED, and keeps trying")
+                + (cause == null ? "" : ": " + cause.getAsString());
     }
 
     /** All gateways report the same problem of a broker. */

@@ -8,9 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SystemTopics;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
@@ -57,14 +59,22 @@ public final class Denials {
 
     /** The denials of the last ten minutes, the most frequent first. */
     public List<Denial> recent(int most) {
+        return recent(client -> true, most);
+    }
+
+    /** The same for some clients. */
+    public List<Denial> recent(Predicate<String> isWanted, int most) {
         long since = clock.getAsLong() - ClientHistory.RECENT_MILLIS;
         Map<Kind, Long> counts = new LinkedHashMap<>();
         Map<Kind, Request> last = new LinkedHashMap<>();
-        requests.stream().filter(each -> each.atMillis >= since).forEach(each -> {
-            Kind kind = new Kind(each.client.client(), each.action, each.topic);
-            counts.merge(kind, 1L, Long::sum);
-            last.put(kind, each);
-        });
+        requests.stream()
+                .filter(each -> each.atMillis >= since
+                        && isWanted.test(each.client.client().value()))
+                .forEach(each -> {
+                    Kind kind = new Kind(each.client.client(), each.action, each.topic);
+                    counts.merge(kind, 1L, Long::sum);
+                    last.put(kind, each);
+                });
         return last.entrySet().stream()
                 .sorted(Comparator.comparing(each -> -counts.getOrDefault(each.getKey(), 0L)))
                 .limit(most)
@@ -103,9 +113,9 @@ public final class Denials {
                     : "only a rule with allow replay allows it";
         }
         if (!request.isSubscription()) {
-            return SystemTopics.showsClients(request.topic) ? "only gateways publish to this topic" : "";
+            return SystemTopics.showsClients(Tenant.local(request.topic)) ? "only gateways publish to this topic" : "";
         }
-        boolean isClosed = SystemTopics.showsClients(request.topic)
+        boolean isClosed = SystemTopics.showsClients(Tenant.local(request.topic))
                 && !authorizer.maySeeClients(request.client, new TopicFilter(request.topic), request.qos);
         return isClosed ? "only a rule with topic=" + SystemTopics.CLIENTS + "... allows it" : "";
     }

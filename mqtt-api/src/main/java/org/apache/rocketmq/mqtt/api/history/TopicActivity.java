@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import org.apache.rocketmq.mqtt.common.internal.TopicLevels;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
 
@@ -155,10 +156,13 @@ public final class TopicActivity {
      * @param isPublisher true: topics to which the client published last; false: others that have its id as a level
      */
     public List<String> topicsOf(ClientId client, boolean isPublisher, int most) {
-        String level = "/" + client.value() + "/";
+        String level = "/" + Tenant.local(client.value()) + "/";
+        Tenant tenant = Tenant.of(client);
         return topics.entrySet().stream()
                 .filter(each -> client.equals(each.getValue().publisher) == isPublisher)
-                .filter(each -> isPublisher || ("/" + each.getKey() + "/").contains(level))
+                .filter(each -> isPublisher
+                        || (("/" + each.getKey() + "/").contains(level)
+                                && Tenant.of(each.getKey()).equals(tenant)))
                 .map(each -> Map.entry(each.getKey(), quietMillis(each.getValue())))
                 .sorted(Map.Entry.comparingByValue())
                 .limit(most)

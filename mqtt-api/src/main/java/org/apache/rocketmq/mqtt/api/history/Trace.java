@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.api.history;
 import java.time.Instant;
 import java.util.regex.Pattern;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
@@ -21,12 +22,16 @@ public record Trace(
 
     /** @throws IllegalArgumentException if a value is not valid */
     public Trace {
-        if (!NAME.matcher(name).matches()) {
+        if (!NAME.matcher(Tenant.local(name)).matches()) {
             throw new IllegalArgumentException(
                     "name: " + name + " (expected: 1 to 64 letters, digits, dots, dashes or underscores)");
         }
         if ((client == null) == (filter == null)) {
             throw new IllegalArgumentException("client and filter: both or neither (expected: one of them)");
+        }
+        if (!Tenant.of(name).isDefault()
+                && !Tenant.of(name).equals(Tenant.of(client != null ? client : String.valueOf(filter)))) {
+            throw new IllegalArgumentException("name: " + name + " (expected: a client or filter of the same tenant)");
         }
         String fault = client != null ? ClientId.fault(client) : TopicFilter.fault(String.valueOf(filter));
         if (fault != null) {

@@ -8,8 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.OmittedMessages;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TraceStep;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -21,7 +23,10 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
  */
 public final class Traces implements Tracer {
 
+    /** For the cluster, and again for all tenants together. */
     private static final int MAX_TRACES = 10;
+
+    private static final int MAX_OF_TENANT = 3;
 
     private final String gateway;
     private final LongSupplier clock;
@@ -73,16 +78,29 @@ public final class Traces implements Tracer {
     public synchronized void start(Trace trace) {
         long now = clock.getAsLong();
         all.remove(trace.name());
-        if (all.size() == MAX_TRACES) {
-            Recording ended = all.values().stream()
-                    .filter(each -> each.hasEnded(now))
-                    .findFirst()
-                    .orElseThrow(() -> new GatewayException(
-                            Category.REFUSED, MAX_TRACES + " traces are running (expected: delete one first)"));
-            all.remove(ended.trace().name());
+        Tenant tenant = Tenant.of(trace.name());
+        if (tenant.isDefault()) {
+            makeRoom(Tenant::isDefault, MAX_TRACES, now);
+        } else {
+            makeRoom(tenant::equals, MAX_OF_TENANT, now);
+            makeRoom(each -> !each.isDefault(), MAX_TRACES, now);
         }
         all.put(trace.name(), new Recording(trace, gateway));
         findRunning();
+    }
+
+    private synchronized void makeRoom(Predicate<Tenant> isCounted, int most, long now) {
+        List<Recording> counted = all.values().stream()
+                .filter(each -> isCounted.test(Tenant.of(each.trace().name())))
+                .toList();
+        if (counted.size() >= most) {
+            Recording ended = counted.stream()
+                    .filter(each -> each.hasEnded(now))
+                    .findFirst()
+                    .orElseThrow(() -> new GatewayException(
+                            Category.REFUSED, most + " traces are running (expected: delete one first)"));
+            all.remove(ended.trace().name());
+        }
     }
 
     /** Ends a trace and deletes its steps. @return whether there was one with this name */

@@ -18,11 +18,15 @@ import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
+import org.apache.rocketmq.mqtt.api.http.Scope;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.jspecify.annotations.Nullable;
 
 /** Tokens of the API. Changes go to the metadata or to {@link UpgradeFiles}; the list also has the tokens in the files of all gateways. */
 public final class AccessResource {
+
+    private static final int MAX_OF_TENANT = 100;
 
     private final Host host;
     private final Tokens tokens;
@@ -61,7 +65,7 @@ public final class AccessResource {
 
     public List<Route> routes() {
         return List.of(
-                Route.get("/tokens", Role.ADMIN, request -> page()),
+                Route.get("/tokens", Role.ADMIN, request -> page(request.scope())),
                 Route.put("/tokens/{name}", Role.ADMIN, this::create).withAuditedBody(),
                 Route.delete("/tokens/{name}", Role.ADMIN, this::delete));
     }
@@ -75,9 +79,10 @@ public final class AccessResource {
                         tokens.isStored(token.name()) ? "metadata" : "file"));
     }
 
-    private CompletionStage<TokenPage> page() {
+    private CompletionStage<TokenPage> page(Scope scope) {
         return ofFile.askOthers(new Nothing())
                 .thenApply(answers -> new TokenPage(Stream.concat(listed(tokens.all()), inEffect(answers))
+                        .filter(token -> scope.has(token.name))
                         .distinct()
                         .sorted(Comparator.comparing(ListedToken::name))
                         .toList()));
@@ -91,10 +96,11 @@ public final class AccessResource {
 
     private CompletionStage<NewToken> create(Request request) {
         String wantedName = request.path("name");
-        if (tokens.isReserved(wantedName)) {
+        if (tokens.isReserved(Tenant.local(wantedName))) {
             throw ApiException.invalid(
                     "name", wantedName, "another one: the audit log has it for the gateway's own token");
         }
+        requireRoom("tokens", wantedName, tokens.all().stream().map(Token::name), request.scope());
         TokenRequest wanted = request.body(TokenRequest.class);
         Role role = role(wanted.role());
         Request.requireFuture("expiresAt", wanted.expiresAt(), host);
@@ -104,6 +110,15 @@ public final class AccessResource {
         CompletionStage<List<Unreached>> written =
                 upgradeFiles.areInUse() ? upgradeFiles.putToken(token) : barrier.after(tokens.store(token));
         return written.thenApply(unreached -> new NewToken(token.name(), role, token.expiresAt(), secret, unreached));
+    }
+
+    /** Each gateway keeps all tokens and operators in memory, so a tenant must not use up their room. */
+    static void requireRoom(String kind, String added, Stream<String> names, Scope scope) {
+        if (!scope.isCluster()
+                && names.filter(name -> scope.has(name) && !name.equals(added)).count() >= MAX_OF_TENANT) {
+            throw new ApiException(
+                    ApiException.Code.CONFLICT, kind + ": " + MAX_OF_TENANT + " (expected: fewer in a tenant)");
+        }
     }
 
     static Role role(@Nullable String text) {
@@ -129,11 +144,12 @@ public final class AccessResource {
                 return deleted(name, true, tokens.forget(name));
             }
             if (tokens.all().stream().anyMatch(token -> token.name().equals(name))) {
-                return deleted(name, true, tokens.revoke(name));
+                // A tenant has no file whose line could count again.
+                return deleted(name, true, Tenant.of(name).isDefault() ? tokens.revoke(name) : tokens.forget(name));
             }
             return ofFile.askOthers(new Nothing()).thenCompose(answers -> {
                 boolean existed = inEffect(answers).anyMatch(token -> token.name.equals(name));
-                boolean mayExist = !tokens.isStored(name) && !answers.hasAllLiving();
+                boolean mayExist = Tenant.of(name).isDefault() && !tokens.isStored(name) && !answers.hasAllLiving();
                 require(existed || mayExist, name, "the name of one in /tokens");
                 return deleted(name, existed, tokens.revoke(name));
             });

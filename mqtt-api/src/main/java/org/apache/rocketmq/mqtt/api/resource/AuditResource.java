@@ -17,6 +17,7 @@ import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.jspecify.annotations.Nullable;
 
 /** The audit logs of all gateways, as one list. */
@@ -35,7 +36,8 @@ public final class AuditResource {
             AuditEntry.@Nullable Kind kind,
             @Nullable String who,
             @Nullable String text,
-            @Nullable String before) {
+            @Nullable String before,
+            @Nullable String tenant) {
 
         List<AuditEntry> select(Stream<AuditEntry> entries) {
             return entries.filter(this::matches)
@@ -48,8 +50,9 @@ public final class AuditResource {
         }
 
         private boolean matches(AuditEntry entry) {
-            return (kind == null || kind == kindOf(entry))
-                    && (who == null || who.equals(entry.who()))
+            return (tenant == null || tenant.equals(entry.tenant()))
+                    && (kind == null || kind == kindOf(entry))
+                    && (who == null || who.equals(tenant == null ? entry.who() : Tenant.local(entry.who())))
                     && (text == null
                             || (entry.action() + " " + Objects.requireNonNullElse(entry.reason(), ""))
                                     .toLowerCase(Locale.ROOT)
@@ -61,7 +64,7 @@ public final class AuditResource {
 
         /** Gateways of earlier releases ignore filters and paging, so their older entries are missing. */
         Stream<Unreached> lack(Question question) {
-            boolean selects = !question.equals(new Question(question.most, null, null, null, null));
+            boolean selects = !question.equals(new Question(question.most, null, null, null, null, null));
             return selects && entries.size() >= question.most && entries.get(0).kind() == null
                     ? Stream.of(new Unreached(entries.get(0).gateway(), "its release reports only the latest entries"))
                     : Stream.empty();
@@ -90,7 +93,8 @@ public final class AuditResource {
                 kind(request.query("kind")),
                 request.query("who"),
                 text == null ? null : text.toLowerCase(Locale.ROOT),
-                request.query("after"));
+                request.query("after"),
+                request.scope().name());
         return find.askAll(question).thenApply(answers -> {
             List<AuditEntry> found = question.select(answers.answers().stream().flatMap(part -> part.entries.stream()));
             List<Unreached> unreached = Stream.concat(

@@ -18,6 +18,7 @@ import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
+import org.apache.rocketmq.mqtt.api.http.Scope;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.ServiceIds;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -69,13 +70,14 @@ public final class BanResource {
 
     public List<Route> routes() {
         return List.of(
-                Route.get("/bans", Role.VIEWER, request -> bans.reload().thenApply(done -> page())),
+                Route.get("/bans", Role.VIEWER, request -> bans.reload().thenApply(done -> page(request.scope()))),
                 Route.put("/bans/{kind}/{who}", Role.OPERATOR, this::ban).withAuditedBody(),
                 Route.delete("/bans/{kind}/{who}", Role.OPERATOR, this::unban));
     }
 
-    private BanPage page() {
+    private BanPage page(Scope scope) {
         return new BanPage(bans.current().entrySet().stream()
+                .filter(each -> scope.has(each.getKey().who()))
                 .map(each ->
                         new ShownBan(each.getKey().kind().text(), each.getKey().who(), instant(each.getValue())))
                 .sorted(Comparator.comparing(ShownBan::kind).thenComparing(ShownBan::who))
@@ -88,6 +90,10 @@ public final class BanResource {
 
     private static Ban wanted(Request request) {
         String kind = request.path("kind");
+        if (kind.equals(Kind.ADDRESS.text()) && !request.scope().isCluster()) {
+            throw new ApiException(
+                    ApiException.Code.FORBIDDEN, "kind: address concerns the whole cluster (expected: client or user)");
+        }
         for (Kind each : Kind.values()) {
             if (each.text().equals(kind)) {
                 return Request.parse("who", request.path("who"), who -> new Ban(each, who), "a " + kind);

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.api.resource;
 import java.time.Instant;
 import java.util.Locale;
 import org.apache.rocketmq.mqtt.common.internal.Count;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory.State;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
@@ -56,7 +57,7 @@ record Client(
                             gateway,
                             Instant.ofEpochMilli(connection.connectedAtMillis()),
                             connection.address(),
-                            connection.user().isEmpty() ? null : connection.user(),
+                            Tenant.local(connection.user()).isEmpty() ? null : connection.user(),
                             connection.protocol(),
                             connection.keepAliveSeconds(),
                             connection.inflight(),

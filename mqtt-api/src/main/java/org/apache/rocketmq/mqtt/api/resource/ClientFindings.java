@@ -22,6 +22,7 @@ import org.apache.rocketmq.mqtt.api.resource.InflightReader.InflightMessage;
 import org.apache.rocketmq.mqtt.api.resource.Texts.Language;
 import org.apache.rocketmq.mqtt.common.internal.MessageSearch;
 import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
@@ -248,6 +249,7 @@ record ClientFindings(
         return Stream.ofNullable(details)
                 .flatMap(known -> known.subscriptions().stream())
                 .flatMap(each -> Stream.ofNullable(ReplayFilter.topicsOf(new TopicFilter(each.filter()))))
+                .filter(filter -> Tenant.of(filter).isDefault())
                 .map(TopicFilter::firstLevel)
                 .flatMap(topic -> search.keyThatOpens(topic).stream()
                         .map(key -> new Finding(

@@ -73,7 +73,12 @@ public record ClientList(ClientDirectory directory, ClientOperations operations,
                 Request.parse("address", address, Network::parse, "an IP address or a network");
             }
             String after = request.query("after");
-            return search(new SearchRequest(user, address, after == null ? "" : after, request.limit()));
+            return search(new SearchRequest(
+                    user,
+                    address,
+                    after == null ? "" : after,
+                    request.limit(),
+                    request.scope().name()));
         }
         String prefix = request.query("prefix");
         String state = request.query("state");

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
 import org.apache.rocketmq.mqtt.api.cluster.Operation;
 import org.apache.rocketmq.mqtt.api.diagnosis.Progress;
+import org.apache.rocketmq.mqtt.api.http.Scope;
 import org.apache.rocketmq.mqtt.api.resource.Client.Connected;
 import org.apache.rocketmq.mqtt.common.internal.BacklogCount;
 import org.apache.rocketmq.mqtt.common.internal.Count;
@@ -53,7 +54,13 @@ public final class ClientOperations {
 
     record Ids(List<String> ids) {}
 
-    record SearchRequest(@Nullable String user, @Nullable String address, String after, int most) {}
+    /** @param tenant null: all */
+    record SearchRequest(
+            @Nullable String user,
+            @Nullable String address,
+            String after,
+            int most,
+            @Nullable String tenant) {}
 
     record Connections(List<Connected> connections) {}
 
@@ -105,8 +112,16 @@ public final class ClientOperations {
     }
 
     private CompletionStage<Connections> search(SearchRequest request) {
-        return connections(
-                clients.get().search(new Search(request.user(), request.address()), request.after(), request.most()));
+        Scope scope = Scope.of(request.tenant());
+        return connections(clients.get()
+                .search(
+                        new Search(request.user(), request.address()),
+                        request.after(),
+                        scope.isCluster() ? request.most() : Integer.MAX_VALUE)
+                .thenApply(all -> all.stream()
+                        .filter(each -> scope.has(each.client().value()))
+                        .limit(request.most())
+                        .toList()));
     }
 
     /** The estimates choose the candidates. There are more than asked for, because a count may be much lower. */

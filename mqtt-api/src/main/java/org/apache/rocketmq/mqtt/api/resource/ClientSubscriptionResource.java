@@ -14,6 +14,7 @@ import org.apache.rocketmq.mqtt.api.http.Route;
 import org.apache.rocketmq.mqtt.common.internal.ServerSubscriptions;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory.Entry;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory.Found;
@@ -93,6 +94,10 @@ public final class ClientSubscriptionResource {
             throw ApiException.invalid("filter", "missing", "a topic filter");
         }
         TopicFilter filter = checks.validFilter("filter", wanted.filter);
+        if (!Tenant.of(filter).equals(Tenant.of(client))) {
+            throw ApiException.invalidText(
+                    "filter", filter.value(), "one of the client's tenant, " + Tenant.of(client));
+        }
         int qos = PublishRequest.qos(Objects.requireNonNullElse(wanted.qos, 1)).level();
         return clients.directory()
                 .find(client)

@@ -18,7 +18,7 @@ public record DelayedResource(Timetable delayed, PublishChecks checks) {
     /** @param id that the message also has when it is published */
     record Delayed(String id, Instant dueAt, MessageView message) {}
 
-    /** @param total all delayed messages of the cluster, also those that the query leaves out */
+    /** @param total all delayed messages of the cluster, also those that the query leaves out; within a tenant, those of this page */
     record DelayedPage(List<Delayed> items, @Nullable String next, long total) {}
 
     public List<Route> routes() {
@@ -48,7 +48,9 @@ public record DelayedResource(Timetable delayed, PublishChecks checks) {
                                 .map(each -> view(each, MessageView.shortened(each.message(), isOperator(request))))
                                 .toList(),
                         page.next(),
-                        page.total()));
+                        request.scope().isCluster()
+                                ? page.total()
+                                : page.entries().size()));
     }
 
     private CompletionStage<Entry> find(Request request) {

@@ -17,6 +17,7 @@ import org.apache.rocketmq.mqtt.common.internal.Forward;
 import org.apache.rocketmq.mqtt.common.internal.MessageSearch;
 import org.apache.rocketmq.mqtt.common.internal.QueueIds;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
 import org.apache.rocketmq.mqtt.common.port.MessageArchive.Found;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -32,7 +33,7 @@ public record DeliveryResource(
     /** "No answer" is a verdict of its own, and never looks like another one. */
     private CompletionStage<Explanation> explain(Request request) {
         ClientId client = Request.parse("client", request.required("client"), ClientId::new, "a client id");
-        return messages.find(request.path("id"))
+        return messages.find(request.path("id"), request.scope())
                 .thenCompose(found -> found.isPresent()
                         ? explainStored(client, request.path("id"), found.get())
                         : explainMissing(client, request.path("id")))
@@ -46,7 +47,9 @@ public record DeliveryResource(
     private CompletionStage<Explanation> explainStored(ClientId client, String id, Found message) {
         String topic = id.substring(0, Math.max(0, id.lastIndexOf('.')));
         return search.keyThatOpens(topic)
-                .filter(key -> !message.isFromGateway() && message.queues().isEmpty())
+                .filter(key -> Tenant.of(message.message().topic()).isDefault()
+                        && !message.isFromGateway()
+                        && message.queues().isEmpty())
                 .map(key -> CompletableFuture.completedStage(Explanation.of(
                         client,
                         Verdict.SKIPPED,

@@ -28,6 +28,8 @@ import org.apache.rocketmq.mqtt.common.internal.Forwarding;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.internal.StoredForwards;
+import org.apache.rocketmq.mqtt.common.internal.Tenants;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
@@ -45,6 +47,7 @@ public final class ForwardResource {
     private final ClientResource clients;
     private final PublishChecks checks;
     private final Nodes nodes;
+    private final Tenants tenants;
     private final Operation<Question, Part> read;
 
     record Question(boolean reloads) {}
@@ -116,7 +119,9 @@ public final class ForwardResource {
             Supplier<Forwarding> forwarding,
             ClientResource clients,
             PublishChecks checks,
+            Tenants tenants,
             GatewayCalls calls) {
+        this.tenants = tenants;
         host = calls.host();
         this.stored = stored;
         this.forwarding = forwarding;
@@ -153,7 +158,27 @@ public final class ForwardResource {
     }
 
     private CompletionStage<ForwardList> list(Request request) {
-        return stored.load().thenCompose(all -> describe(all, request));
+        return visible(request).thenCompose(all -> describe(all, request));
+    }
+
+    private CompletionStage<List<Forward>> visible(Request request) {
+        return request.scope().isCluster()
+                ? stored.load()
+                : stored.load(request.scope().tenant());
+    }
+
+    private static boolean isAdminOfCluster(Request request) {
+        return request.caller().role() == Role.ADMIN
+                && request.caller().tenant().isDefault();
+    }
+
+    /** A forward can reach each host that the gateways reach. */
+    private static void requireAdminOfCluster(Request request) {
+        if (!isAdminOfCluster(request)) {
+            throw new ApiException(
+                    ApiException.Code.FORBIDDEN,
+                    "a tenant cannot choose where gateways connect to (expected: an admin of the whole cluster)");
+        }
     }
 
     private CompletionStage<ForwardList> describe(List<Forward> forwards, Request request) {
@@ -190,7 +215,7 @@ public final class ForwardResource {
         Bridge bridge = forward.bridge();
         return new ForwardView(
                 forward.name(),
-                request.caller().role() == Role.ADMIN ? url.toString() : url.getScheme() + "://" + Urls.hostOf(url),
+                isAdminOfCluster(request) ? url.toString() : url.getScheme() + "://" + Urls.hostOf(url),
                 forward.filters().stream().map(TopicFilter::value).toList(),
                 forward.mode().text(),
                 forward.batchSize(),
@@ -210,10 +235,7 @@ public final class ForwardResource {
                 status.map(Status::problem).orElse(null),
                 bridge == null
                         ? null
-                        : BridgeView.of(
-                                bridge,
-                                status.map(Status::bridge).orElse(null),
-                                request.caller().role() == Role.ADMIN));
+                        : BridgeView.of(bridge, status.map(Status::bridge).orElse(null), isAdminOfCluster(request)));
     }
 
     private static Optional<Forward> named(String name, List<Forward> all) {
@@ -222,7 +244,7 @@ public final class ForwardResource {
 
     private CompletionStage<Forward> find(Request request) {
         String name = request.path("name");
-        return stored.load().thenApply(all -> named(name, all).orElseThrow(() -> unknown(name, all)));
+        return visible(request).thenApply(all -> named(name, all).orElseThrow(() -> unknown(name, all)));
     }
 
     private static ApiException unknown(String name, List<Forward> all) {
@@ -242,7 +264,9 @@ public final class ForwardResource {
     }
 
     private CompletionStage<ForwardView> put(Request request) {
-        String name = request.path("name");
+        requireAdminOfCluster(request);
+        Tenant tenant = Tenant.of(request.path("name"));
+        String name = Tenant.local(request.path("name"));
         if (!name.matches("[A-Za-z0-9][A-Za-z0-9_-]{0,63}")) {
             throw ApiException.invalidText("name", name, "1 to 64 letters, digits, _ and -, first a letter or digit");
         }
@@ -250,15 +274,20 @@ public final class ForwardResource {
         if (!nodes.allSupport(Feature.TIMETABLES)) {
             throw new ApiException(ApiException.Code.CONFLICT, "forwards are " + Feature.NOT_YET);
         }
-        return stored.load()
+        if (!tenants.isActive(tenant)) {
+            throw new ApiException(ApiException.Code.CONFLICT, "tenant: " + tenant + " (expected: an active one)");
+        }
+        return stored.load(tenant)
                 .thenCompose(all -> {
-                    Forward before = named(name, all).orElse(null);
+                    Forward before =
+                            named(tenant.qualify(name), all).map(Forward::local).orElse(null);
                     if (before == null && all.size() >= MAX_FORWARDS) {
                         throw new ApiException(
                                 ApiException.Code.CONFLICT,
                                 "forwards: " + all.size() + " (expected: fewer than " + MAX_FORWARDS + ")");
                     }
-                    LongFunction<Forward> versioned = wanted.forward(name, before, checks, host);
+                    LongFunction<Forward> given = wanted.forward(name, before, checks, host);
+                    LongFunction<Forward> versioned = version -> qualified(given.apply(version), tenant);
                     if (versioned.apply(0).needsFleets() && !nodes.allSupport(Feature.FLEETS)) {
                         throw new ApiException(
                                 ApiException.Code.CONFLICT, "bridges, mode and maxRequests are " + Feature.NOT_YET);
@@ -266,6 +295,24 @@ public final class ForwardResource {
                     return stored.put(versioned);
                 })
                 .thenCompose(forward -> awaitRunning(forward, 1).thenCompose(running -> describe(forward, request)));
+    }
+
+    /** A cluster's admin may repeat the qualified filters that it has read. */
+    private static Forward qualified(Forward given, Tenant tenant) {
+        for (TopicFilter filter : given.filters()) {
+            if (Tenant.faultOfLocal(Tenant.of(filter).equals(tenant) ? Tenant.local(filter.value()) : filter.value())
+                    != null) {
+                throw ApiException.invalidText("filters", filter.value(), "one of the forward's tenant, " + tenant);
+            }
+        }
+        Bridge bridge = given.bridge();
+        String fault = bridge == null
+                ? null
+                : Tenant.faultOfLocal(bridge.inbound() + bridge.localPrefix() + bridge.remotePrefix());
+        if (fault != null) {
+            throw new ApiException(ApiException.Code.INVALID_REQUEST, "bridge: " + fault);
+        }
+        return Request.parse("filters", given.name(), name -> given.local().in(tenant), "shorter ones");
     }
 
     /** A caller may rely on the forward for all messages after the answer. */
@@ -293,6 +340,7 @@ public final class ForwardResource {
 
     /** Only for admins: the answer of a receiver can be confidential. */
     private CompletionStage<ForwardTarget.Trial> test(Request request) {
+        requireAdminOfCluster(request);
         return find(request)
                 .thenCompose(forward -> forwarding.get().test(forward, ForwardSample.of(forward, request, host)));
     }

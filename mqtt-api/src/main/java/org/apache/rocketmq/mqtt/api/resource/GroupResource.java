@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.resource;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -9,6 +10,7 @@ import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
+import org.apache.rocketmq.mqtt.api.http.Scope;
 import org.apache.rocketmq.mqtt.api.resource.ClientResource.Changed;
 import org.apache.rocketmq.mqtt.api.resource.Groups.GroupView;
 import org.apache.rocketmq.mqtt.common.internal.GroupIds;
@@ -27,6 +29,7 @@ public record GroupResource(Groups groups, ClientResource clients, PositionResou
     private static final int MAX_LISTED = 200;
 
     private static final int MAX_MEMBERS = 500;
+    private static final int SCANNED_AT_ONCE = 1_000;
 
     /** The sessions of forwards and queues have the id of a group without a name. */
     private static final String OTHERS = TopicFilter.SHARED + "/";
@@ -55,7 +58,10 @@ public record GroupResource(Groups groups, ClientResource clients, PositionResou
     }
 
     private CompletionStage<GroupPage> list(Request request) {
-        return sessions(request.query("after"), Math.min(MAX_LISTED, request.limit()))
+        int most = Math.min(MAX_LISTED, request.limit());
+        return (request.scope().isCluster()
+                        ? sessions(request.query("after"), most)
+                        : ofTenant(request.scope(), request.query("after"), most, new ArrayList<>()))
                 .thenCompose(page -> groups.describe(page.entries().stream()
                                 .map(entry -> entry.client().value())
                                 .toList())
@@ -74,6 +80,22 @@ public record GroupResource(Groups groups, ClientResource clients, PositionResou
             return endsInOthers && found.isEmpty() && !AFTER_OTHERS.equals(after)
                     ? sessions(next, most)
                     : CompletableFuture.completedStage(new Page(found, next));
+        });
+    }
+
+    /** The name of a group comes before its tenant, so this reads those of all tenants, and shows no cursor of another. */
+    private CompletionStage<Page> ofTenant(Scope scope, @Nullable String after, int most, List<Entry> found) {
+        return sessions(after, SCANNED_AT_ONCE).thenCompose(page -> {
+            page.entries().stream()
+                    .filter(entry -> scope.has(entry.client().value()))
+                    .forEach(found::add);
+            if (found.size() > most) {
+                return CompletableFuture.completedStage(new Page(
+                        found.subList(0, most), found.get(most - 1).client().value()));
+            }
+            return page.next() == null
+                    ? CompletableFuture.completedStage(new Page(found, null))
+                    : ofTenant(scope, page.next(), most, found);
         });
     }
 

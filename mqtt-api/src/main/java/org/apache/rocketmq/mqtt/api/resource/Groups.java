@@ -120,7 +120,8 @@ public final class Groups {
                 Part.class,
                 wanted -> subscriptions
                         .get()
-                        .groups(id -> wanted.ids == null ? !id.startsWith(QueueIds.PREFIX) : wanted.ids.contains(id))
+                        .groups(id ->
+                                wanted.ids == null ? !QueueIds.isSession(new ClientId(id)) : wanted.ids.contains(id))
                         .thenCompose(this::count));
         members = calls.define(
                 "groups.members",

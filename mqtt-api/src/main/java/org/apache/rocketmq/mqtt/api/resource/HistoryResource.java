@@ -28,6 +28,7 @@ import org.apache.rocketmq.mqtt.api.history.Refusals.Refusal;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
+import org.apache.rocketmq.mqtt.api.http.Scope;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Connected;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.DeadLetter;
@@ -53,10 +54,11 @@ public final class HistoryResource {
 
     record ClientPart(List<Event> events, List<Denial> denials) {}
 
-    record Most(int most) {}
+    record Most(int most, @Nullable String tenant) {}
 
     /** @param by connects or withoutDisconnect; null: from an earlier gateway, which means connects */
-    record ReconnectsQuestion(@Nullable String by, int most) {}
+    record ReconnectsQuestion(
+            @Nullable String by, int most, @Nullable String tenant) {}
 
     record ReconnectsPart(List<Reconnects> items) {}
 
@@ -126,20 +128,22 @@ public final class HistoryResource {
                 ClientPart.class,
                 question -> done(new ClientPart(
                         latest(events(new ClientId(question.id()), history, omissions, self), question.most()),
-                        history.denials().recent(Integer.MAX_VALUE).stream()
-                                .filter(each -> each.client().equals(question.id()))
-                                .toList())));
+                        history.denials().recent(question.id()::equals, Integer.MAX_VALUE))));
         reconnects = calls.define(
                 "history.reconnects",
                 ReconnectsQuestion.class,
                 ReconnectsPart.class,
-                question -> done(
-                        new ReconnectsPart(history.events().reconnecting(valueOf(question.by()), question.most()))));
+                question -> done(new ReconnectsPart(
+                        history.events().reconnecting(valueOf(question.by()), Integer.MAX_VALUE).stream()
+                                .filter(each -> Scope.of(question.tenant).has(each.client()))
+                                .limit(question.most)
+                                .toList())));
         denials = calls.define(
                 "history.denials",
                 Most.class,
                 DenialsPart.class,
-                question -> done(new DenialsPart(history.denials().recent(question.most()))));
+                question ->
+                        done(new DenialsPart(history.denials().recent(Scope.of(question.tenant)::has, question.most))));
     }
 
     private static <T> CompletionStage<T> done(T value) {
@@ -288,21 +292,23 @@ public final class HistoryResource {
             throw ApiException.invalid("by", by, CONNECTS + " or " + WITHOUT_DISCONNECT);
         }
         int limit = request.limit();
-        return reconnects.askAll(new ReconnectsQuestion(by, limit)).thenApply(answers -> {
-            Map<String, Reconnects> sums = new LinkedHashMap<>();
-            answers.answers().stream()
-                    .flatMap(part -> part.items().stream())
-                    .forEach(part -> sums.merge(part.client(), part, Reconnects::plus));
-            List<Reconnecting> first = top(sums.values(), valueOf(by)::applyAsInt, limit).stream()
-                    .map(each -> Reconnecting.of(each, by))
-                    .toList();
-            return new ReconnectingPage(first, answers.unreached());
-        });
+        return reconnects
+                .askAll(new ReconnectsQuestion(by, limit, request.scope().name()))
+                .thenApply(answers -> {
+                    Map<String, Reconnects> sums = new LinkedHashMap<>();
+                    answers.answers().stream()
+                            .flatMap(part -> part.items().stream())
+                            .forEach(part -> sums.merge(part.client(), part, Reconnects::plus));
+                    List<Reconnecting> first = top(sums.values(), valueOf(by)::applyAsInt, limit).stream()
+                            .map(each -> Reconnecting.of(each, by))
+                            .toList();
+                    return new ReconnectingPage(first, answers.unreached());
+                });
     }
 
     private CompletionStage<DeniedPage> denied(Request request) {
         int limit = request.limit();
-        return denials.askAll(new Most(limit)).thenApply(answers -> {
+        return denials.askAll(new Most(limit, request.scope().name())).thenApply(answers -> {
             Map<String, Denied> sums = new LinkedHashMap<>();
             answers.answers().stream()
                     .flatMap(part -> part.items().stream())

@@ -11,6 +11,7 @@ import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties.UserProperty;
 import org.apache.rocketmq.mqtt.common.model.ReceiptRequest;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +56,9 @@ final class MessageProperties {
         Payload data = correlationData == null ? null : Payloads.decode("correlationData", correlationData, encoding);
         if (data != null && data.size() > MAX_BINARY) {
             throw ApiException.invalid("correlationData", data.size() + " bytes", "at most " + MAX_BINARY);
+        }
+        if (topic != null && Tenant.faultOfLocal(topic) != null) {
+            throw ApiException.invalidText("responseTopic", topic, "a topic as the clients of its tenant know it");
         }
         return new PublishProperties(
                 others.isText(),

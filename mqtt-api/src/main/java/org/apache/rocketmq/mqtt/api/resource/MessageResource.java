@@ -15,6 +15,7 @@ import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
+import org.apache.rocketmq.mqtt.api.http.Scope;
 import org.apache.rocketmq.mqtt.api.resource.ClientOperations.Most;
 import org.apache.rocketmq.mqtt.api.resource.ClientOperations.Subscriber;
 import org.apache.rocketmq.mqtt.api.resource.ClientOperations.TopicRequest;
@@ -62,22 +63,24 @@ public record MessageResource(
     }
 
     /** Looks twice, because a new message is not in the index at once. */
-    CompletionStage<Optional<Found>> find(String id) {
-
+    CompletionStage<Optional<Found>> find(String id, Scope scope) {
         return Request.parse("id", id, archive::find, "the id of a message")
                 .thenCompose(found -> found.isPresent()
                         ? CompletableFuture.completedStage(found)
-                        : host.delay(INDEX_LAG).thenCompose(later -> archive.find(id)));
+                        : host.delay(INDEX_LAG).thenCompose(later -> archive.find(id)))
+                .thenApply(found ->
+                        found.filter(each -> scope.has(each.message().topic().value())));
     }
 
     private CompletionStage<StoredMessage> message(Request request) {
         String id = request.path("id");
         boolean showsPayload = request.caller().role().includes(Role.OPERATOR);
-        return find(id).thenCompose(found -> found.isEmpty()
-                ? dueAt(id).<StoredMessage>thenApply(due -> {
-                    throw notStored(id, due);
-                })
-                : CompletableFuture.completedStage(view(id, found.get(), showsPayload)));
+        return find(id, request.scope())
+                .thenCompose(found -> found.isEmpty()
+                        ? dueAt(id).<StoredMessage>thenApply(due -> {
+                            throw notStored(id, due);
+                        })
+                        : CompletableFuture.completedStage(view(id, found.get(), showsPayload)));
     }
 
     private static StoredMessage view(String id, Found stored, boolean showsPayload) {
@@ -129,12 +132,14 @@ public record MessageResource(
 
     private CompletionStage<TopPage> behind(Request request) {
         int limit = request.limit();
-        return operations
-                .behind
-                .askLiving(new Most(limit))
+        Scope scope = request.scope();
+        return (scope.isCluster()
+                        ? operations.behind.askLiving(new Most(limit))
+                        : operations.rank.askLiving(
+                                new ClientOperations.RankRequest(scope.tenant().qualify(""), limit)))
                 .thenCombine(groups.withMembers(null), (answers, running) -> {
                     Stream<TopClient> shared = running.byId().values().stream()
-                            .filter(group -> GroupFindings.isBehind(group, host))
+                            .filter(group -> scope.has(group.id()) && GroupFindings.isBehind(group, host))
                             .map(group -> new TopClient(
                                     group.id(),
                                     group.waiting(),

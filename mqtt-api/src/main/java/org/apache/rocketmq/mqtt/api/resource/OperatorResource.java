@@ -5,6 +5,7 @@ import com.google.gson.JsonParseException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.api.access.Caller;
 import org.apache.rocketmq.mqtt.api.access.Operator;
@@ -15,6 +16,7 @@ import org.apache.rocketmq.mqtt.api.http.ApiException.Code;
 import org.apache.rocketmq.mqtt.api.http.Json;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
+import org.apache.rocketmq.mqtt.api.http.Scope;
 import org.apache.rocketmq.mqtt.api.signin.Passwords;
 import org.apache.rocketmq.mqtt.api.signin.People;
 import org.jspecify.annotations.Nullable;
@@ -58,16 +60,19 @@ public final class OperatorResource {
     public List<Route> routes() {
         return List.of(
                 Route.get(
-                        "/operators", Role.ADMIN, request -> operators.catchUp().thenApply(done -> page())),
+                        "/operators",
+                        Role.ADMIN,
+                        request -> operators.catchUp().thenApply(done -> page(request.scope()))),
                 Route.put("/operators/{name}", Role.ADMIN, this::save)
                         .withAuditedBody(OperatorResource::withoutPassword),
                 Route.delete("/operators/{name}", Role.ADMIN, this::remove),
                 Route.delete("/operators/{name}/sign-ins", Role.ADMIN, this::signOut));
     }
 
-    private OperatorPage page() {
+    private OperatorPage page(Scope scope) {
         return new OperatorPage(operators
                 .all()
+                .filter(each -> scope.has(each.getKey()))
                 .map(each -> Shown.of(each.getKey(), each.getValue()))
                 .toList());
     }
@@ -93,6 +98,7 @@ public final class OperatorResource {
 
     private CompletionStage<Shown> save(Request request) {
         String name = nameOf(request);
+        AccessResource.requireRoom("operators", name, operators.all().map(Map.Entry::getKey), request.scope());
         Wanted wanted = request.body(Wanted.class);
         if (wanted.role == null && wanted.password == null) {
             throw ApiException.invalid("body", "no change", "role, password or both");

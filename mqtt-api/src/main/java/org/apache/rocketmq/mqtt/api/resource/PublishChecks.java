@@ -16,6 +16,7 @@ import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SystemTopics;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
@@ -32,16 +33,16 @@ public record PublishChecks(Authorizer authorizer, Function<String, @Nullable St
 
     @Nullable
     String exceededLimits(String topic) {
-        return limits.apply(topic);
+        return limits.apply(Tenant.local(topic));
     }
 
     /** @throws ApiException if the caller may not publish the message */
     void check(Message message, Request request) {
-        String fault = SpecialTopics.faultOf(message.topic(), clock);
+        String fault = SpecialTopics.faultOf(Tenant.local(message.topic()), clock);
         if (fault != null) {
             throw new ApiException(ApiException.Code.INVALID_REQUEST, "topic: " + fault);
         }
-        String topic = DelayedTopic.targetOf(message.topic()).value();
+        String topic = Tenant.local(DelayedTopic.targetOf(message.topic()).value());
         String expected = exceededLimits(topic);
         if (expected != null) {
             throw ApiException.invalidText("topic", topic, expected);
@@ -83,8 +84,9 @@ public record PublishChecks(Authorizer authorizer, Function<String, @Nullable St
     }
 
     static Person personOf(Request request) {
-        String name = request.caller().user();
-        return new Person(new ClientId("$api/" + name), name, request.address());
+        Tenant tenant = request.scope().tenant();
+        String name = Tenant.local(request.caller().user());
+        return new Person(new ClientId(tenant.qualify("$api/" + name)), tenant.qualify(name), request.address());
     }
 
     /** For the topic on which a caller waits for an answer. */
@@ -102,7 +104,7 @@ public record PublishChecks(Authorizer authorizer, Function<String, @Nullable St
     /** @throws ApiException unless clients could subscribe to the filter, if the rules allow it */
     TopicFilter validFilter(String name, String text) {
         TopicFilter filter = Request.parse(name, text, TopicFilter::new, "a topic filter");
-        String fault = SpecialTopics.faultOfSubscription(filter, null);
+        String fault = SpecialTopics.faultOfSubscription(Tenant.local(filter), null);
         if (fault != null) {
             throw new ApiException(ApiException.Code.INVALID_REQUEST, name + ": " + fault);
         }

@@ -12,7 +12,9 @@ import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
+import org.apache.rocketmq.mqtt.api.http.Scope;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
+import org.jspecify.annotations.Nullable;
 
 /** The connected clients that publish most. */
 public final class PublishRateResource {
@@ -23,7 +25,7 @@ public final class PublishRateResource {
     private final Operation<Question, Part> fastest;
 
     /** @param by messages or bytes */
-    record Question(String by, int most) {}
+    record Question(String by, int most, @Nullable String tenant) {}
 
     record Part(List<Publisher> items) {}
 
@@ -47,7 +49,11 @@ public final class PublishRateResource {
                         .publishers()
                         .thenApply(all -> new Part(top(
                                 question.by(),
-                                all.stream().map(each -> publisher(each, self)).toList(),
+                                all.stream()
+                                        .filter(each -> Scope.of(question.tenant)
+                                                .has(each.client().value()))
+                                        .map(each -> publisher(each, self))
+                                        .toList(),
                                 question.most()))));
     }
 
@@ -77,7 +83,7 @@ public final class PublishRateResource {
             throw ApiException.invalid("by", by, MESSAGES + " or " + BYTES);
         }
         int limit = request.limit();
-        return fastest.askLiving(new Question(by, limit))
+        return fastest.askLiving(new Question(by, limit, request.scope().name()))
                 .thenApply(answers -> new PublisherPage(
                         top(
                                 by,

@@ -14,6 +14,7 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties.UserProperty;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
 
@@ -97,12 +98,12 @@ record PublishRequest(
     }
 
     private static TopicName topicOf(String directTopic, ClientId client) {
-        String id = client.value();
+        String id = Tenant.local(client.value());
         if (id.indexOf('+') >= 0 || id.indexOf('#') >= 0) {
             throw ApiException.invalidText(
                     "client", id, "an id without + and #, which the topic for one client cannot contain");
         }
-        return new TopicName(directTopic + "/p2p/" + id);
+        return Tenant.of(client).qualify(new TopicName(directTopic + "/p2p/" + id));
     }
 
     static Qos qos(int level) {

@@ -23,6 +23,7 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.SystemTopics;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
@@ -80,7 +81,11 @@ public record PublishWaits(
         CompletionStage<List<String>> earlier =
                 key == null ? CompletableFuture.completedStage(List.of()) : receipts.apply(id);
         return earlier.thenCompose(found -> found.isEmpty()
-                ? waits.await(RECEIPTS, each -> each.payload().utf8().contains(named), planned.start(), timeout)
+                ? waits.await(
+                                Tenant.of(message.topic()).qualify(RECEIPTS),
+                                each -> each.payload().utf8().contains(named),
+                                planned.start(),
+                                timeout)
                         .thenApply(outcome -> withReceipt(
                                 outcome.cause(),
                                 outcome.message()
@@ -98,11 +103,12 @@ public record PublishWaits(
     private CompletionStage<Message> withResponseTopic(Message message, @Nullable String key, Request request) {
         TopicName chosen = message.properties().responseTopic();
         if (chosen != null) {
-            if (chosen.equals(message.topic()) || chosen.isReserved() || chosen.addressee() != null) {
+            if (chosen.equals(Tenant.local(message.topic())) || chosen.isReserved() || chosen.addressee() != null) {
                 throw ApiException.invalidText(
                         "responseTopic", chosen.value(), "an ordinary topic other than that of the message");
             }
-            checks.checkSubscription(TopicFilter.exactly(chosen), request);
+            checks.checkSubscription(
+                    TopicFilter.exactly(Tenant.of(message.topic()).qualify(chosen)), request);
             return CompletableFuture.completedStage(message);
         }
         PublishProperties others = message.properties();
@@ -117,14 +123,16 @@ public record PublishWaits(
     }
 
     private CompletionStage<Response> forAnswer(Message message, @Nullable String key, Request request) {
-        TopicName topic = Objects.requireNonNull(message.properties().responseTopic());
+        Tenant tenant = Tenant.of(message.topic());
+        TopicName topic =
+                tenant.qualify(Objects.requireNonNull(message.properties().responseTopic()));
         Payload correlation = message.properties().correlationData();
         Predicate<Message> isAnswer = each -> each.topic().equals(topic)
                 && (correlation == null
                         || each.properties().correlationData() == null
                         || correlation.equals(each.properties().correlationData()));
         return waits.await(
-                        topic.isReply() ? SpecialTopics.ALL_API_ANSWERS : TopicFilter.exactly(topic),
+                        topic.isReply() ? tenant.qualify(SpecialTopics.ALL_API_ANSWERS) : TopicFilter.exactly(topic),
                         isAnswer,
                         publisher.plan(message, request, key).start(),
                         timeout(request))

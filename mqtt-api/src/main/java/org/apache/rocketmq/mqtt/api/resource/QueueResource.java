@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.resource;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +20,7 @@ import org.apache.rocketmq.mqtt.common.internal.QueueIds;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.QueueAction;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
+import org.jspecify.annotations.Nullable;
 
 /** The queues that AMQP clients have declared: their state and consumers; purging and deleting them. */
 public record QueueResource(Queues queues, Supplier<NamedQueues> named, PublishChecks checks) {
@@ -58,14 +60,25 @@ public record QueueResource(Queues queues, Supplier<NamedQueues> named, PublishC
     }
 
     private CompletionStage<QueuePage> list(Request request) {
-        ClientDirectory.Selection all = new ClientDirectory.Selection(QueueIds.PREFIX, null, null);
+        String prefix = request.scope().isCluster()
+                ? QueueIds.OF_ALL_TENANTS
+                : QueueIds.prefixOf(request.scope().tenant());
+        return list(prefix, request.query("after"), Math.min(MAX_LISTED, request.limit()), new ArrayList<>());
+    }
+
+    /** Steps over the sessions of forwards. */
+    private CompletionStage<QueuePage> list(String prefix, @Nullable String after, int most, List<ClientId> found) {
         return queues.directory()
-                .list(all, request.query("after"), Math.min(MAX_LISTED, request.limit()))
-                .thenCompose(page -> queues.describe(
-                        page.entries().stream()
-                                .map(ClientDirectory.Entry::client)
-                                .toList(),
-                        page.next()));
+                .list(new ClientDirectory.Selection(prefix, null, null), after, most - found.size())
+                .thenCompose(page -> {
+                    page.entries().stream()
+                            .map(ClientDirectory.Entry::client)
+                            .filter(QueueIds::isSession)
+                            .forEach(found::add);
+                    return page.next() == null || found.size() == most
+                            ? queues.describe(found, page.next())
+                            : list(prefix, page.next(), most, found);
+                });
     }
 
     private CompletionStage<QueueDetails> show(Request request) {

@@ -11,6 +11,7 @@ import org.apache.rocketmq.mqtt.api.http.Response;
 import org.apache.rocketmq.mqtt.api.http.Route;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SystemTopics;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
@@ -56,7 +57,7 @@ public record ReadChecks(Authorizer authorizer) {
 
     /** The role already shows which clients come and go. */
     private boolean mayRead(Person reader, String topic) {
-        return SystemTopics.showsClients(topic)
+        return SystemTopics.showsClients(Tenant.local(topic))
                 || authorizer.maySubscribe(reader, new TopicFilter(topic), Qos.AT_MOST_ONCE);
     }
 }

@@ -11,6 +11,7 @@ import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
+import org.apache.rocketmq.mqtt.api.http.Scope;
 import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.internal.Timetable.Entry;
 import org.jspecify.annotations.Nullable;
@@ -41,10 +42,16 @@ public record ReceiptResource(Timetable timetable, Function<String, CompletionSt
     }
 
     private CompletionStage<AwaitedPage> list(Request request) {
-        return timetable
-                .list(Timetable.Selection.dueUntil(Long.MAX_VALUE), request.query("after"), request.limit())
-                .thenApply(page -> new AwaitedPage(
-                        page.entries().stream().map(ReceiptResource::awaited).toList(), page.next(), page.total()));
+        Scope scope = request.scope();
+        Timetable.Selection all = new Timetable.Selection(
+                false, Long.MAX_VALUE, null, scope.tenant().prefix());
+        return timetable.list(all, request.query("after"), request.limit()).thenApply(page -> {
+            List<Awaited> items = page.entries().stream()
+                    .filter(entry -> scope.has(entry.message().topic().value()))
+                    .map(ReceiptResource::awaited)
+                    .toList();
+            return new AwaitedPage(items, page.next(), scope.isCluster() ? page.total() : items.size());
+        });
     }
 
     private static Awaited awaited(Entry entry) {

@@ -18,6 +18,7 @@ import org.apache.rocketmq.mqtt.api.history.Refusals;
 import org.apache.rocketmq.mqtt.api.history.Refusals.Refusal;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
+import org.apache.rocketmq.mqtt.api.http.Scope;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Network;
@@ -36,11 +37,18 @@ public final class RefusalResource {
      *
      * @param since of the last refusal
      */
-    record Question(@Nullable String client, @Nullable String address, Instant since, int most) {
+    record Question(
+            @Nullable String client,
+            @Nullable String address,
+            Instant since,
+            int most,
+            @Nullable String tenant) {
 
         Predicate<Refusal> test() {
             Network network = address == null ? null : Network.parse(address);
-            return each -> (client == null || client.equals(each.client()))
+            Scope scope = Scope.of(tenant);
+            return each -> scope.has(each.client())
+                    && (client == null || client.equals(each.client()))
                     && (network == null || network.contains(each.address()))
                     && !each.at().isBefore(since);
         }
@@ -77,11 +85,12 @@ public final class RefusalResource {
         Instant since = client == null && address == null
                 ? host.instant().minusSeconds(Contract.attention("recentSeconds"))
                 : Instant.EPOCH;
-        return find(new Question(client, address, since, request.limit()));
+        return find(new Question(
+                client, address, since, request.limit(), request.scope().name()));
     }
 
     CompletionStage<RefusalPage> of(ClientId client, int most) {
-        return find(new Question(client.value(), null, Instant.EPOCH, most));
+        return find(new Question(client.value(), null, Instant.EPOCH, most, null));
     }
 
     /** Behind a load balancer, a client tries all gateways. */

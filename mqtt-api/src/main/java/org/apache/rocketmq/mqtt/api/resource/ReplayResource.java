@@ -11,6 +11,7 @@ import org.apache.rocketmq.mqtt.api.cluster.Operation;
 import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
+import org.apache.rocketmq.mqtt.api.http.Scope;
 import org.apache.rocketmq.mqtt.common.internal.Replays;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +21,7 @@ public final class ReplayResource {
 
     private final Operation<Most, Part> read;
 
-    record Most(int most) {}
+    record Most(int most, @Nullable String tenant) {}
 
     /** @param storedAt of the last message that the client has got */
     record Replay(
@@ -46,6 +47,10 @@ public final class ReplayResource {
                 Most.class,
                 Part.class,
                 wanted -> replays.running()
+                        .thenApply(all -> all.stream()
+                                .filter(each -> Scope.of(wanted.tenant)
+                                        .has(each.client().value()))
+                                .toList())
                         .thenApply(all -> new Part(
                                 all.stream()
                                         .map(each -> view(each, self))
@@ -72,7 +77,7 @@ public final class ReplayResource {
 
     private CompletionStage<ReplayList> list(Request request) {
         int most = request.limit();
-        return read.askLiving(new Most(most))
+        return read.askLiving(new Most(most, request.scope().name()))
                 .thenApply(answers -> new ReplayList(
                         answers.answers().stream()
                                 .flatMap(part -> part.items.stream())

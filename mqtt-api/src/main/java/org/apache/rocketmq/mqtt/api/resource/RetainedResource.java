@@ -54,7 +54,11 @@ public record RetainedResource(RetainedStore store, MessageArchive archive, Publ
         String filter = request.query("filter");
         String after = request.query("after");
         return list(
-                Request.parse("filter", filter == null ? "#" : filter, TopicFilter::new, "a topic filter"),
+                Request.parse(
+                        "filter",
+                        filter == null ? request.scope().tenant().qualify("#") : filter,
+                        TopicFilter::new,
+                        "a topic filter"),
                 after == null ? null : Request.parse("after", after, TopicName::new, "a topic"),
                 request,
                 new ArrayList<>());

@@ -12,6 +12,7 @@ import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
+import org.apache.rocketmq.mqtt.api.http.Scope;
 import org.apache.rocketmq.mqtt.api.report.AccessSource;
 import org.apache.rocketmq.mqtt.api.report.AccessSource.Rule;
 import org.apache.rocketmq.mqtt.api.report.AccessSource.Rules;
@@ -22,6 +23,7 @@ import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Network;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SystemTopics;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
@@ -44,7 +46,7 @@ public final class RuleResource {
     private final Operation<Question, Decision> decide;
 
     /** @param afterLine negative for a line of the stored rules, which come first */
-    record Range(int afterLine, int most) {
+    record Range(int afterLine, int most, @Nullable String tenant) {
         boolean includes(Rule rule) {
             return rule.isStored() ? afterLine <= 0 && rule.line() > -afterLine : rule.line() > afterLine;
         }
@@ -126,11 +128,13 @@ public final class RuleResource {
     private CompletionStage<RulePage> list(Request request) {
         String after = request.query("after");
         int line = after == null ? 0 : Request.parse("after", after, Integer::valueOf, "the number of a line");
-        return list.ask(SetupResource.gateway(request, calls), new Range(line, request.limit()));
+        return list.ask(
+                SetupResource.gateway(request, calls),
+                new Range(line, request.limit(), request.scope().name()));
     }
 
     private RulePage page(Range range) {
-        Rules rules = source.rules();
+        Rules rules = source.rules(Scope.of(range.tenant).tenant());
         List<Rule> later = rules.items().stream().filter(range::includes).toList();
         List<Rule> shown = later.subList(0, Math.min(range.most, later.size()));
         return new RulePage(
@@ -155,6 +159,22 @@ public final class RuleResource {
             default ->
                 throw ApiException.invalidText("action", action, "publish or subscribe; consume, purge or delete");
         }
+        Tenant tenant = request.scope().tenant();
+        String qualified = switch (action) { // only the action tells which kind of name this is
+            case PUBLISH ->
+                Request.parse(
+                        "topic",
+                        topic,
+                        text -> tenant.qualify(new TopicName(text)).value(),
+                        "a topic");
+            case SUBSCRIBE ->
+                Request.parse(
+                        "topic",
+                        topic,
+                        text -> tenant.qualify(new TopicFilter(text)).value(),
+                        "a topic filter");
+            default -> tenant.qualify(topic);
+        };
         String level = request.query("qos");
         Qos qos = PublishRequest.qos(level == null ? 1 : Request.parse("qos", level, Integer::valueOf, "0, 1 or 2"));
         boolean retain = request.flag("retain", false);
@@ -168,10 +188,14 @@ public final class RuleResource {
                         persons.rulesOf(client),
                         (known, rules) -> new Question(
                                 client.value(),
-                                user == null ? known.user() : user,
+                                user != null
+                                        ? user
+                                        : known.user().isEmpty()
+                                                ? Tenant.of(client).qualify("")
+                                                : known.user(),
                                 address == null ? known.address() : address,
                                 action,
-                                topic,
+                                qualified,
                                 qos.level(),
                                 retain,
                                 (rules.isEmpty() || (user != null && !user.equals(known.user())))
@@ -211,8 +235,8 @@ public final class RuleResource {
             return ofQueue(question, QueueAction.valueOf(question.action.toUpperCase(Locale.ROOT)));
         }
         String fault = isSubscription
-                ? SpecialTopics.faultOfSubscription(new TopicFilter(question.topic), null)
-                : SpecialTopics.faultOf(new TopicName(question.topic), checks.clock());
+                ? SpecialTopics.faultOfSubscription(new TopicFilter(Tenant.local(question.topic)), null)
+                : SpecialTopics.faultOf(new TopicName(Tenant.local(question.topic)), checks.clock());
         if (fault != null) {
             return new Decision(self, false, "reserved", "Denied: " + fault + ".", null);
         }
@@ -223,7 +247,7 @@ public final class RuleResource {
         if (limits != null) {
             return new Decision(self, false, "limit", "Denied: the topic may have " + limits + ".", null);
         }
-        if (!isSubscription && SystemTopics.showsClients(topic)) {
+        if (!isSubscription && SystemTopics.showsClients(Tenant.local(topic))) {
             return new Decision(self, false, "reserved", "Denied: only gateways publish to this topic.", null);
         }
         return ofRules(question, isSubscription, topic);
@@ -240,7 +264,7 @@ public final class RuleResource {
         }
         boolean isAllowed = isAllowed(person, isSubscription, topic, qos, question.retain);
         if (!isAllowed
-                && SystemTopics.showsClients(topic)
+                && SystemTopics.showsClients(Tenant.local(topic))
                 && checks.authorizer().maySubscribe(person, filterOf(topic), qos)) {
             String text = "Denied: only a rule with topic=" + SystemTopics.CLIENTS + "... allows it.";
             return new Decision(self, false, "reserved", text, null);
@@ -303,7 +327,7 @@ public final class RuleResource {
         if (!isSubscription) {
             return authorizer.mayPublish(person, new TopicName(topic), qos, retain);
         }
-        return SystemTopics.showsClients(topic)
+        return SystemTopics.showsClients(Tenant.local(topic))
                 ? authorizer.maySeeClients(person, new TopicFilter(topic), qos)
                 : authorizer.maySubscribe(person, new TopicFilter(topic), qos);
     }
@@ -316,13 +340,19 @@ public final class RuleResource {
             return new Decision(self, isAllowed, "login", word + " by " + ofLogin, null);
         }
         Rule rule = source.ruleFor(person, action, topic, qos);
-        Rules rules = source.rules();
+        Rules rules = source.rules(Tenant.of(person.client()));
         if (rule != null) {
             String text = word + " by " + rules.placeOf(rule) + ": " + rule.text();
             return new Decision(self, isAllowed, "rule", text, rule);
         }
         return switch (rules.kind()) {
-            case "file" -> new Decision(self, isAllowed, "default", word + " by aclDefault: no rule matches.", null);
+            case "file" ->
+                new Decision(
+                        self,
+                        isAllowed,
+                        "default",
+                        word + (Tenant.of(person.client()).isDefault() ? " by aclDefault" : "") + ": no rule matches.",
+                        null);
             case "plugin" -> new Decision(self, isAllowed, "plugin", word + " by " + rules.name() + ".", null);
             default -> new Decision(self, isAllowed, "open", word + ": there are no rules.", null);
         };

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.api.access.Caller;
 import org.apache.rocketmq.mqtt.api.access.Operators;
 import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.http.Credentials;
@@ -19,10 +20,21 @@ public final class SessionResource {
 
     private SessionResource() {}
 
+    /** @param tenant null for a caller of the whole cluster */
+    record Self(
+            String name,
+            Role role,
+            Caller.@Nullable Via via,
+            @Nullable String tenant) {
+        static Self of(Caller caller) {
+            return new Self(caller.name(), caller.role(), caller.via(), caller.tenantName());
+        }
+    }
+
     /** @param operators null if only tokens are accepted */
     public static List<Route> routes(@Nullable Operators operators) {
         return List.of(
-                Route.get("/self", Role.VIEWER, request -> CompletableFuture.completedStage(request.caller())),
+                Route.get("/self", Role.VIEWER, request -> CompletableFuture.completedStage(Self.of(request.caller()))),
                 Route.put(
                         "/session",
                         Role.VIEWER,
@@ -43,6 +55,6 @@ public final class SessionResource {
     }
 
     private static Response answer(Request request, String cookie) {
-        return Response.json(200, request.caller()).with(Map.of("Set-Cookie", cookie));
+        return Response.json(200, Self.of(request.caller())).with(Map.of("Set-Cookie", cookie));
     }
 }

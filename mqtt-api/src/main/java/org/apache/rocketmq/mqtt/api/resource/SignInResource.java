@@ -21,6 +21,7 @@ import org.apache.rocketmq.mqtt.api.http.Response;
 import org.apache.rocketmq.mqtt.api.http.Route;
 import org.apache.rocketmq.mqtt.api.signin.People;
 import org.apache.rocketmq.mqtt.api.signin.ProviderSignIn;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +53,8 @@ public final class SignInResource {
             Role role,
             Caller.@Nullable Via via,
             Instant expiresAt,
-            @Nullable String token) {}
+            @Nullable String token,
+            @Nullable String tenant) {}
 
     public SignInResource(People people, AuditLog audit) {
         this.people = people;
@@ -139,11 +141,12 @@ public final class SignInResource {
         return Response.json(
                         200,
                         new Shown(
-                                person.name(),
+                                Tenant.local(person.name()),
                                 person.role(),
                                 person.via(),
                                 done.expiresAt(),
-                                isConsole ? null : done.token()))
+                                isConsole ? null : done.token(),
+                                person.tenantName()))
                 .with(isConsole ? Map.of("Set-Cookie", Credentials.cookie(done.token(), isSecure)) : Map.of());
     }
 

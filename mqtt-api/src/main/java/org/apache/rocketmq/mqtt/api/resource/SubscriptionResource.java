@@ -17,6 +17,7 @@ import org.apache.rocketmq.mqtt.api.cluster.Operation;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
+import org.apache.rocketmq.mqtt.api.http.Scope;
 import org.apache.rocketmq.mqtt.api.subscription.LiveSubscription;
 import org.apache.rocketmq.mqtt.api.subscription.ReceivedMessages;
 import org.apache.rocketmq.mqtt.common.internal.Host;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 public final class SubscriptionResource {
 
     private static final int MAX_OPEN = 10;
+    private static final int MAX_OF_TENANT = 3;
     private static final int DEFAULT_SECONDS = 300;
     private static final int MAX_SECONDS = 3_600;
 
@@ -48,9 +50,9 @@ public final class SubscriptionResource {
     private final Map<String, Open> open = new ConcurrentHashMap<>();
     private final Semaphore free = new Semaphore(MAX_OPEN);
 
-    record ReadRequest(String id, long after) {}
+    record ReadRequest(String id, long after, @Nullable String tenant) {}
 
-    record EndRequest(String id) {}
+    record EndRequest(String id, @Nullable String tenant) {}
 
     record Subscription(String id, String filter, Instant endsAt) {}
 
@@ -112,6 +114,17 @@ public final class SubscriptionResource {
         if (!queues.canDeliver()) {
             throw new ApiException(
                     ApiException.Code.UNAVAILABLE, "light queues: no broker supports them (expected: enableLmq=true)");
+        }
+        Scope scope = request.scope();
+        if (!scope.isCluster()
+                && open.values().stream()
+                                .filter(each -> scope.has(each.description.filter))
+                                .count()
+                        >= MAX_OF_TENANT) {
+            throw new ApiException(
+                    ApiException.Code.CONFLICT,
+                    "subscriptions of the tenant: " + MAX_OF_TENANT
+                            + " (expected: fewer; end one, or wait two minutes)");
         }
         if (!free.tryAcquire()) { // released when the subscription ends
             throw new ApiException(
@@ -178,17 +191,18 @@ public final class SubscriptionResource {
         String id = request.path("id");
         String after = request.query("after");
         long last = after == null ? 0 : Request.parse("after", after, Long::valueOf, "the number of a message");
-        return read.ask(gatewayOf(id), new ReadRequest(id, last)).thenApply(page -> {
-            if (page.endsAt == null) {
-                throw unknown(id);
-            }
-            return page;
-        });
+        return read.ask(gatewayOf(id), new ReadRequest(id, last, request.scope().name()))
+                .thenApply(page -> {
+                    if (page.endsAt == null) {
+                        throw unknown(id);
+                    }
+                    return page;
+                });
     }
 
     private CompletionStage<Ended> end(Request request) {
         String id = request.path("id");
-        return end.ask(gatewayOf(id), new EndRequest(id));
+        return end.ask(gatewayOf(id), new EndRequest(id, request.scope().name()));
     }
 
     private String gatewayOf(String id) {
@@ -204,8 +218,13 @@ public final class SubscriptionResource {
                 ApiException.Code.NOT_FOUND, "subscription: " + id + " (expected: one that has not ended)");
     }
 
+    private @Nullable Open find(String id, @Nullable String tenant) {
+        Open found = open.get(id);
+        return found != null && Scope.of(tenant).has(found.description.filter) ? found : null;
+    }
+
     private CompletionStage<ReceivedPage> read(ReadRequest request) {
-        Open found = open.get(request.id());
+        Open found = find(request.id, request.tenant);
         if (found == null || found.isOver(host.millis())) {
             return CompletableFuture.completedStage(new ReceivedPage(List.of(), 0, null));
         }
@@ -227,6 +246,7 @@ public final class SubscriptionResource {
     }
 
     private CompletionStage<Ended> end(EndRequest request) {
-        return CompletableFuture.completedStage(new Ended(close(request.id())));
+        return CompletableFuture.completedStage(
+                new Ended(find(request.id, request.tenant) != null && close(request.id)));
     }
 }

@@ -140,15 +140,19 @@ public final class TraceResource {
 
     public List<Route> routes() {
         return List.of(
-                Route.get("/traces", Role.VIEWER, request -> list()),
+                Route.get("/traces", Role.VIEWER, this::list),
                 Route.get("/traces/{name}", Role.VIEWER, this::show),
                 Route.put("/traces/{name}", Role.OPERATOR, this::start).withAuditedBody(),
                 Route.delete("/traces/{name}", Role.OPERATOR, this::delete));
     }
 
-    private CompletionStage<TracePage> list() {
+    private CompletionStage<TracePage> list(Request request) {
         return read.askAll(new Question(null, null, 0))
-                .thenApply(answers -> new TracePage(List.copyOf(sum(answers).values()), answers.unreached()));
+                .thenApply(answers -> new TracePage(
+                        sum(answers).values().stream()
+                                .filter(each -> request.scope().has(each.name))
+                                .toList(),
+                        answers.unreached()));
     }
 
     private static Map<String, ShownTrace> sum(Answers<Part> answers) {

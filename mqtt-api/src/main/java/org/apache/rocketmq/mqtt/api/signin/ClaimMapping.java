@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.api.signin;
 
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -16,6 +17,7 @@ import org.apache.rocketmq.mqtt.api.access.Operator;
 import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.ApiException.Code;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,23 +25,26 @@ import org.jspecify.annotations.Nullable;
  *
  * @param roles by the values of the role claim
  */
-public record ClaimMapping(String nameClaim, String roleClaim, Map<String, Role> roles) {
+public record ClaimMapping(String nameClaim, String roleClaim, Map<String, Grant> roles) {
 
     private static final List<Role> PRECEDENCE = List.of(Role.ADMIN, Role.OPERATOR, Role.VIEWER, Role.PUBLISHER);
 
     /** A quoted value may contain commas and equals signs, as the name of an LDAP group does. */
-    private static final Pattern PAIR =
-            Pattern.compile("\\s*([^=,\"\\s][^=,\"]*?|\"[^\"]+\")\\s*=\\s*(admin|operator|viewer|publisher)\\s*(,|$)");
+    private static final Pattern PAIR = Pattern.compile(
+            "\\s*([^=,\"\\s][^=,\"]*?|\"[^\"]+\")\\s*=\\s*(admin|operator|viewer|publisher)(?:@([^\\s,]+))?\\s*(,|$)");
 
-    /** Reads a text such as {@code mqtt-admins=admin, "cn=staff,o=x"=viewer}; empty if it is not valid. */
-    public static Optional<Map<String, Role>> parseRoles(String text) {
-        Map<String, Role> roles = new HashMap<>();
+    /** Reads a text such as {@code mqtt-admins=admin, "cn=staff,o=x"=viewer@acme}; empty if it is not valid. */
+    public static Optional<Map<String, Grant>> parseRoles(String text) {
+        Map<String, Grant> roles = new HashMap<>();
         Matcher pair = PAIR.matcher(text);
         for (int at = 0; at < text.length(); at = pair.end()) {
             if (!pair.region(at, text.length()).lookingAt()
+                    || (pair.group(3) != null && Tenant.fault(pair.group(3)) != null)
                     || roles.put(
                                     pair.group(1).replace("\"", ""),
-                                    Role.valueOf(pair.group(2).toUpperCase(Locale.ROOT)))
+                                    new Grant(
+                                            Role.valueOf(pair.group(2).toUpperCase(Locale.ROOT)),
+                                            new Tenant(Objects.requireNonNullElse(pair.group(3), ""))))
                             != null) {
                 return Optional.empty();
             }
@@ -68,7 +73,9 @@ public record ClaimMapping(String nameClaim, String roleClaim, Map<String, Role>
 
     /** @throws ApiException if there is no name that the audit log can show */
     String nameIn(Map<String, Object> claims) {
-        if (!(find(claims, nameClaim) instanceof String name) || !Operator.isName(name)) {
+        if (!(find(claims, nameClaim) instanceof String name)
+                || !Operator.isName(name)
+                || Tenant.faultOfLocal(name) != null) {
             throw new ApiException(
                     Code.FORBIDDEN,
                     "claim " + nameClaim + ": missing or not valid (expected: " + Operator.VALID_NAME
@@ -82,11 +89,13 @@ public record ClaimMapping(String nameClaim, String roleClaim, Map<String, Role>
         return name;
     }
 
-    Optional<Role> roleIn(Map<String, Object> claims) {
-        List<String> values = roleValuesIn(claims);
-        return PRECEDENCE.stream()
-                .filter(role -> values.stream().anyMatch(value -> roles.get(value) == role))
-                .findFirst();
+    /** A role for the whole cluster goes before those in tenants; of these, the highest counts. */
+    Optional<Grant> grantIn(Map<String, Object> claims) {
+        return roleValuesIn(claims).stream()
+                .flatMap(value -> Stream.ofNullable(roles.get(value)))
+                .min(Comparator.comparing((Grant each) -> !each.tenant().isDefault())
+                        .thenComparingInt(each -> PRECEDENCE.indexOf(each.role()))
+                        .thenComparing(each -> each.tenant().name()));
     }
 
     /** Providers send a text, a list, or an object whose names are the values. */

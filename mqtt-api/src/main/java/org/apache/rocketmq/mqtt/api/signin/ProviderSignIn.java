@@ -27,6 +27,7 @@ import org.apache.rocketmq.mqtt.api.access.Token;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.ApiException.Code;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -80,31 +81,39 @@ public final class ProviderSignIn {
         ClaimMapping mapping = settings.claims();
         String identity = identity(String.valueOf(claims.get("sub")));
         // A person keeps the first name: another would escape the rules for it, or gain those of a colleague.
-        String name = operators
+        Optional<String> former = operators
                 .all()
                 .filter(each -> each.getValue().credential().equals(identity))
                 .map(Map.Entry::getKey)
-                .findFirst()
-                .orElseGet(() -> mapping.nameIn(claims));
-        Optional<Role> role = mapping.roleIn(claims);
-        if (role.isEmpty()) {
+                .findFirst();
+        String local = former.map(Tenant::local).orElseGet(() -> mapping.nameIn(claims));
+        Grant grant = mapping.grantIn(claims).orElse(null);
+        if (grant == null) {
             return signOut(identity, null).thenApply(done -> {
                 throw new ApiException(
                         Code.FORBIDDEN,
-                        name + " has no role: the claim " + mapping.roleClaim() + " has " + mapping.roleValuesIn(claims)
-                                + " (expected: a value that oidcRoles lists)");
+                        local + " has no role: the claim " + mapping.roleClaim() + " has "
+                                + mapping.roleValuesIn(claims) + " (expected: a value that oidcRoles lists)");
             });
         }
+        String name = grant.tenant().qualify(local);
+        // A person who has moved to another tenant loses the account in the former one.
+        CompletionStage<?> moved = former.isPresent() && !former.get().equals(name)
+                ? operators.change(former.get(), present -> null)
+                : CompletableFuture.completedStage(null);
+        return moved.thenCompose(done -> signIn(name, identity, grant.role(), claims));
+    }
+
+    private CompletionStage<SignedIn> signIn(String name, String identity, Role role, Map<String, Object> claims) {
         return operators.signIn(name, claims.get("sid") instanceof String session ? session : null, present -> {
             // Some providers let people choose their names, so a name belongs to its first subject.
             if (present != null && !present.credential().equals(identity)) {
                 throw new ApiException(
                         Code.CONFLICT,
-                        "name: " + name + " belongs to another account (expected: an admin removes that operator)");
+                        "name: " + Tenant.local(name)
+                                + " belongs to another account (expected: an admin removes that operator)");
             }
-            return present == null
-                    ? new Operator(role.get(), Caller.Via.PROVIDER, identity)
-                    : present.withRole(role.get());
+            return present == null ? new Operator(role, Caller.Via.PROVIDER, identity) : present.withRole(role);
         });
     }
 

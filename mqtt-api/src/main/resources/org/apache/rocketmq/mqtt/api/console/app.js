@@ -10,6 +10,7 @@ import { currentRoute } from './core/route.js';
 import { act } from './parts/notice.js';
 import { shell } from './parts/shell.js';
 import { signIn } from './parts/sign-in.js';
+import { forgetTenant, startScope } from './parts/tenants.js';
 import { audit } from './views/audit.js';
 import { bans } from './views/bans.js';
 import { client } from './views/client.js';
@@ -32,13 +33,15 @@ import { queues } from './views/queues.js';
 import { quotas } from './views/quotas.js';
 import { rules } from './views/rules.js';
 import { setup } from './views/setup.js';
+import { tenant } from './views/tenant.js';
+import { tenants } from './views/tenants.js';
 import { tokens } from './views/tokens.js';
 import { topics } from './views/topics.js';
 import { traces } from './views/traces.js';
 import { trouble } from './views/trouble.js';
 import { users } from './views/users.js';
 
-const VIEWS = { audit, bans, client, clients, cluster, find, forward, forwards, group, groups, message, messages, operators, overview, password, pending, publish, queue, queues, quotas, rules, setup, tokens, topics, traces, trouble, users };
+const VIEWS = { audit, bans, client, clients, cluster, find, forward, forwards, group, groups, message, messages, operators, overview, password, pending, publish, queue, queues, quotas, rules, setup, tenant, tenants, tokens, topics, traces, trouble, users };
 
 /** Scripts cannot see the cookie. Without this mark, each first visit would be a refused request in the audit log. */
 const SIGNED_IN = 'mqtt.signedIn';
@@ -59,6 +62,7 @@ async function start() {
 /** @param {{name: string, role: string, via?: string}} user */
 async function open(user) {
   setRole(user.role);
+  await startScope(user);
   localStorage.setItem(SIGNED_IN, user.name);
   const signOut = async () => {
     if (user.via === 'provider') askAgain(true);
@@ -68,6 +72,7 @@ async function open(user) {
       if (error.status !== 401) return act(() => Promise.reject(error), () => undefined);
     }
     localStorage.removeItem(SIGNED_IN);
+    forgetTenant();
     location.reload();
   };
   const draw = () => {

@@ -7,13 +7,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.List;
 import java.util.Map;
 import org.apache.rocketmq.mqtt.api.access.Role;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class ClaimMappingTest {
 
-    private static final Map<String, Role> ROLES = Map.of("ops", Role.OPERATOR);
+    private static final Map<String, Grant> ROLES = Map.of("ops", new Grant(Role.OPERATOR));
 
     @ParameterizedTest
     @ValueSource(strings = {"text", "realm_access.roles", "https://example.org/roles", "object"})
@@ -28,7 +29,7 @@ final class ClaimMappingTest {
                 "object",
                 Map.of("ops", "x"));
 
-        assertThat(new ClaimMapping("sub", claim, ROLES).roleIn(claims)).contains(Role.OPERATOR);
+        assertThat(new ClaimMapping("sub", claim, ROLES).grantIn(claims)).contains(new Grant(Role.OPERATOR));
     }
 
     @Test
@@ -36,15 +37,16 @@ final class ClaimMappingTest {
         ClaimMapping mapping = new ClaimMapping("email", "email", ROLES);
         Map<String, Object> claims = Map.of("email", "ops", "email_verified", false);
 
-        assertThat(mapping.roleIn(claims)).isEmpty();
+        assertThat(mapping.grantIn(claims)).isEmpty();
         assertThatThrownBy(() -> mapping.nameIn(claims)).hasMessageContaining("verified");
     }
 
     @Test
     void readsValuesWithBlanksAndCommas() {
         assertThat(ClaimMapping.parseRoles("Domain Admins = admin, \"cn=staff,o=x\"=viewer"))
-                .contains(Map.of("Domain Admins", Role.ADMIN, "cn=staff,o=x", Role.VIEWER));
-        assertThat(ClaimMapping.parseRoles("\"cn=admin,o=x\"=viewer")).contains(Map.of("cn=admin,o=x", Role.VIEWER));
+                .contains(Map.of("Domain Admins", new Grant(Role.ADMIN), "cn=staff,o=x", new Grant(Role.VIEWER)));
+        assertThat(ClaimMapping.parseRoles("\"cn=admin,o=x\"=viewer"))
+                .contains(Map.of("cn=admin,o=x", new Grant(Role.VIEWER)));
     }
 
     @ParameterizedTest
@@ -58,11 +60,25 @@ final class ClaimMappingTest {
         ClaimMapping mapping = new ClaimMapping("email", "email", ROLES);
         Map<String, Object> token = Map.of("email", "ops");
 
-        assertThat(mapping.roleIn(token)).isEmpty();
+        assertThat(mapping.grantIn(token)).isEmpty();
         assertThat(mapping.isComplete(token)).isFalse();
-        assertThat(mapping.roleIn(ClaimMapping.merge(token, Map.of("email", "other", "email_verified", true))))
+        assertThat(mapping.grantIn(ClaimMapping.merge(token, Map.of("email", "other", "email_verified", true))))
                 .isEmpty();
-        assertThat(mapping.roleIn(ClaimMapping.merge(token, Map.of("email", "ops", "email_verified", true))))
-                .contains(Role.OPERATOR);
+        assertThat(mapping.grantIn(ClaimMapping.merge(token, Map.of("email", "ops", "email_verified", true))))
+                .contains(new Grant(Role.OPERATOR));
+    }
+
+    @Test
+    void aRoleCanHoldInOneTenant() {
+        ClaimMapping mapping = new ClaimMapping(
+                "sub",
+                "groups",
+                ClaimMapping.parseRoles("team=admin@acme, staff=viewer").orElseThrow());
+
+        assertThat(mapping.grantIn(Map.of("groups", "team"))).contains(new Grant(Role.ADMIN, new Tenant("acme")));
+        assertThat(mapping.grantIn(Map.of("groups", List.of("team", "staff")))).contains(new Grant(Role.VIEWER));
+        assertThat(ClaimMapping.parseRoles("team=admin@default")).isEmpty();
+        assertThatThrownBy(() -> mapping.nameIn(Map.of("sub", "$tenant:acme/anna")))
+                .hasMessageContaining("not valid");
     }
 }

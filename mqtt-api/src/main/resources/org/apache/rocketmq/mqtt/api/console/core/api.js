@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Requests to the REST API of the gateway that serves this page. */
-import { operationOf, readContract } from './contract.js';
+import { operationOf, readContract, scope } from './contract.js';
 
 const BASE = new URL('../api/v1', document.baseURI).href;
+const OF_USER = ['self', 'signOut', 'changePassword'];
 
 /** An answer of the gateway that is not a success (RFC 9457), or no answer: then `status` is 0. */
 export class Problem extends Error {
@@ -39,9 +40,10 @@ export async function connect(proof) {
 export const secure = location.protocol === 'https:';
 
 /** @param {Record<string, string>} proof */
-function exchange(proof) {
+function exchange({ tenant, ...proof }) {
+  const within = tenant ? `&tenant=${encodeURIComponent(tenant.trim())}` : '';
   return proof.token === undefined
-    ? request('POST', `${BASE}/sign-in?secure=${secure}`, { body: proof })
+    ? request('POST', `${BASE}/sign-in?secure=${secure}${within}`, { body: proof })
     : request('PUT', `${BASE}/session?secure=${secure}`, { headers: { Authorization: `Bearer ${proof.token.trim()}` } });
 }
 
@@ -94,6 +96,8 @@ export function urlOf(operationId, parameters) {
     if (value === undefined || value === null || value === '') continue;
     for (const one of Array.isArray(value) ? value : [value]) query.append(name, String(one));
   }
+  // The user's own sign-in does not concern a chosen tenant.
+  if (scope.tenant && !scope.isOwn && operation.isInTenants && !OF_USER.includes(operationId)) query.set('tenant', scope.tenant);
   return `${BASE}${path}${query.size ? `?${query}` : ''}`;
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The operations that this gateway offers, read from its openapi.json. */
 
-/** @typedef {{method: string, path: string, role: string, query: string[]}} Operation */
+/** @typedef {{method: string, path: string, role: string, query: string[], isInTenants: boolean, needsClusterCaller: boolean}} Operation */
 
 /** A role and the roles that it includes. */
 const INCLUDED = {
@@ -14,6 +14,9 @@ const INCLUDED = {
 /** @type {Map<string, Operation>} */
 const operations = new Map();
 let role = '';
+
+/** The tenant within which the console works, empty for the whole cluster; and whether the user belongs to it. */
+export const scope = { tenant: '', isOwn: false };
 
 /** @type {Record<string, number>} The numbers from which on a client needs attention. */
 export const attention = {};
@@ -28,7 +31,14 @@ export function readContract(openapi) {
       const query = (operation.parameters ?? [])
         .filter((one) => one.in === 'query' && !path.includes(`{${one.name}}`))
         .map((one) => one.name);
-      operations.set(operation.operationId, { method: method.toUpperCase(), path, role: operation['x-role'], query });
+      operations.set(operation.operationId, {
+        method: method.toUpperCase(),
+        path,
+        role: operation['x-role'],
+        query,
+        isInTenants: 'x-tenant' in operation,
+        needsClusterCaller: 'x-cluster-callers' in operation,
+      });
     }
   }
 }
@@ -45,7 +55,8 @@ export function setRole(name) {
  */
 export function offers(operationId) {
   const operation = operations.get(operationId);
-  return operation !== undefined && (!operation.role || (INCLUDED[role] ?? []).includes(operation.role));
+  if (!operation || (scope.tenant && !operation.isInTenants) || (scope.isOwn && operation.needsClusterCaller)) return false;
+  return !operation.role || (INCLUDED[role] ?? []).includes(operation.role);
 }
 
 /** @param {string} operationId */

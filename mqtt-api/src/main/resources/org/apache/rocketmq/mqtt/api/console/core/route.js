@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The address of a view is `#/name?key=value`, so it works below every path of a proxy. */
+import { scope } from './contract.js';
 
 /** @typedef {{name: string, params: Record<string, string>}} Route */
 
 /** @returns {Route} */
 export function currentRoute() {
   const [name, query = ''] = location.hash.replace(/^#\/?/, '').split(/\?(.*)/s);
-  return { name: name || 'overview', params: Object.fromEntries(new URLSearchParams(query)) };
+  const isHome = !name || name === 'overview';
+  return { name: isHome ? (scope.tenant ? 'tenant' : 'overview') : name, params: Object.fromEntries(new URLSearchParams(query)) };
 }
 
 /**

@@ -2,7 +2,7 @@
 /** What an operator can do to one client. */
 import { html, nothing } from '../lit/lit-html.js';
 import { call } from '../core/api.js';
-import { offers } from '../core/contract.js';
+import { offers, scope } from '../core/contract.js';
 import { go, link } from '../core/route.js';
 import { t } from '../core/texts.js';
 import { ban } from './ban.js';
@@ -20,7 +20,7 @@ export function clientActions({ id, state, persistent, connection }) {
     offers('startTrace') && html`<a class="button" href=${link('traces', { client: id })}>${t('client.trace')}</a>`,
     isConnected && offers('disconnectClient') && html`<button @click=${() => disconnect(id)}>${t('client.disconnect')}</button>`,
     offers('ban') && html`<button @click=${() => ban('client', id)}>${t('client.ban')}</button>`,
-    connection && offers('ban') && html`<button @click=${() => ban('address', connection.address)}>${t('client.banAddress')}</button>`,
+    connection && offers('ban') && !scope.tenant && html`<button @click=${() => ban('address', connection.address)}>${t('client.banAddress')}</button>`,
     persistent && offers('movePosition') && html`<button @click=${() => skip(id)}>${t('client.skip')}</button>`,
     hasSession && offers('forgetClient') && html`<button @click=${() => forget(id)}>${t('client.forget')}</button>`,
   ].filter(Boolean);

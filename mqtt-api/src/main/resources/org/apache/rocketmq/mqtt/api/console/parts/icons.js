@@ -5,6 +5,7 @@ import { html } from '../lit/lit-html.js';
 const PATHS = {
   overview: 'M3 12h4l3-8 4 16 3-8h4',
   cluster: 'M4 4h16v6H4zM4 14h16v6H4zM8 7h.01M8 17h.01',
+  tenants: 'M4 21V5h9v16M13 10h7v11M2 21h20M8 9h1M8 13h1M8 17h1',
   trouble: 'M12 4 2.5 20h19zM12 10v4M12 17h.01',
   clients: 'M7 7h10v10H7zM10 3v4M14 3v4M10 17v4M14 17v4M3 10h4M3 14h4M17 10h4M17 14h4',
   groups: 'M3 12h7M10 12l7-7h4M10 12h11M10 12l7 7h4',

@@ -2,24 +2,25 @@
 /** What surrounds each view: search, navigation, preferences. */
 import { html, nothing } from '../lit/lit-html.js';
 import { requests } from '../core/api.js';
-import { offers } from '../core/contract.js';
+import { offers, scope } from '../core/contract.js';
 import { page, reload, togglePause } from '../core/page.js';
 import { THEMES, currentTheme, prefer } from '../core/preferences.js';
 import { go, link, replace } from '../core/route.js';
 import { LANGUAGES, currentLanguage, t, word } from '../core/texts.js';
 import { icon } from './icons.js';
 import { notice } from './notice.js';
+import { tenantChoice } from './tenants.js';
 import { problemBox } from './verdict.js';
 
 /** The sections, and in them each view with an operation that it cannot do without. */
 const NAVIGATION = {
-  system: { overview: 'overview', trouble: 'topBehind', cluster: 'cluster' },
+  system: { overview: 'self', trouble: 'topBehind', cluster: 'cluster', tenants: 'tenants' },
   traffic: { clients: 'clients', groups: 'groups', queues: 'listQueues', topics: 'topics', pending: 'listDelayed', forwards: 'listForwards', traces: 'traces', publish: 'publish' },
   access: { rules: 'rules', users: 'users', quotas: 'quotas', bans: 'bans', operators: 'operators', tokens: 'tokens', setup: 'listeners', audit: 'audit' },
 };
 
 /** Views that are reached from another one. */
-const PARENTS = { client: 'clients', messages: 'clients', group: 'groups', queue: 'queues', forward: 'forwards', message: 'topics' };
+const PARENTS = { client: 'clients', messages: 'clients', group: 'groups', queue: 'queues', forward: 'forwards', message: 'topics', tenant: 'tenants' };
 
 /** @param {{user: {name: string, role: string, via?: string}, redraw: () => void, signOut: () => void}} session */
 export function shell(session) {
@@ -39,7 +40,7 @@ export function shell(session) {
       </div>
     </div>
     <header>
-      ${searchField()} ${preferences(changed)} <small class="wide">${user}</small>
+      ${searchField()} ${tenantChoice()} ${preferences(changed)} <small class="wide">${user}</small>
       ${session.user.via === 'password' ? html`<button class="quiet" @click=${() => go(link('password'))}>${t('password.title')}</button>` : nothing}
       ${offers('signOut') ? html`<button class="quiet" @click=${session.signOut}>${t('shell.signOut')}</button>` : nothing}
     </header>
@@ -64,7 +65,7 @@ export function shell(session) {
 /** @param {string} name @param {Record<string, string>} views */
 function section(name, views) {
   const offered = Object.keys(views).filter((view) => offers(views[view]));
-  const current = PARENTS[page.name] ?? page.name;
+  const current = page.name === 'tenant' && scope.tenant ? 'overview' : (PARENTS[page.name] ?? page.name);
   return offered.length === 0
     ? nothing
     : html`<h2>${t(`section.${name}`)}</h2>

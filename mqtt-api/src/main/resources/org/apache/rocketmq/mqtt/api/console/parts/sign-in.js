@@ -73,6 +73,7 @@ const passwordForm = (submit, isFirst) =>
   html`<form class="credentials" @submit=${submit}>
     <label>${t('tokens.name')} <input name="name" required ?autofocus=${isFirst} autocomplete="username" autocapitalize="none" spellcheck="false" /></label>
     <label>${t('operators.password')} <input type="password" name="password" required autocomplete="current-password" /></label>
+    <label>${t('signIn.tenant')} <input name="tenant" autocomplete="organization" autocapitalize="none" spellcheck="false" /></label>
     <button class=${isFirst ? 'primary' : ''}>${t('signIn.submit')}</button>
   </form>`;
 

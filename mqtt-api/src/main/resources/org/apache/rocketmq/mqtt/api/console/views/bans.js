@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { html, nothing } from '../lit/lit-html.js';
 import { call } from '../core/api.js';
-import { offers } from '../core/contract.js';
+import { offers, scope } from '../core/contract.js';
 import { moment, visible } from '../core/format.js';
 import { t, word } from '../core/texts.js';
 import { ban } from '../parts/ban.js';
@@ -42,7 +42,7 @@ function banForm() {
     ban(String(kind), String(who).trim());
   };
   return html`<form class="filters" @submit=${submit}>
-    <label>${t('bans.kind')} <select name="kind">${['client', 'user', 'address'].map((kind) => html`<option value=${kind}>${word('banKind', kind)}</option>`)}</select></label>
+    <label>${t('bans.kind')} <select name="kind">${['client', 'user', ...(scope.tenant ? [] : ['address'])].map((kind) => html`<option value=${kind}>${word('banKind', kind)}</option>`)}</select></label>
     <label>${t('bans.who')} <input name="who" required autocomplete="off" /></label>
     <button class="primary">${t('client.ban')}</button>
   </form>`;

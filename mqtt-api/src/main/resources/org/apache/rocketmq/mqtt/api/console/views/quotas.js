@@ -8,8 +8,8 @@ import { t, word } from '../core/texts.js';
 import { act } from '../parts/notice.js';
 import { pager, table } from '../parts/table.js';
 
-const KINDS = ['connections', 'sessions', 'retained_bytes', 'groups', 'queues', 'exchanges', 'replays', 'delayed', 'receipts', 'topics'];
-const UNLIMITED = -1;
+export const KINDS = ['connections', 'sessions', 'retained_bytes', 'groups', 'queues', 'exchanges', 'replays', 'delayed', 'receipts', 'topics'];
+export const UNLIMITED = -1;
 
 /** @type {import('../core/page.js').View} */
 export const quotas = {
@@ -47,7 +47,7 @@ export const quotas = {
   `,
 };
 
-const nameOf = (user) => (user === '*' ? t('quotas.everyUser') : visible(user));
+const nameOf = (user) => (user === '*' ? t('quotas.everyUser') : user === '$tenant' ? t('tenants.whole') : visible(user));
 
 const names = () => [
   { label: t('quotas.user'), cell: ({ user }) => html`<a href=${link('quotas', { user })}>${nameOf(user)}</a>` },
