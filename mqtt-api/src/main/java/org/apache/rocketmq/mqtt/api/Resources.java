@@ -225,7 +225,7 @@ final class Resources {
         UpgradeFiles files = new UpgradeFiles(source, access.tokens(), calls);
         routes.addAll(new BanResource(access.bans(), ports.directory(), ports.clients(), calls).routes());
         routes.addAll(new AccessResource(access.tokens(), barrier, files, calls).routes());
-        routes.addAll(new AuditResource(access.audit(), calls).routes());
+        routes.addAll(new AuditResource(access.audit(), ports.devices().ports().tenants(), calls).routes());
         routes.addAll(new UserResource(source, store, barrier, files, calls).routes());
         routes.addAll(new StoredRuleResource(source, store, barrier).routes());
         routes.addAll(new RuleResource(
@@ -234,7 +234,11 @@ final class Resources {
         routes.addAll(new QuotaResource(ports.devices().ports().quotas()).routes());
         routes.addAll(new SetupResource(source, calls).routes());
         routes.addAll(new TenantResource(
-                        ports.devices().ports().tenants(), access.tokens().feed(), barrier, calls)
+                        ports.devices().ports().tenants(),
+                        ports.devices().ports().quotas(),
+                        access.tokens().feed(),
+                        barrier,
+                        calls)
                 .routes());
     }
 

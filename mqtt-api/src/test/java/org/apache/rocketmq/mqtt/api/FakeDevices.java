@@ -65,17 +65,10 @@ final class FakeDevices implements Delays, Receipts, Forwarding, ServerSubscript
         return (tenant.isDefault() ? "" : tenant + "%") + Tenant.local(topic).firstLevel() + '.' + key;
     }
 
-    ApiPorts.Devices ports(FakeNamedQueues queues, Tenants tenants) {
+    ApiPorts.Devices ports(FakeNamedQueues queues, Tenants tenants, FakeQuotas quotas) {
         return new ApiPorts.Devices(
                 new DevicePorts(
-                        this,
-                        this,
-                        replays,
-                        ReplyProofs.local(),
-                        DevicePorts.NONE.quotas(),
-                        TopicAdmission.ALL,
-                        backlogs,
-                        tenants),
+                        this, this, replays, ReplyProofs.local(), quotas, TopicAdmission.ALL, backlogs, tenants),
                 delayed,
                 awaited,
                 id -> CompletableFuture.completedStage(receipts.getOrDefault(id, List.of())),

@@ -22,6 +22,8 @@ final class FakeDirectory implements ClientDirectory {
     /** Another part of the metadata that the gateways of a test share. */
     final MemoryAccessStore access = new MemoryAccessStore();
 
+    final FakeQuotas quotas = new FakeQuotas();
+
     private final TreeMap<String, Found> clients = new TreeMap<>();
     private long epoch;
 

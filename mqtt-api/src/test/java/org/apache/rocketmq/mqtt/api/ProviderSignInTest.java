@@ -37,6 +37,7 @@ import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.signin.ClaimMapping;
 import org.apache.rocketmq.mqtt.api.signin.Grant;
 import org.apache.rocketmq.mqtt.api.signin.SignInSettings;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -84,6 +85,8 @@ final class ProviderSignInTest {
                                         new Grant(Role.ADMIN),
                                         "staff",
                                         new Grant(Role.VIEWER),
+                                        "team",
+                                        new Grant(Role.ADMIN, new Tenant("acme")),
                                         "senders",
                                         new Grant(Role.OPERATOR))))));
     }
@@ -216,6 +219,18 @@ final class ProviderSignInTest {
 
     private HttpResponse<String> logout(JWTClaimsSet.Builder claims) throws Exception {
         return cluster.one.send("POST", "/sign-in/provider/logout", "logout_token=" + signed(claims, key), "");
+    }
+
+    @Test
+    void aPersonWhoMovesIntoATenantLosesTheFormerAccount() throws Exception {
+        success(cluster.one.send("PUT", "/tenants/acme", ""), "Tenant");
+        String former = tokenIn(signIn("mover", "sid", null));
+
+        String token = tokenIn(signIn("mover", "groups", "team"));
+
+        assertThat(cluster.self(token).body()).contains("\"name\":\"mover\"", "\"tenant\":\"acme\"");
+        assertProblem(cluster.one.send("GET", "/overview", "", token), 403, "whole cluster");
+        assertProblem(cluster.self(former), 401, "ended");
     }
 
     @Test

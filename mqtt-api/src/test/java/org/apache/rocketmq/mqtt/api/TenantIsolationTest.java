@@ -48,7 +48,7 @@ final class TenantIsolationTest extends TwoGateways {
     private static final String CALLS = """
             GET /self 200 acme =
             GET /openapi.json 200 - =
-            GET /tenants/{name} 200 active /tenants/acme
+            GET /tenants/{name} 200 "limit":7 /tenants/acme
             GET /clients 200 of-acme =
             GET /clients 200 of-acme /clients?sort=behind
             GET /clients 200 of-acme /clients?address=192.0.2.1
@@ -103,6 +103,11 @@ final class TenantIsolationTest extends TwoGateways {
             GET /tokens 200 of-acme =
             GET /operators 200 of-acme =
             GET /audit 200 of-acme =
+            GET /quotas 200 of-acme =
+            GET /quotas/refusals 200 "user":"$tenant" =
+            PUT /quotas/{user}/{kind} 200 "user":"*" /quotas/*/connections {"limit":-1}
+            PUT /quotas/{user}/{kind} 400 - /quotas/-/connections?user= {"limit":-1}
+            DELETE /quotas/{user}/{kind} 200 - /quotas/anna/sessions
             POST /subscriptions 200 "filter":"#" /subscriptions?filter=%23
             POST /publish 200 "topic":"plant/1" = {"topic":"plant/1","payload":"new","retain":true}
             POST /publish 200 "topic":"direct/p2p/car" = {"client":"car","payload":"new"}
@@ -153,7 +158,7 @@ final class TenantIsolationTest extends TwoGateways {
             DELETE /gateways/{name}/draining, DELETE /brokers/{name}, GET /charts, GET /cluster, GET /listeners,
             GET /settings, GET /tenants, PUT /tenants/{name}, DELETE /tenants/{name},
             PUT /tenants/{name}/suspension, DELETE /tenants/{name}/suspension,
-            GET /quotas, GET /quotas/refusals, PUT /quotas/{user}/{kind}, DELETE /quotas/{user}/{kind}""";
+            PUT /tenants/{name}/quotas/{kind}, PUT /tenants/{name}/users/{user}, DELETE /tenants/{name}/users/{user}""";
 
     private static final List<String> WITHOUT_CALLER =
             List.of("GET /sign-in", "POST /sign-in", "GET /sign-in/provider", "POST /sign-in/provider/logout");
@@ -171,7 +176,8 @@ final class TenantIsolationTest extends TwoGateways {
             "/bans",
             "/tokens",
             "/operators",
-            "/tenants");
+            "/tenants",
+            "/quotas");
 
     private String token = "";
 
@@ -180,6 +186,7 @@ final class TenantIsolationTest extends TwoGateways {
         for (Tenant tenant : List.of(OTHER, Tenant.DEFAULT, OWN)) {
             if (!tenant.isDefault()) {
                 admin(Tenant.DEFAULT, "PUT", "/tenants/" + tenant, "");
+                admin(Tenant.DEFAULT, "PUT", "/tenants/" + tenant + "/quotas/connections", "{\"limit\":7}");
             }
             addClients(tenant, "of-" + tenant);
             addMessages(tenant, "of-" + tenant);
@@ -251,6 +258,7 @@ final class TenantIsolationTest extends TwoGateways {
 
     private void addAccess(Tenant tenant, String mark) throws Exception {
         for (String name : List.of("anna", mark)) {
+            admin(tenant, "PUT", "/quotas/" + name + "/sessions", "{\"limit\":3}");
             admin(tenant, "PUT", "/users/" + name, "{\"password\":\"x\"}");
         }
         for (String name : List.of("ci", mark)) {

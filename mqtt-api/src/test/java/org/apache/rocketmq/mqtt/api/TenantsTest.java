@@ -49,6 +49,25 @@ final class TenantsTest extends TwoGateways {
     }
 
     @Test
+    void showsUseLimitsAndAssignedUsers() throws Exception {
+        admin("tenants", "add", "acme");
+        admin("tenants", "limit", "acme", "message_rate", "500");
+        admin("tenants", "assign", "acme", "bob");
+
+        assertThat(admin("tenants", "show", "acme"))
+                .contains("assignedUsers: bob")
+                .containsPattern("message_rate +1 +500");
+        assertThat(two.get("/tenants/acme", "Tenant").getAsJsonArray("quotas")).hasSize(1);
+        assertThat(status("DELETE", "/tenants/other/users/bob", "")).isEqualTo(404);
+        assertThat(status("PUT", "/tenants/other/quotas/sessions", "{\"limit\":1}"))
+                .isEqualTo(404);
+
+        admin("tenants", "unassign", "acme", "bob");
+        admin("tenants", "limit", "acme", "message_rate", "unlimited");
+        assertThat(admin("tenants", "show", "acme")).doesNotContain("bob", "message_rate");
+    }
+
+    @Test
     void listsPageByPage() throws Exception {
         List.of("c", "a", "b").forEach(name -> admin("tenants", "add", name));
 

@@ -179,7 +179,7 @@ final class TestGateway implements AutoCloseable {
                 history,
                 traces,
                 new ApiPorts.Insight(() -> system, refusals, topics, system, access, charts),
-                devices.ports(queues, Tenants.of(tokens.feed())));
+                devices.ports(queues, Tenants.of(tokens.feed()), directory.quotas));
     }
 
     /** Reports connections of a client that all ended for the same reason. */

@@ -24,6 +24,27 @@ final class TenantCommands {
                             "adds a tenant, or sets the TLS server names that lead to it, separated by commas")
                     .with("PUT"),
             Command.show(
+                            "tenants limit",
+                            List.of("NAME", "KIND", "LIMIT"),
+                            TENANT + "/quotas/{kind}",
+                            List.of("reason"),
+                            "limits a tenant as a whole, to a number or 'unlimited'; KIND: as for quotas set")
+                    .with("PUT"),
+            Command.show(
+                            "tenants assign",
+                            List.of("NAME", "USER"),
+                            TENANT + "/users/{user}",
+                            List.of("reason"),
+                            "lets an existing user log in to a tenant, with the same name and password")
+                    .with("PUT"),
+            Command.show(
+                            "tenants unassign",
+                            List.of("NAME", "USER"),
+                            TENANT + "/users/{user}",
+                            List.of("reason"),
+                            "ends that")
+                    .with("DELETE"),
+            Command.show(
                             "tenants suspend",
                             List.of("NAME"),
                             TENANT + "/suspension",

@@ -17,12 +17,15 @@ import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
+import org.apache.rocketmq.mqtt.common.internal.TenantEntry;
+import org.apache.rocketmq.mqtt.common.internal.Tenants;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.jspecify.annotations.Nullable;
 
 /** The audit logs of all gateways, as one list. */
 public final class AuditResource {
 
+    private final Tenants tenants;
     private final Operation<Question, Entries> find;
 
     /**
@@ -30,6 +33,7 @@ public final class AuditResource {
      *
      * @param text part of the action or the reason, in lower case
      * @param before position of the last entry of the former page
+     * @param sinceMillis hides the entries of a deleted tenant with the same name
      */
     record Question(
             int most,
@@ -37,7 +41,8 @@ public final class AuditResource {
             @Nullable String who,
             @Nullable String text,
             @Nullable String before,
-            @Nullable String tenant) {
+            @Nullable String tenant,
+            long sinceMillis) {
 
         List<AuditEntry> select(Stream<AuditEntry> entries) {
             return entries.filter(this::matches)
@@ -50,7 +55,8 @@ public final class AuditResource {
         }
 
         private boolean matches(AuditEntry entry) {
-            return (tenant == null || tenant.equals(entry.tenant()))
+            return entry.at().toEpochMilli() >= sinceMillis
+                    && (tenant == null || tenant.equals(entry.tenant()))
                     && (kind == null || kind == kindOf(entry))
                     && (who == null || who.equals(tenant == null ? entry.who() : Tenant.local(entry.who())))
                     && (text == null
@@ -64,7 +70,7 @@ public final class AuditResource {
 
         /** Gateways of earlier releases ignore filters and paging, so their older entries are missing. */
         Stream<Unreached> lack(Question question) {
-            boolean selects = !question.equals(new Question(question.most, null, null, null, null, null));
+            boolean selects = !question.equals(new Question(question.most, null, null, null, null, null, 0));
             return selects && entries.size() >= question.most && entries.get(0).kind() == null
                     ? Stream.of(new Unreached(entries.get(0).gateway(), "its release reports only the latest entries"))
                     : Stream.empty();
@@ -73,7 +79,8 @@ public final class AuditResource {
 
     record AuditPage(List<AuditEntry> items, @Nullable String next, List<Unreached> unreached) {}
 
-    public AuditResource(AuditLog log, GatewayCalls calls) {
+    public AuditResource(AuditLog log, Tenants tenants, GatewayCalls calls) {
+        this.tenants = tenants;
         find = calls.define(
                 "audit",
                 Question.class,
@@ -87,6 +94,7 @@ public final class AuditResource {
 
     private CompletionStage<AuditPage> list(Request request) {
         int limit = request.limit();
+        TenantEntry tenant = tenants.find(request.scope().tenant());
         String text = request.query("text");
         Question question = new Question(
                 limit + 1,
@@ -94,7 +102,8 @@ public final class AuditResource {
                 request.query("who"),
                 text == null ? null : text.toLowerCase(Locale.ROOT),
                 request.query("after"),
-                request.scope().name());
+                request.scope().name(),
+                tenant == null ? 0 : tenant.createdAtMillis());
         return find.askAll(question).thenApply(answers -> {
             List<AuditEntry> found = question.select(answers.answers().stream().flatMap(part -> part.entries.stream()));
             List<Unreached> unreached = Stream.concat(

@@ -10,16 +10,21 @@ import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
+import org.apache.rocketmq.mqtt.api.http.Scope;
 import org.apache.rocketmq.mqtt.common.internal.PlainText;
 import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.Quotas;
 import org.apache.rocketmq.mqtt.common.model.MqttText;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.jspecify.annotations.Nullable;
 
 /** Sets the quotas of users, and shows their use and refusals. */
 public record QuotaResource(Quotas quotas) {
     /** In a request. */
     private static final long UNLIMITED = -1;
+
+    /** In place of a user, if the limit of the tenant has refused. */
+    private static final String WHOLE_TENANT = "$tenant";
 
     record QuotaRequest(@Nullable Long limit) {}
 
@@ -47,16 +52,25 @@ public record QuotaResource(Quotas quotas) {
     }
 
     private CompletionStage<QuotaPage> list(Request request) {
-        return quotas.list(request.query("user"), request.query("after"), request.limit())
+        String user = request.query("user");
+        String after = request.query("after");
+        Scope scope = request.scope();
+        return (user == null
+                        ? quotas.listOf(scope.tenant(), after, request.limit())
+                        : quotas.list(user, after, request.limit()))
                 .thenApply(page -> new QuotaPage(
-                        page.uses().stream().map(QuotaResource::view).toList(), page.next()));
+                        page.uses().stream()
+                                .filter(use -> scope.has(use.user()))
+                                .map(QuotaResource::view)
+                                .toList(),
+                        page.next()));
     }
 
     private static Quota view(Quotas.Use use) {
         return new Quota(
                 use.user(),
                 use.kind().tag(),
-                use.user().equals(Quotas.EVERY_USER) ? null : use.used(),
+                Tenant.local(use.user()).equals(Quotas.EVERY_USER) ? null : use.used(),
                 use.limit() == Quotas.UNLIMITED ? null : use.limit(),
                 use.isOwn());
     }
@@ -64,25 +78,28 @@ public record QuotaResource(Quotas quotas) {
     private CompletionStage<QuotaRefusalPage> refusals(Request request) {
         String user = request.query("user");
         int most = request.limit();
+        Scope scope = request.scope();
         return quotas.refusals()
                 .thenApply(all -> new QuotaRefusalPage(all.stream()
                         .filter(each -> user == null || user.equals(each.user()))
+                        .filter(each -> scope.isCluster()
+                                || Quotas.tenantOf(each.user()).equals(scope.tenant()))
                         .limit(most)
-                        .map(QuotaResource::view)
+                        .map(each -> view(each, scope))
                         .toList()));
     }
 
-    private static QuotaRefusal view(Quotas.Refused last) {
+    private static QuotaRefusal view(Quotas.Refused last, Scope scope) {
         return new QuotaRefusal(
                 Instant.ofEpochMilli(last.atMillis()),
-                last.user(),
+                !scope.isCluster() && Quotas.isTenant(last.user()) ? WHOLE_TENANT : last.user(),
                 last.kind().tag(),
                 last.limit(),
                 last.client(),
                 last.count());
     }
 
-    private static long limitIn(Request request) {
+    static long limitIn(Request request) {
         Long limit = request.body(QuotaRequest.class).limit();
         if (limit == null || limit < UNLIMITED) {
             throw ApiException.invalid(
@@ -91,7 +108,7 @@ public record QuotaResource(Quotas quotas) {
         return limit == UNLIMITED ? Quotas.UNLIMITED : limit;
     }
 
-    private static QuotaKind kindIn(Request request) {
+    static QuotaKind kindIn(Request request) {
         String tag = request.path("kind");
         String all = Stream.of(QuotaKind.values()).map(QuotaKind::tag).collect(Collectors.joining(", "));
         return Stream.of(QuotaKind.values())

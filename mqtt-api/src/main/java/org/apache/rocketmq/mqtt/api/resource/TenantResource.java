@@ -17,6 +17,9 @@ import org.apache.rocketmq.mqtt.api.http.ApiException.Code;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
 import org.apache.rocketmq.mqtt.common.internal.AccessFeed;
+import org.apache.rocketmq.mqtt.common.internal.AccessStore;
+import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
+import org.apache.rocketmq.mqtt.common.internal.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.TenantEntry;
 import org.apache.rocketmq.mqtt.common.internal.TenantEntry.State;
 import org.apache.rocketmq.mqtt.common.internal.Tenants;
@@ -24,8 +27,9 @@ import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.jspecify.annotations.Nullable;
 
-/** Creates, suspends and deletes tenants. */
-public record TenantResource(Tenants tenants, AccessFeed feed, AccessBarrier barrier, GatewayCalls calls) {
+/** Creates, limits, suspends and deletes tenants. */
+public record TenantResource(
+        Tenants tenants, Quotas quotas, AccessFeed feed, AccessBarrier barrier, GatewayCalls calls) {
     private static final int MAX_TENANTS = 10_000;
     private static final int MAX_SERVER_NAMES = 20;
     private static final int MAX_SERVER_NAME = 253;
@@ -35,22 +39,44 @@ public record TenantResource(Tenants tenants, AccessFeed feed, AccessBarrier bar
     /** @param serverNames null: as before */
     record Wanted(@Nullable List<@Nullable String> serverNames) {}
 
-    /** @param unreached only after a change */
+    /**
+     * @param unreached only after a change
+     * @param quotas only of a single tenant
+     * @param assignedUsers the same, and only for admins
+     */
     record Shown(
             String name,
             String state,
             Instant createdAt,
             List<String> serverNames,
-            @Nullable List<Unreached> unreached) {
+            @Nullable List<Unreached> unreached,
+            @Nullable List<Use> quotas,
+            @Nullable List<String> assignedUsers) {
         static Shown of(TenantEntry entry, @Nullable List<Unreached> unreached) {
             return new Shown(
                     entry.tenant().name(),
                     entry.state().name().toLowerCase(Locale.ROOT),
                     Instant.ofEpochMilli(entry.createdAtMillis()),
                     entry.serverNames(),
-                    unreached);
+                    unreached,
+                    null,
+                    null);
+        }
+
+        Shown with(List<Use> uses, @Nullable List<String> users) {
+            return new Shown(name, state, createdAt, serverNames, unreached, uses, users);
         }
     }
+
+    /** @param limit null: unlimited */
+    record Use(String kind, long used, @Nullable Long limit) {
+        static Use of(Quotas.Use use) {
+            return new Use(use.kind().tag(), use.used(), use.limit() == Quotas.UNLIMITED ? null : use.limit());
+        }
+    }
+
+    /** @param tenant default if the user belongs to none */
+    record Assignment(String user, String tenant, List<Unreached> unreached) {}
 
     record TenantPage(List<Shown> items, @Nullable String next) {}
 
@@ -67,7 +93,11 @@ public record TenantResource(Tenants tenants, AccessFeed feed, AccessBarrier bar
                 Route.put("/tenants/{name}", Role.ADMIN, this::save).withAuditedBody(),
                 Route.delete("/tenants/{name}", Role.ADMIN, request -> enter(State.DELETING, request)),
                 Route.put("/tenants/{name}/suspension", Role.ADMIN, request -> enter(State.SUSPENDED, request)),
-                Route.delete("/tenants/{name}/suspension", Role.ADMIN, request -> enter(State.ACTIVE, request)));
+                Route.delete("/tenants/{name}/suspension", Role.ADMIN, request -> enter(State.ACTIVE, request)),
+                Route.put("/tenants/{name}/quotas/{kind}", Role.ADMIN, this::limit)
+                        .withAuditedBody(),
+                Route.put("/tenants/{name}/users/{user}", Role.ADMIN, request -> assign(request, true)),
+                Route.delete("/tenants/{name}/users/{user}", Role.ADMIN, request -> assign(request, false)));
     }
 
     private TenantPage page(Request request) {
@@ -106,7 +136,46 @@ public record TenantResource(Tenants tenants, AccessFeed feed, AccessBarrier bar
 
     private CompletionStage<Shown> show(Request request) {
         Tenant tenant = tenantOf(request);
-        return feed.catchUp().thenApply(done -> Shown.of(existing(tenant, tenants.find(tenant)), null));
+        boolean isAdmin = request.caller().role() == Role.ADMIN;
+        return find(tenant)
+                .thenCompose(entry -> quotas.list(tenant.prefix(), null, QuotaKind.values().length)
+                        .thenApply(page -> Shown.of(entry, null)
+                                .with(
+                                        page.uses().stream().map(Use::of).toList(),
+                                        isAdmin ? tenants.assignedTo(tenant) : null)));
+    }
+
+    private CompletionStage<TenantEntry> find(Tenant tenant) {
+        return feed.catchUp().thenApply(done -> existing(tenant, tenants.find(tenant)));
+    }
+
+    private CompletionStage<Shown> limit(Request request) {
+        QuotaKind kind = QuotaResource.kindIn(request);
+        long limit = QuotaResource.limitIn(request);
+        return find(tenantOf(request))
+                .thenCompose(entry -> quotas.set(
+                        kept(entry).tenant().prefix(), kind, kind.isRate() && limit == Quotas.UNLIMITED ? null : limit))
+                .thenCompose(done -> show(request));
+    }
+
+    private CompletionStage<Assignment> assign(Request request, boolean isAdded) {
+        Tenant tenant = tenantOf(request);
+        String user = request.path("user");
+        if (user.isEmpty() || user.length() > AccessStore.MAX_NAME_LENGTH || Tenant.faultOfLocal(user) != null) {
+            throw ApiException.invalidText("user", user, "the name of a user outside the tenants");
+        }
+        Tenant next = isAdded ? tenant : Tenant.DEFAULT;
+        return feed.catchUp().thenCompose(current -> {
+            Tenant present = tenants.tenantOfUser(user); // null if its tenant was deleted
+            if (isAdded) {
+                TenantEntry unused = kept(existing(tenant, tenants.find(tenant)));
+            } else if (present != null && !present.equals(tenant)) {
+                throw new ApiException(
+                        Code.NOT_FOUND, "user: " + user + " (expected: one that is assigned to " + tenant + ")");
+            }
+            return barrier.after(tenants.assign(user, next))
+                    .thenApply(unreached -> new Assignment(user, next.toString(), unreached));
+        });
     }
 
     private CompletionStage<Shown> save(Request request) {
