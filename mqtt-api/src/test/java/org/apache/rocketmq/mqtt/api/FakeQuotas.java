@@ -19,7 +19,7 @@ final class FakeQuotas implements Quotas {
 
     @Override
     public boolean isCounted(QuotaKind kind) {
-        throw new UnsupportedOperationException();
+        return false;
     }
 
     @Override

@@ -121,7 +121,7 @@ final class HttpTest {
     void refusesUnknownParametersBeforeItDoesAnything() throws Exception {
         assertThat(detail("POST", "/publish?topic=a&retian=true"))
                 .isEqualTo("parameter: retian (expected: topic, qos, retain, reason, responseTopic, correlationData,"
-                        + " delaySeconds, receipt, wait, timeoutSeconds)");
+                        + " delaySeconds, receipt, wait, timeoutSeconds, tenant)");
         assertThat(gateway.messages.appended()).isEmpty();
         assertThat(detail("GET", "/overview?x")).isEqualTo("parameter: x (expected: none)");
     }
@@ -130,7 +130,7 @@ final class HttpTest {
     void knowsAParameterOfThePathOnlyIfThePathHasADash() throws Exception {
         gateway.clients.connect("car", "ann");
 
-        assertThat(detail("DELETE", "/clients/car?id=truck")).isEqualTo("parameter: id (expected: reason)");
+        assertThat(detail("DELETE", "/clients/car?id=truck")).isEqualTo("parameter: id (expected: reason, tenant)");
         assertThat(gateway.clients.count()).isEqualTo(1);
         assertThat(gateway.send("DELETE", "/clients/-?id=car", "").statusCode()).isEqualTo(200);
     }

@@ -228,7 +228,8 @@ final class ProviderSignInTest {
 
         String token = tokenIn(signIn("mover", "groups", "team"));
 
-        assertThat(cluster.self(token).body()).contains("\"name\":\"mover\"", "\"tenant\":\"acme\"");
+        assertThat(cluster.one.send("GET", "/self", "", token).body())
+                .contains("\"name\":\"mover\"", "\"tenant\":\"acme\"");
         assertProblem(cluster.one.send("GET", "/overview", "", token), 403, "whole cluster");
         assertProblem(cluster.self(former), 401, "ended");
     }
