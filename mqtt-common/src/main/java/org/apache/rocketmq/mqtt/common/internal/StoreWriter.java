@@ -14,6 +14,7 @@ import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.ReceiptRequest;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.TraceStep;
 import org.apache.rocketmq.mqtt.common.port.MessageArchive;
@@ -178,7 +179,7 @@ public final class StoreWriter implements MessageStore, RetryStore, Redelivery {
         if (addressee == null || !hasPrivateP2p) {
             routes.match(topic, filter -> {
                 // An answer needs no access rule, so only the gateways that wait for answers get it.
-                if (!topic.isReply() || filter.equals(SpecialTopics.ALL_API_ANSWERS)) {
+                if (!topic.isReply() || filter.equals(SpecialTopics.apiAnswersOf(Tenant.of(topic)))) {
                     targets.add(queues.queueOf(filter));
                 }
             });
