@@ -272,6 +272,6 @@ public record StoreSettings(
     }
 
     ReadSettings forReading() {
-        return new ReadSettings(dispatchTopic, pullHold, windowMemory);
+        return new ReadSettings(dispatchTopic, notifyRetryTopic, pullHold, windowMemory);
     }
 }

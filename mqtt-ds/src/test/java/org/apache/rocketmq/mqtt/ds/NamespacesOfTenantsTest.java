@@ -229,6 +229,11 @@ final class NamespacesOfTenantsTest {
             Subscriber own = subscribe(sender, level + "/end");
             DefaultMQProducer service = service(sender);
             send(service, level, "topic", Map.of(TOPIC, beta.qualify(topic), "retain", "true"));
+            send(
+                    service,
+                    level,
+                    "notices",
+                    Map.of(QUEUES, LmqNames.ofNodeQueue(GATEWAY.name).value()));
             send(service, level, "queues", Map.of(QUEUES, queues));
             send(service, level, "marked", Map.of(QUEUES, queues, TOPIC, topic, "mqttGateway", "1"));
             send(service, level, "end", Map.of(TOPIC, level + "/end", "clientId", beta.qualify("device")));
@@ -240,6 +245,7 @@ final class NamespacesOfTenantsTest {
         expect(hashed, List.of("first", "last"));
         expect(all, List.of("first", "last"));
         assertThat(retained(beta)).isEmpty();
+        assertThat(GATEWAY.meters.discarded("peer_events_not_understood")).isZero();
         assertThat(done(GATEWAY.server.search().inQueue(queueOf(beta, "#"), Long.MAX_VALUE, 10))
                         .entries())
                 .hasSize(2);
@@ -288,9 +294,33 @@ final class NamespacesOfTenantsTest {
     }
 
     @Test
+    void aWildcardStartsReadersOnlyInItsNamespace() throws Exception {
+        List<TopicName> read = new CopyOnWriteArrayList<>();
+        List.of(GATEWAY, PEER).forEach(gateway -> gateway.server.observeServices(read::add));
+        Subscriber all = subscribe(acme, "#");
+
+        send(service(beta), level, "of beta", Map.of("retain", "true"));
+        await().atMost(30, SECONDS).until(() -> !retained(beta).isEmpty());
+        send(service(acme), level, "own", Map.of());
+
+        expect(all, List.of("own"));
+        assertThat(read).map(Tenant::of).contains(acme).doesNotContain(beta);
+    }
+
+    @Test
+    void aMessageWithoutATopicInItsNamespaceIsRefused() {
+        try (TestGateways strict = new TestGateways(TestSettings::withoutTopicCreation)) {
+            assertThat(strict.start("without-creation").server.store().append(ofDevice(acme, level, "homeless")))
+                    .failsWithin(30, SECONDS)
+                    .withThrowableThat()
+                    .withMessageContaining(acme + "%MQTT_DEFAULT: missing");
+        }
+    }
+
+    @Test
     void aGatewayWithoutTheRoutesAsksForThemInTheNamespace() throws Exception {
         Subscriber unnoticed = kept(Subscriber.to(acme.qualify(level + "/+"), GATEWAY.routes, GATEWAY.server));
-        kept(Subscriber.to(acme.qualify(level + "/+"), PEER.routes, PEER.server));
+        PEER.routes.addElsewhere(acme.qualify(new TopicFilter(level + "/+")), GATEWAY.name);
         try (Gateway stale = GATEWAYS.startWithLag("stale-of-tenants")) {
             stale.lag.cutOff();
             GATEWAYS.cluster().kill(stale.name);
@@ -365,6 +395,11 @@ final class NamespacesOfTenantsTest {
     }
 
     private List<MessageExt> consume(Tenant tenant, String topic) throws Exception {
+        DefaultMQProducer asking = service(tenant);
+        // A consumer that starts before the name server knows its topic asks again only after half a minute.
+        await().atMost(30, SECONDS)
+                .ignoreExceptions()
+                .until(() -> !asking.fetchPublishMessageQueues(topic).isEmpty());
         List<MessageExt> consumed = new CopyOnWriteArrayList<>();
         DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(unique());
         consumer.setNamespace(tenant.name());

@@ -119,9 +119,8 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
     }
 
     public void start() {
-        // Gateways store notices without messages. Any service can name a feed, and must not reach a tenant this way.
-        own.onStoredNotices(
-                notices -> receive("feed", () -> protocol.fromStored(notices).withoutMessages()));
+
+        own.onStoredNotices(notices -> receive("feed", () -> protocol.fromStored(notices)));
         peers.serve(Service.MESSAGES, (node, request) -> {
             receive(node, () -> protocol.fromLink(request));
             return CompletableFuture.completedStage(Payload.EMPTY);

@@ -77,11 +77,6 @@ public record MessageNotices(long stream, List<ArrivalNotice> notices) {
         return Payload.of(out.toBytes());
     }
 
-    MessageNotices withoutMessages() {
-        return new MessageNotices(
-                stream, notices.stream().map(ArrivalNotice::withoutMessage).toList());
-    }
-
     /** @throws IllegalArgumentException if the format is not that of {@link #encode} */
     static MessageNotices decode(Payload payload) {
         ByteReader in = new ByteReader(ByteBuffer.wrap(payload.bytes()));

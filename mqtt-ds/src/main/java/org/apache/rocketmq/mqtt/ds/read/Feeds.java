@@ -22,7 +22,6 @@ import org.apache.rocketmq.mqtt.ds.bucket.FedBuckets.Sighting;
 import org.apache.rocketmq.mqtt.ds.fetch.OffsetFillers;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
-import org.apache.rocketmq.mqtt.ds.format.Namespaces;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +33,7 @@ final class Feeds implements Feed.Listener {
 
     private final Cluster cluster;
     private final QueueName name;
+    private final String noticeTopic;
     private final Readers readers;
     private final BucketUse buckets;
     private final OffsetFillers fillers;
@@ -60,12 +60,14 @@ final class Feeds implements Feed.Listener {
     Feeds(
             Cluster cluster,
             QueueName name,
+            String noticeTopic,
             Readers readers,
             BucketUse buckets,
             OffsetFillers fillers,
             QueueReaderContext context) {
         this.cluster = cluster;
         this.name = name;
+        this.noticeTopic = noticeTopic;
         this.readers = readers;
         this.buckets = buckets;
         this.fillers = fillers;
@@ -127,9 +129,10 @@ final class Feeds implements Feed.Listener {
                     stored)) { // its offsets are those of the original, and a broker may have dropped it
                 MessageCodec.queueOffsets(stored).forEach((queue, offset) -> readers.check(queue, feed.broker()));
             } else if (name.value().equals(stored.getProperty(MessageProperties.DISPATCH_LIST))) {
-                Message notices = OffsetFillers.isFiller(stored) || !Namespaces.mayEnter(stored, name.value())
-                        ? null
-                        : MessageCodec.decode(stored);
+                // Any service can name a feed, and notices concern the queues of all tenants.
+                Message notices = noticeTopic.equals(stored.getTopic()) && !OffsetFillers.isFiller(stored)
+                        ? MessageCodec.decode(stored)
+                        : null;
                 if (notices != null) {
                     onNotices.accept(notices.payload());
                 }

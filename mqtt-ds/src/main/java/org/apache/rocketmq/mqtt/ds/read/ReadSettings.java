@@ -7,5 +7,6 @@ import java.time.Duration;
  * The settings of the data server that concern reading. They are described there.
  *
  * @param dispatchTopic takes the messages of {@link OffsetFillers}
+ * @param noticeTopic has the notices that gateways store for each other
  */
-public record ReadSettings(String dispatchTopic, Duration pullHold, long windowMemory) {}
+public record ReadSettings(String dispatchTopic, String noticeTopic, Duration pullHold, long windowMemory) {}

@@ -125,7 +125,14 @@ public final class SubscribedQueues implements LightQueues, BrokerListener, Memo
                 this::expect,
                 new SharedEntries(cluster.calls(), this::expect),
                 cluster.host());
-        this.feeds = new Feeds(cluster, LmqNames.ofNodeQueue(node), new FedQueues(), buckets, fillers, context);
+        this.feeds = new Feeds(
+                cluster,
+                LmqNames.ofNodeQueue(node),
+                settings.noticeTopic(),
+                new FedQueues(),
+                buckets,
+                fillers,
+                context);
         for (Source source : Source.values()) {
             arrivals.put(
                     source,

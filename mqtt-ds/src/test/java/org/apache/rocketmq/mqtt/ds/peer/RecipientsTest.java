@@ -48,7 +48,7 @@ final class RecipientsTest {
     private final SubscribedQueues queues = new SubscribedQueues(
             "own",
             true,
-            new ReadSettings("dispatch", Duration.ofSeconds(1), 1 << 20),
+            new ReadSettings("dispatch", "notices", Duration.ofSeconds(1), 1 << 20),
             cluster,
             new BucketUse(metadata, "own", null, feature -> true, scheduler, () -> 0),
             new RecentBursts(),

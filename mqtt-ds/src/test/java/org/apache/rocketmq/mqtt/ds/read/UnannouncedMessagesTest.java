@@ -44,7 +44,7 @@ final class UnannouncedMessagesTest {
     private final SubscribedQueues queues = new SubscribedQueues(
             "n",
             true,
-            new ReadSettings("dispatch", Duration.ofSeconds(1), 1 << 20),
+            new ReadSettings("dispatch", "notices", Duration.ofSeconds(1), 1 << 20),
             cluster,
             buckets,
             new RecentBursts(),
