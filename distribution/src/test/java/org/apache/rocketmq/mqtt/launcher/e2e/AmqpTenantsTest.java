@@ -9,13 +9,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.gson.JsonObject;
 import com.rabbitmq.client.AMQP.BasicProperties;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.Delivery;
 import com.rabbitmq.client.GetResponse;
+import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -86,6 +90,10 @@ final class AmqpTenantsTest {
                         + got.getEnvelope().getRoutingKey() + " " + new String(got.getBody(), UTF_8));
             }
             return all;
+        }
+
+        String query() {
+            return tenant.equals("/") ? "" : "?tenant=" + tenant;
         }
     }
 
@@ -310,6 +318,84 @@ final class AmqpTenantsTest {
             channel.basicPublish(exchange, key, properties.build(), new byte[0]);
             channel.waitForConfirmsOrDie(PATIENCE.toMillis());
         };
+    }
+
+    @Test
+    void aForwardSendsTheLocalNamesOfItsTenant() throws Exception {
+        BlockingQueue<JsonObject> events = new LinkedBlockingQueue<>();
+        HttpServer receiver = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        receiver.createContext("/", exchange -> {
+            byte[] body = exchange.getRequestBody().readAllBytes();
+            if (body.length > 0) {
+                events.add(AmqpFixture.json(body));
+            }
+            exchange.sendResponseHeaders(body.length > 0 ? 200 : 405, -1);
+            exchange.close();
+        });
+        receiver.start();
+        String path = "/forwards/" + name + acme.query();
+        try {
+            api(
+                    "PUT",
+                    path,
+                    "{'url':'http://127.0.0.1:" + receiver.getAddress().getPort()
+                            + "','filters':['#'],'mode':'structured'}");
+            for (Team each : List.of(plain, other, acme)) {
+                each.device.publish(name + "/1", each.tenant);
+            }
+
+            JsonObject event = next(events);
+            assertThat(List.of("source", "subject", "mqttclient", "data"))
+                    .map(field -> event.get(field).getAsString())
+                    .containsExactly("/forwards/" + name, name + "/1", "car", "acme");
+            api("DELETE", path, "");
+        } finally {
+            receiver.stop(0);
+        }
+    }
+
+    /** The listener of the other tenant serves as the other server. */
+    @Test
+    void aBridgeCarriesOnlyTheMessagesOfItsTenant() throws Exception {
+        String path = "/forwards/" + name + acme.query();
+        api(
+                "PUT",
+                path,
+                "{'url':'mqtt://127.0.0.1:" + gateway.address("acme2").getPort() + "','filters':['" + name
+                        + "/out'],'bridge':{'inbound':['" + name + "/in']}}");
+        plain.device.subscribe(name + "/in");
+        acme.device.subscribe(name + "/in");
+        other.device.subscribe(name + "/out");
+
+        plain.device.publish(name + "/out", "stays");
+        acme.device.publish(name + "/out", "leaves");
+        other.device.publish(name + "/in", "enters");
+
+        assertThat(other.device.nextText()).isEqualTo(name + "/out leaves");
+        assertThat(acme.device.nextText()).isEqualTo(name + "/in enters");
+        plain.device.publish(name + "/in", "own");
+        assertThat(plain.device.nextText()).isEqualTo(name + "/in own");
+        api("DELETE", path, "");
+    }
+
+    @Test
+    void theRulesOfATenantSeeItsLocalNames() throws Exception {
+        String rules = "/rules/stored" + acme.query();
+        api("PUT", rules, "{'text':'deny both topic=" + name + "/#\\ndeny purge queue=" + name + "'}");
+        for (Team each : teams) {
+            each.declare(name, Map.of());
+        }
+        other.channel.queueBind(name, "amq.topic", name + ".1");
+        other.channel.queuePurge(name);
+
+        assertThatThrownBy(() -> open("acme").queueBind(name, "amq.topic", name + ".1"))
+                .hasStackTraceContaining("to subscribe to " + name + "/1");
+        assertThatThrownBy(
+                        () -> publishing("amq.topic", name + ".1", properties()).send(open("acme")))
+                .hasStackTraceContaining("to publish to " + name + "/1");
+        assertThatThrownBy(() -> open("acme").queuePurge(name))
+                .hasStackTraceContaining("to purge queue '" + name + "'");
+        api("PUT", rules, "{'text':''}");
     }
 
     @Test
