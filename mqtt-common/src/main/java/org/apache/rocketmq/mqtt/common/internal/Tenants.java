@@ -107,6 +107,12 @@ public final class Tenants {
                 : feed.catchUp().thenApply(done -> exists(tenant));
     }
 
+    /** The tenant of a user name of the form {@code TENANT:USER}; null if it has another form, or there is no such tenant. */
+    public @Nullable Tenant ofPrefix(String user) {
+        String prefix = user.substring(0, Math.max(user.indexOf(':'), 0));
+        return Tenant.fault(prefix) == null && find(new Tenant(prefix)) != null ? new Tenant(prefix) : null;
+    }
+
     /** The tenant of a user of the common list; null if it was assigned to one that has been deleted since. */
     public @Nullable Tenant tenantOfUser(String user) {
         AccessCopy assigned = assignments;

@@ -60,8 +60,8 @@ final class UserLookup {
         if (!entrance.isDefault()) {
             found = ofTenant(entrance, name).thenCombine(found, better);
         }
-        Tenant prefix = prefixOf(name);
-        return prefix == null ? found : found.thenCombine(ofTenant(prefix, afterPrefix(name)), better);
+        Tenant prefix = tenants.ofPrefix(name);
+ return prefix == null ? found : found.thenCombine(ofTenant(prefix, afterPrefix(name)), better);
     }
 
     static boolean fits(Optional<Found> user, Tenant entrance) {
@@ -71,14 +71,11 @@ final class UserLookup {
 
     /** The same for both ways to name a user of a tenant, whether it exists or not. */
     String qualify(Tenant entrance, String name) {
-        Tenant prefix = prefixOf(name);
+        Tenant prefix = tenants.ofPrefix(name);
         return prefix == null ? entrance.qualify(name) : prefix.qualify(afterPrefix(name));
     }
 
-    private @Nullable Tenant prefixOf(String name) {
-        String prefix = name.substring(0, Math.max(name.indexOf(':'), 0));
-        return Tenant.fault(prefix) == null && tenants.find(new Tenant(prefix)) != null ? new Tenant(prefix) : null;
-    }
+    
 
     private static String afterPrefix(String name) {
         return name.substring(name.indexOf(':') + 1);

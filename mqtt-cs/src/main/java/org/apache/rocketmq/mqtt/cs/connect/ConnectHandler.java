@@ -179,14 +179,15 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         inbound.hold(HoldReason.CONNECTING); // [MQTT-3.1.4-5]
         ClientId id = connect.idOrNew(node.host());
         Tenant entrance = tenants.entrance();
+ Tenant intended = tenants.intendedBy(connect.login().username());
         if (id == null
                 || Tenant.faultOfLocal(id.value()) != null
                 || node.permissions().clientId(connect.clientId()) != null) { // [MQTT-3.1.3-8] [MQTT-3.1.3-9]
-            clientId = tenants.nameOf(LogText.of(connect.clientId()), entrance);
+            clientId = tenants.nameOf(LogText.of(connect.clientId()), intended);
             end(Result.IDENTIFIER_REJECTED, "client id is empty, not acceptable, or longer than maxClientIdLength");
             return;
         }
-        clientId = tenants.nameOf(id.value(), entrance);
+        clientId = tenants.nameOf(id.value(), intended);
         ConnectionOrigin origin = ConnectionOrigin.of(channel);
         if (isDenied(tenants.beforeLogin(id, connect.login().username()))
                 || isLimited(node.connectionLimiter()

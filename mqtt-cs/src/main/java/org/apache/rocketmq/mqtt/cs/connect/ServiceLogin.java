@@ -99,7 +99,7 @@ public final class ServiceLogin {
     /** @param id an authenticator may replace it */
     public void authenticate(String id, @Nullable String user, @Nullable Payload password, Callbacks then) {
         Tenant entrance = tenants.entrance();
-        clientId = tenants.nameOf(LogText.of(id), entrance);
+        clientId = tenants.nameOf(LogText.of(id), tenants.intendedBy(user));
         userName = Objects.requireNonNullElse(user, "");
         startedAt = now();
         userChanges = node.rechecks().userChanges();

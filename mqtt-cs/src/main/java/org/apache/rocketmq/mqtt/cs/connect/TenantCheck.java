@@ -52,6 +52,16 @@ final class TenantCheck {
         return !hasTenants() || !entrance().isDefault();
     }
 
+    /** The tenant that a client means before its login. Its operators are told of a refusal. */
+    Tenant intendedBy(@Nullable String user) {
+        Tenant entrance = entrance();
+        if (user == null || !entrance.isDefault()) {
+            return entrance;
+        }
+        Tenant assigned = Objects.requireNonNullElse(tenants.tenantOfUser(user), entrance);
+        return assigned.isDefault() ? Objects.requireNonNullElse(tenants.ofPrefix(user), entrance) : assigned;
+    }
+
     /** A client id as operators see it: qualified if its tenant exists, because events are stored there. */
     String nameOf(String sent, Tenant tenant) {
         String local = sent.replace(Tenant.MARK, "$tenant?");

@@ -185,6 +185,7 @@ final class TenantLoginTest {
         "'', BETA.example, anna, of-beta, $tenant:beta/c $tenant:beta/anna",
         "'', other.example, anna, common, c anna",
         "'', '', anna, of-acme, wrong_password c",
+        "'', '', acme:anna, common, wrong_password $tenant:acme/c",
         "acme, '', anna, common, wrong_password $tenant:acme/c",
         "acme, '', legacy, common, wrong_tenant $tenant:acme/c",
         "'', acme.example, legacy, common, wrong_tenant $tenant:acme/c",
@@ -228,7 +229,8 @@ final class TenantLoginTest {
         assertThat(tenants.assignedTo(ACME)).containsExactly("legacy");
         assertThat(login("", "legacy", "common")).isEqualTo("$tenant:acme/c $tenant:acme/legacy");
         assertThat(login("acme", "legacy", "common")).isEqualTo("$tenant:acme/c $tenant:acme/legacy");
-        assertThat(login("beta", "legacy", "common")).isEqualTo("wrong_tenant $tenant:beta/c");
+        assertThat(login("", "legacy", "wrong")).isEqualTo("wrong_password $tenant:acme/c");
+ assertThat(login("beta", "legacy", "common")).isEqualTo("wrong_tenant $tenant:beta/c");
         assertThat(chain.standingOf(before)).isCompletedWithValue(Standing.REMOVED);
         assertThat(chain.standingOf(assigned)).isCompletedWithValue(Standing.VALID);
 
