@@ -16,7 +16,6 @@ import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Accepted;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,7 +60,7 @@ final class UserLookup {
             found = ofTenant(entrance, name).thenCombine(found, better);
         }
         Tenant prefix = tenants.ofPrefix(name);
- return prefix == null ? found : found.thenCombine(ofTenant(prefix, afterPrefix(name)), better);
+        return prefix == null ? found : found.thenCombine(ofTenant(prefix, afterPrefix(name)), better);
     }
 
     static boolean fits(Optional<Found> user, Tenant entrance) {
@@ -74,8 +73,6 @@ final class UserLookup {
         Tenant prefix = tenants.ofPrefix(name);
         return prefix == null ? entrance.qualify(name) : prefix.qualify(afterPrefix(name));
     }
-
-    
 
     private static String afterPrefix(String name) {
         return name.substring(name.indexOf(':') + 1);

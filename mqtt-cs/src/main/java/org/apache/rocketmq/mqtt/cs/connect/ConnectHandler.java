@@ -179,7 +179,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         inbound.hold(HoldReason.CONNECTING); // [MQTT-3.1.4-5]
         ClientId id = connect.idOrNew(node.host());
         Tenant entrance = tenants.entrance();
- Tenant intended = tenants.intendedBy(connect.login().username());
+        Tenant intended = tenants.intendedBy(connect.login().username());
         if (id == null
                 || Tenant.faultOfLocal(id.value()) != null
                 || node.permissions().clientId(connect.clientId()) != null) { // [MQTT-3.1.3-8] [MQTT-3.1.3-9]

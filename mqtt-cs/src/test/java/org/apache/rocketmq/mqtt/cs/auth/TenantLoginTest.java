@@ -230,7 +230,7 @@ final class TenantLoginTest {
         assertThat(login("", "legacy", "common")).isEqualTo("$tenant:acme/c $tenant:acme/legacy");
         assertThat(login("acme", "legacy", "common")).isEqualTo("$tenant:acme/c $tenant:acme/legacy");
         assertThat(login("", "legacy", "wrong")).isEqualTo("wrong_password $tenant:acme/c");
- assertThat(login("beta", "legacy", "common")).isEqualTo("wrong_tenant $tenant:beta/c");
+        assertThat(login("beta", "legacy", "common")).isEqualTo("wrong_tenant $tenant:beta/c");
         assertThat(chain.standingOf(before)).isCompletedWithValue(Standing.REMOVED);
         assertThat(chain.standingOf(assigned)).isCompletedWithValue(Standing.VALID);
 
