@@ -382,6 +382,18 @@ final class TenantIsolationTest extends TwoGateways {
     }
 
     @Test
+    void aPublisherOfTheDefaultTenantStaysThere() throws Exception {
+        two.access.allowsAll = true;
+        token = admin(Tenant.DEFAULT, "PUT", "/tokens/app", "{\"role\":\"publisher\"}")
+                .get("token")
+                .getAsString();
+
+        assertThat(status("POST", "/publish?topic=x", "")).isEqualTo(200);
+        assertThat(status("POST", "/publish?topic=x&tenant=acme", "")).isEqualTo(403);
+        assertThat(status("POST", "/publish?topic=$tenant:acme/x", "")).isEqualTo(403);
+    }
+
+    @Test
     void payloadsStayAsTheyAre() throws Exception {
         assertThat(status(
                         "POST",

@@ -24,6 +24,11 @@ public record Caller(String name, Role role, @Nullable Via via) {
         this(name, role, null);
     }
 
+    /** A publisher without a tenant is a program of the default tenant, and does not operate the cluster. */
+    public boolean mayEnter(Tenant other) {
+        return other.equals(tenant()) || (tenant().isDefault() && role != Role.PUBLISHER);
+    }
+
     /** Null for a caller of the whole cluster. */
     public @Nullable String tenantName() {
         return tenant().isDefault() ? null : tenant().name();

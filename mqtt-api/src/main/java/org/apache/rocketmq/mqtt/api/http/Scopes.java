@@ -36,6 +36,10 @@ record Scopes(Tenants tenants) {
         } else if (chosen != null && !chosen.equals(tenant.name())) {
             throw new ApiException(Code.FORBIDDEN, "tenant: not yours (expected: " + tenant + ")");
         }
+        if (caller != null && !caller.mayEnter(tenant)) {
+            throw new ApiException(
+                    Code.FORBIDDEN, "tenant: " + tenant + " (expected: a publisher's token of that tenant)");
+        }
         Map<String, NameKind> names = route.tenantNames();
         if (names == null) {
             throw new ApiException(

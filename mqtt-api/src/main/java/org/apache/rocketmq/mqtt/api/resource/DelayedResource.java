@@ -55,7 +55,10 @@ public record DelayedResource(Timetable delayed, PublishChecks checks) {
 
     private CompletionStage<Entry> find(Request request) {
         String id = request.path("id");
-        return delayed.find(id).thenApply(found -> found.orElseThrow(() -> notWaiting(id)));
+        return delayed.find(id)
+                .thenApply(found -> found.filter(entry ->
+                                request.scope().has(entry.message().topic().value()))
+                        .orElseThrow(() -> notWaiting(id)));
     }
 
     private static ApiException notWaiting(String id) {

@@ -59,6 +59,10 @@ public record PublishChecks(Authorizer authorizer, Function<String, @Nullable St
     void checkRules(Message message, Request request) {
         Caller caller = request.caller();
         TopicName topic = DelayedTopic.targetOf(message.topic());
+        if (!caller.mayEnter(Tenant.of(topic))) {
+            throw new ApiException(
+                    ApiException.Code.FORBIDDEN, "topic: of another tenant (expected: a token of that tenant)");
+        }
         if (caller.role() != Role.ADMIN
                 && !authorizer.mayPublish(personOf(request), topic, message.qos(), message.retain())) {
             throw new ApiException(
