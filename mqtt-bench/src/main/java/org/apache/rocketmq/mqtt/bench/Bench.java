@@ -31,6 +31,7 @@ import org.apache.rocketmq.mqtt.bench.load.ServiceTest;
 import org.apache.rocketmq.mqtt.bench.load.SharedTest;
 import org.apache.rocketmq.mqtt.bench.load.SteadyTest;
 import org.apache.rocketmq.mqtt.bench.load.StoredTest;
+import org.apache.rocketmq.mqtt.bench.load.TenantsTest;
 import org.apache.rocketmq.mqtt.bench.load.WillsTest;
 import org.apache.rocketmq.mqtt.bench.servers.DifferencesTest;
 import org.apache.rocketmq.mqtt.bench.servers.FrontTest;
@@ -66,7 +67,8 @@ public final class Bench {
         scenarios.put("replay", new ReplayTest());
         scenarios.put("forward", new ForwardTest());
         scenarios.put("delayed", new DelayedTest());
-        scenarios.put("steady", new SteadyTest());
+        scenarios.put("tenants", new TenantsTest());
+ scenarios.put("steady", new SteadyTest());
         scenarios.put("meta", new MetadataTest());
         scenarios.put("meta-load", new MetadataLoadTest());
         scenarios.put("fuzz", new HostileTest(true));
