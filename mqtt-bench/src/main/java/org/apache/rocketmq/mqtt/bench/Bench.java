@@ -68,7 +68,7 @@ public final class Bench {
         scenarios.put("forward", new ForwardTest());
         scenarios.put("delayed", new DelayedTest());
         scenarios.put("tenants", new TenantsTest());
- scenarios.put("steady", new SteadyTest());
+        scenarios.put("steady", new SteadyTest());
         scenarios.put("meta", new MetadataTest());
         scenarios.put("meta-load", new MetadataLoadTest());
         scenarios.put("fuzz", new HostileTest(true));

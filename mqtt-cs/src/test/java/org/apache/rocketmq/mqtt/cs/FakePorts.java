@@ -28,6 +28,7 @@ import org.apache.rocketmq.mqtt.common.internal.LoginAttempt;
 import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 import org.apache.rocketmq.mqtt.common.internal.QueuingAuthenticator;
+import org.apache.rocketmq.mqtt.common.internal.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.SessionParking;
 import org.apache.rocketmq.mqtt.common.internal.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.UntriedWills;
@@ -174,6 +175,8 @@ public final class FakePorts {
 
     /** To be replaced before a gateway is created. */
     public Tenants tenants = Tenants.none();
+
+    public Quotas quotas = DevicePorts.NONE.quotas();
 
     public ClientEvents events = ClientEvents.UNUSED;
     public Tracer tracer = Tracer.NONE;

@@ -18,11 +18,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.internal.AccessChanges;
-import org.apache.rocketmq.mqtt.common.internal.BacklogLimits;
 import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.LocalSubscriptions;
-import org.apache.rocketmq.mqtt.common.internal.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.TrafficObserver;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -97,24 +95,24 @@ public final class TestGateway implements AutoCloseable {
                 new LoopHost(clock.eventLoop(), () -> fakes.laterMillis),
                 built,
                 ports,
-                devices(fakes.backlogs, fakes.tenants),
+                devices(fakes),
                 AutoSubscriptions.NONE);
         this.connectMeters = new ConnectMeters(fakes.meters);
         this.loop = new EventLoopServices(node, clock.eventLoop());
         clock.freezeTime();
     }
 
-    private static DevicePorts devices(BacklogLimits limits, Tenants tenants) {
+    private static DevicePorts devices(FakePorts fakes) {
         DevicePorts none = DevicePorts.NONE;
         return new DevicePorts(
                 none.delays(),
                 none.receipts(),
                 none.replays(),
                 none.replies(),
-                none.quotas(),
+                fakes.quotas,
                 none.topics(),
-                limits,
-                tenants);
+                fakes.backlogs,
+                fakes.tenants);
     }
 
     /** Opens a connection without sending anything. */

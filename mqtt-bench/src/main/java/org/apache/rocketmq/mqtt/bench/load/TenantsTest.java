@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.bench.load;
 
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.ArrayList;
+import java.util.UUID;
 import java.util.function.Function;
-import java.io.IOException;
-import java.net.URI;
-import java.net.InetSocketAddress;
-import java.net.http.HttpResponse;
-import java.nio.file.Path;
-import java.nio.charset.StandardCharsets;
 import org.apache.rocketmq.mqtt.bench.load.Options.UsageException;
 import org.apache.rocketmq.mqtt.bench.mqtt.MqttServers;
 import org.apache.rocketmq.mqtt.bench.mqtt.Transport;
-import java.util.UUID;
 
 /** What tenants cost each other: one that floods, and many that are idle. Creates them through the API, and deletes them. */
 public final class TenantsTest implements Scenario {
@@ -37,12 +37,19 @@ public final class TenantsTest implements Scenario {
             List<InetSocketAddress> nodes = Options.ports(options.get("port")).stream()
                     .map(port -> new InetSocketAddress(options.get("host"), port))
                     .toList();
-            return new MqttServers(nodes, new MqttServers.Login(tenant + ":bench", password, ""), Transport.TCP, MqttServers.TIMEOUT_MILLIS, 1, false);
+            return new MqttServers(
+                    nodes,
+                    new MqttServers.Login(tenant + ":bench", password, ""),
+                    Transport.TCP,
+                    MqttServers.TIMEOUT_MILLIS,
+                    1,
+                    false);
         }
 
         void call(String method, String path, Map<String, Object> body) {
             byte[] json = body.isEmpty() ? new byte[0] : Report.json(body).getBytes(StandardCharsets.UTF_8);
-            HttpResponse<String> answer = api.send(method, path, json, "Content-Type", "application/json").join();
+            HttpResponse<String> answer = api.send(method, path, json, "Content-Type", "application/json")
+                    .join();
             if (answer.statusCode() >= 300) {
                 throw new IllegalStateException(method + " " + path + ": " + answer.statusCode() + " " + answer.body());
             }
@@ -80,7 +87,8 @@ public final class TenantsTest implements Scenario {
         try (MqttServers ofQuiet = tenants.loginOf(tenants.add("quiet"), options);
                 MqttServers ofLoud = tenants.loginOf(loud, options);
                 LivePairs quiet = new LivePairs(options, ofQuiet, report);
-                LoadClients flood = LoadClients.open(options, pairs, LoadClients.factory(ofLoud, options.number("inflight")))) {
+                LoadClients flood =
+                        LoadClients.open(options, pairs, LoadClients.factory(ofLoud, options.number("inflight")))) {
             flood.createQueues(1);
             quiet.warmUp();
             Runnable slice = () -> Pacer.sleep(options.number("slice"));
@@ -106,7 +114,11 @@ public final class TenantsTest implements Scenario {
         report.put("flood", "quota_per_second", quota);
         report.put("flood", "offered_per_second", (long) quota * OFFERED_PER_ALLOWED);
         report.put("flood", "reached_per_second", flooded * 1e9 / floodNanos);
-        report.put("flood", "p99_beside_per_alone", (double) beside.endToEnd().percentile(99) / Math.max(1, alone.endToEnd().percentile(99)));
+        report.put(
+                "flood",
+                "p99_beside_per_alone",
+                (double) beside.endToEnd().percentile(99)
+                        / Math.max(1, alone.endToEnd().percentile(99)));
     }
 
     private static void idle(Created tenants, Options options, Report report) throws IOException, UsageException {
@@ -122,14 +134,23 @@ public final class TenantsTest implements Scenario {
         describeIdle(options.number("n"), figures, options, report);
     }
 
-    private static void describeIdle(int tenants, ServerFigures figures, Options options, Report report) throws IOException {
+    private static void describeIdle(int tenants, ServerFigures figures, Options options, Report report)
+            throws IOException {
         MetricsPage before = figures.page();
         Pacer.sleep(options.number("seconds"));
         MetricsPage after = figures.page();
         Function<String, Long> grown = name -> Math.round(after.sum(name, "") - before.sum(name, ""));
-        report.row("idle", "new_tenants", tenants, "live_heap_mb", figures.liveHeap(),
-                "broker_requests", grown.apply("mqtt_broker_requests_total"),
-                "metadata_commands", grown.apply("mqtt_meta_commands_total"),
-                "metadata_queries", grown.apply("mqtt_meta_queries_total"));
+        report.row(
+                "idle",
+                "new_tenants",
+                tenants,
+                "live_heap_mb",
+                figures.liveHeap(),
+                "broker_requests",
+                grown.apply("mqtt_broker_requests_total"),
+                "metadata_commands",
+                grown.apply("mqtt_meta_commands_total"),
+                "metadata_queries",
+                grown.apply("mqtt_meta_queries_total"));
     }
 }
