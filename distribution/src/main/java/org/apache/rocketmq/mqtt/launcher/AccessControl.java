@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.launcher;
 
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -82,8 +83,7 @@ final class AccessControl {
         ThreadScheduler scheduler = chain.own(host.newScheduler("mqtt-auth-files"));
         try {
             for (int i = 0; i < access.methods().size(); i++) {
-                boolean isLast = i == access.methods().size() - 1;
-                add(access.methods().get(i), isLast, stored, chain, scheduler, meters, host);
+                add(access.methods(), i, stored, chain, scheduler, meters, host);
             }
             return chain;
         } catch (RuntimeException e) {
@@ -93,13 +93,15 @@ final class AccessControl {
     }
 
     private static void add(
-            Method method,
-            boolean isLast,
+            List<Method> methods,
+            int index,
             StoredUsers stored,
             AuthenticatorChain chain,
             Scheduler scheduler,
             Meters meters,
             Host host) {
+        Method method = methods.get(index);
+        boolean isLast = index == methods.size() - 1;
         if (method instanceof AccessSettings.Hmac hmac) {
             chain.then("hmac", new HmacAuthenticator(hmac.username(), hmac.secretKey()), true);
         } else if (method instanceof AccessSettings.Users users) {
@@ -116,10 +118,22 @@ final class AccessControl {
         } else if (method instanceof AccessSettings.Own own) {
             chain.then("plugin", Plugin.load(own, Authenticator.class), false);
         } else if (method instanceof AccessSettings.Anonymous) {
-            chain.then("anonymous", new AnonymousAuthenticator(), false);
+            chain.then("anonymous", forGuests(new AnonymousAuthenticator(), methods), false);
         } else if (method instanceof AccessSettings.LocalAnonymous) {
-            chain.then("anonymous", AccessControl::acceptLocal, false);
+            chain.then("anonymous", forGuests(AccessControl::acceptLocal, methods), false);
         }
+    }
+
+    /** Where others must log in, guests stay in the default tenant: the rules that limit them apply only there. */
+    private static Authenticator forGuests(Authenticator anonymous, List<Method> methods) {
+        return methods.size() == 1
+                ? anonymous
+                : client -> anonymous.authenticate(new Authenticator.Credentials(
+                        client.client(),
+                        client.username(),
+                        client.password(),
+                        client.remoteAddress(),
+                        client.certificate()));
     }
 
     private static CompletionStage<Authenticator.Verdict> acceptLocal(Authenticator.Credentials client) {

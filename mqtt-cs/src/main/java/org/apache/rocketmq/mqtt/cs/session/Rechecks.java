@@ -49,7 +49,7 @@ public final class Rechecks implements AccessChanges {
     private final Sweep rules = new Sweep(this::checkRules);
     private final Sweep users = new Sweep(this::checkLogins);
 
-    private final Sweep suspensions = new Sweep(sessions -> tell(sessions.toList(), EndRequest.DISMISSED_WITHOUT_WILL));
+    private final Sweep suspensions = new Sweep(this::checkTenants);
     /** Guarded by this. */
     private Set<Tenant> active = Set.of();
 
@@ -122,6 +122,14 @@ public final class Rechecks implements AccessChanges {
             }
             return null;
         });
+    }
+
+    /** A visit can include more sessions than were requested. */
+    private CompletionStage<?> checkTenants(Stream<Surveyed> sessions) {
+        return tell(
+                sessions.filter(each -> !tenants.isActive(each.view().person().tenant()))
+                        .toList(),
+                EndRequest.DISMISSED_WITHOUT_WILL);
     }
 
     private CompletionStage<?> checkRules(Stream<Surveyed> sessions) {

@@ -374,6 +374,24 @@ final class TenantLoginTest {
     }
 
     @Test
+    void manySuspensionsAtOnceEndOnlyTheirOwnConnections() {
+        fakes.authenticator = new AnonymousAuthenticator();
+        TestClient other = at("beta", "");
+        TestClient suspended = at("acme", "");
+        other.send(Bytes.connect("c"));
+        suspended.send(Bytes.connect("c"));
+
+        for (int i = 0; i < 150; i++) {
+            set(ACME, State.ACTIVE, 1);
+            set(ACME, State.SUSPENDED, 1);
+        }
+        gateway.run();
+
+        assertThat(suspended.isOpen()).isFalse();
+        assertThat(other.isOpen()).isTrue();
+    }
+
+    @Test
     void aSuspensionEndsALoginThatWaitsForItsSessionWithoutTheWill() {
         fakes.authenticator = new AnonymousAuthenticator();
         fakes.claims.shut();
