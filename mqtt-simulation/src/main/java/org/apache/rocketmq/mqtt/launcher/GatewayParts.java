@@ -48,6 +48,7 @@ public final class GatewayParts {
     private final GatewayState stage = beans.stage();
     private final Deque<AutoCloseable> open = new ArrayDeque<>();
     private final Metadata metadata;
+    private final Tenants tenants;
     private final GatewayPages pages;
     private final DeviceFeatures devices;
 
@@ -78,7 +79,7 @@ public final class GatewayParts {
         metadata = openMetadata(settings.metadata(), peering, scheduler, around);
         try {
             AccessFeed access = beans.accessFeed(metadata, scheduler, host);
-            Tenants tenants = beans.tenants(access);
+            tenants = beans.tenants(access);
             Authenticator authenticator = own(beans.authenticator(settings, access, tenants, stage, meters, host));
             Authorizer authorizer = beans.authorizer(settings, access, stage, meters, scheduler, host);
             Gateways gateways = beans.gateways(metadata.nodes(), peering.peers(), metadata.duties());
@@ -194,6 +195,10 @@ public final class GatewayParts {
     private <T extends AutoCloseable> T own(T part) {
         open.push(part);
         return part;
+    }
+
+    public Tenants tenants() {
+        return tenants;
     }
 
     public Metadata metadata() {

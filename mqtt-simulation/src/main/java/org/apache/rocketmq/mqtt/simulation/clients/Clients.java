@@ -16,7 +16,11 @@ public final class Clients {
     private final Map<String, Client<?>> clients = new LinkedHashMap<>();
     /** @param process must not be paused or crashed, and its clock must be right */
     public Clients(SimProcess process, Sockets sockets, Endpoints endpoints, Backend backend) {
-        environment = new Environment(process, sockets, endpoints, new History(process.world()::nanos));
+        this(process, sockets, endpoints, backend, new History(process.world()::nanos));
+    }
+
+    public Clients(SimProcess process, Sockets sockets, Endpoints endpoints, Backend backend, History history) {
+        environment = new Environment(process, sockets, endpoints, history);
         service = new Service(environment, backend);
     }
 

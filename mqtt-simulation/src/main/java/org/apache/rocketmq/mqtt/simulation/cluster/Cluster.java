@@ -15,6 +15,8 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.ForwardTarget;
+import org.apache.rocketmq.mqtt.common.internal.TenantEntry;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.cs.bridge.RemoteClient;
 import org.apache.rocketmq.mqtt.cs.front.Front;
@@ -203,16 +205,28 @@ public final class Cluster {
             }
             world.runFor(READINESS_CHECK);
         }
-        return settings().metadata().holdsFeatures() || storeRules();
+        return settings().metadata().holdsFeatures() || storeRules(Tenant.DEFAULT);
     }
 
-    private boolean storeRules() {
+    /** Creates a tenant with the same rules. */
+    public boolean add(Tenant tenant) {
+        CompletableFuture<GatewayParts> inside = new CompletableFuture<>();
+        gateways.get(0).tell(inside::complete);
+        TenantEntry entry = new TenantEntry(tenant, TenantEntry.State.ACTIVE, 0, List.of());
+        return storeRules(tenant)
+                && world.await(
+                        inside.thenCompose(gateway -> gateway.tenants().replace(tenant, null, entry)), START_LIMIT);
+    }
+
+    private boolean storeRules(Tenant tenant) {
         CompletableFuture<GatewayParts> inside = new CompletableFuture<>();
         gateways.get(0).tell(inside::complete);
         return world.await(
                 inside.thenCompose(gateway -> gateway.metadata()
                         .access()
-                        .write(AccessStore.RULES, List.of(new AccessStore.Edit(AccessStore.RULES, RULES)))),
+                        .write(
+                                AccessStore.RULES,
+                                List.of(new AccessStore.Edit(tenant.qualify(AccessStore.RULES), RULES)))),
                 START_LIMIT);
     }
 

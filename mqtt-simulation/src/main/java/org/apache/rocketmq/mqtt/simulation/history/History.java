@@ -35,12 +35,19 @@ public final class History {
 
     private final List<QueueClaim> queueClaims = new ArrayList<>();
     private final LongSupplier clock;
+    private final int firstNumber;
     private long last;
 
     private record QueueClaim(String queue, int gateway, long at) {}
 
     public History(LongSupplier clock) {
+        this(clock, 0);
+    }
+
+    /** @param firstNumber of its messages, so that those of another history count as never published */
+    public History(LongSupplier clock, int firstNumber) {
         this.clock = clock;
+        this.firstNumber = firstNumber;
     }
     /** No two results are equal, so that times also give the order of events. */
     public long now() {
@@ -49,7 +56,7 @@ public final class History {
     }
 
     public Message newMessage(Message.Origin origin, String publisher, String topic, int qos) {
-        Message message = new Message(messages.size(), origin, publisher, topic, qos);
+        Message message = new Message(firstNumber + messages.size(), origin, publisher, topic, qos);
         messages.add(message);
         return message;
     }
@@ -73,7 +80,7 @@ public final class History {
     }
 
     public Optional<Parcel> findParcel(byte[] payload) {
-        return find(payload, PARCEL, parcels);
+        return find(payload, PARCEL, parcels, 0);
     }
 
     public Connection newConnection(Profile client, int gateway) {
@@ -94,14 +101,14 @@ public final class History {
     }
     /** The message whose number is at the start of a payload. */
     public Optional<Message> find(byte[] payload) {
-        return find(payload, NUMBER, messages);
+        return find(payload, NUMBER, messages, firstNumber);
     }
 
-    private static <T> Optional<T> find(byte[] payload, Pattern start, List<T> all) {
+    private static <T> Optional<T> find(byte[] payload, Pattern start, List<T> all, int first) {
         Matcher number = start.matcher(new String(payload, 0, Math.min(8, payload.length), StandardCharsets.US_ASCII));
         return number.lookingAt()
-                ? Optional.of(Integer.parseInt(number.group(1)))
-                        .filter(index -> index < all.size())
+                ? Optional.of(Integer.parseInt(number.group(1)) - first)
+                        .filter(index -> index >= 0 && index < all.size())
                         .map(all::get)
                 : Optional.empty();
     }
@@ -122,7 +129,7 @@ public final class History {
         }
         if ("receipt".equals(properties.get("TAGS"))) {
             String json = new String(body, StandardCharsets.UTF_8);
-            messages.get(Integer.parseInt(field(json, "reference")))
+            messages.get(Integer.parseInt(field(json, "reference")) - firstNumber)
                     .receipts
                     .add(new Receipt(field(json, "client"), field(json, "result"), now()));
         }

@@ -12,13 +12,18 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
+import org.apache.rocketmq.mqtt.ds.format.Namespaces;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
 import org.apache.rocketmq.mqtt.simulation.checks.Checks;
 import org.apache.rocketmq.mqtt.simulation.checks.Finding;
 import org.apache.rocketmq.mqtt.simulation.checks.Limits;
 import org.apache.rocketmq.mqtt.simulation.checks.Verdict;
+import org.apache.rocketmq.mqtt.simulation.clients.Action;
+import org.apache.rocketmq.mqtt.simulation.clients.Backend;
 import org.apache.rocketmq.mqtt.simulation.clients.ClientStep;
 import org.apache.rocketmq.mqtt.simulation.clients.Clients;
+import org.apache.rocketmq.mqtt.simulation.clients.Endpoints;
 import org.apache.rocketmq.mqtt.simulation.cluster.Cluster;
 import org.apache.rocketmq.mqtt.simulation.cluster.Variant;
 import org.apache.rocketmq.mqtt.simulation.faults.Fault;
@@ -35,6 +40,7 @@ import org.apache.rocketmq.mqtt.simulation.kernel.Step;
 import org.apache.rocketmq.mqtt.simulation.kernel.World;
 import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerFault;
 import org.apache.rocketmq.mqtt.simulation.rocketmq.RocketMq;
+import org.apache.rocketmq.mqtt.simulation.rocketmq.StoredMessage;
 import org.jspecify.annotations.Nullable;
 
 /** Starts a cluster, performs a plan, lets the faults heal, and judges what the clients have seen. Used once. */
@@ -52,6 +58,7 @@ public final class Run {
     private final List<Finding> findings = new ArrayList<>();
     private final SortedMap<String, Long> counts = new TreeMap<>();
     private @Nullable BridgeScene bridge;
+    private @Nullable Clients twins;
 
     private Run(World world, Plan<Variant> plan) {
         this.world = world;
@@ -91,10 +98,19 @@ public final class Run {
     }
 
     private void performAndJudge() {
+        boolean hasTwins = Twins.areIn(plan.variant());
+        if (hasTwins && !cluster.add(Twins.TENANT)) {
+            world.fail("no-start", "the tenant exists");
+            return;
+        }
         world.runFor(Plans.BEGIN.minusNanos(world.nanos()));
         FaultLog faults = new FaultLog(cluster);
-        Clients clients = newClients();
-        Checks checks = new Checks(clients.history(), limits(), faults::disturbances);
+        Clients clients = newClients(Tenant.DEFAULT, cluster.endpoints(), 0);
+        twins = hasTwins ? newClients(Twins.TENANT, Twins.endpoints(cluster), Twins.FIRST_NUMBER) : null;
+        List<Clients> all = twins == null ? List.of(clients) : List.of(clients, twins);
+        List<Checks> checks = all.stream()
+                .map(each -> new Checks(each.history(), limits(), faults::disturbances))
+                .toList();
         Duration end = Duration.ZERO;
         for (Step step : plan.steps()) {
             world.after(step.at().minus(Plans.BEGIN), () -> perform(step, clients, faults));
@@ -110,11 +126,21 @@ public final class Run {
             return;
         }
         world.note("all faults have healed");
-        clients.calm();
-        boolean isSettled = await(() -> checks.isSettled() && (bridge == null || bridge.isSettled()));
-        Verdict verdict = checks.judge();
-        findings.addAll(verdict.findings());
-        counts.putAll(verdict.counts());
+        all.forEach(Clients::calm);
+        boolean isSettled =
+                await(() -> checks.stream().allMatch(Checks::isSettled) && (bridge == null || bridge.isSettled()));
+        for (Checks each : checks) {
+            Verdict verdict = each.judge();
+            findings.addAll(verdict.findings());
+            verdict.counts().forEach((name, count) -> counts.merge(name, count, Long::sum));
+        }
+        if (twins != null) {
+            counts.put(
+                    Twins.DELIVERIES,
+                    twins.history().messages.stream()
+                            .mapToLong(each -> each.deliveries.size())
+                            .sum());
+        }
         if (bridge != null) {
             findings.addAll(bridge.findings());
             counts.put("inbound messages of the bridge", (long) bridge.acknowledged());
@@ -138,7 +164,11 @@ public final class Run {
             forward.perform(cluster, clients.history());
         } else {
             world.note("STEP " + step);
-            clients.perform(((ClientStep) step).action());
+            Action action = ((ClientStep) step).action();
+            clients.perform(action);
+            if (twins != null) {
+                Twins.copyOf(action).forEach(twins::perform);
+            }
         }
     }
 
@@ -175,30 +205,42 @@ public final class Run {
         return plan.steps().stream().filter(LayoutChange.class::isInstance).map(step -> ((LayoutChange) step).how());
     }
 
-    private Clients newClients() {
-        SimProcess process = cluster.clients().newProcess("clients");
+    private Clients newClients(Tenant tenant, Endpoints endpoints, int firstNumber) {
+        SimProcess process = cluster.clients().newProcess(tenant.isDefault() ? "clients" : tenant.name());
         RocketMq rocketMq = cluster.rocketMq();
-        Clients clients = new Clients(process, cluster.network().of(process), cluster.endpoints(), rocketMq::send);
-        History history = clients.history();
+        History history = new History(world::nanos, firstNumber);
+        Backend backend =
+                (topic, properties, body) -> rocketMq.send(Namespaces.topicIn(tenant, topic), properties, body);
+        Clients clients = new Clients(process, cluster.network().of(process), endpoints, backend, history);
         rocketMq.onDestroyed(history::destroyed, history::entryDestroyed);
         rocketMq.onStored(message -> {
-            history.arrives(
-                    message.topic(),
-                    message.body(),
-                    Duration.ofMillis(message.sentMillis() - Machine.START_MILLIS)
-                            .toNanos());
-            history.stored(message.topic(), message.properties(), message.body());
-            if (message.properties().containsKey("__SHARDINGKEY")) {
-                history.grouped(message.topic(), message.queueId(), message.body());
+            if (Namespaces.tenantOf(message.topic()).equals(tenant)) {
+                stored(message, history);
             }
         });
-        rocketMq.onLost((message, isLost) -> history.lost(message.topic(), message.body(), isLost));
+        rocketMq.onLost((message, isLost) -> history.lost(Namespaces.local(message.topic()), message.body(), isLost));
         cluster.forEachGroup(group -> {
             group.onLeaseEnd(history.leaseEnds::add);
-            group.onMove(history::moved);
+            group.onMove(client -> {
+                if (Tenant.of(client).equals(tenant)) {
+                    history.moved(Tenant.local(client));
+                }
+            });
         });
         cluster.metadata().onQueueClaim(history::queueClaimed);
         return clients;
+    }
+
+    private static void stored(StoredMessage message, History history) {
+        String topic = Namespaces.local(message.topic());
+        history.arrives(
+                topic,
+                message.body(),
+                Duration.ofMillis(message.sentMillis() - Machine.START_MILLIS).toNanos());
+        history.stored(topic, message.properties(), message.body());
+        if (message.properties().containsKey("__SHARDINGKEY")) {
+            history.grouped(topic, message.queueId(), message.body());
+        }
     }
 
     private boolean reportsFault(Failure failure) {

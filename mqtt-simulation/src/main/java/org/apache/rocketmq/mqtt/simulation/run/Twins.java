@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.run;
+
+import java.net.InetSocketAddress;
+import java.util.List;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
+import org.apache.rocketmq.mqtt.simulation.clients.Action;
+import org.apache.rocketmq.mqtt.simulation.clients.Endpoints;
+import org.apache.rocketmq.mqtt.simulation.cluster.Cluster;
+import org.apache.rocketmq.mqtt.simulation.cluster.Variant;
+import org.apache.rocketmq.mqtt.simulation.history.Profile;
+
+/** Each MQTT client and the service have a twin in a tenant, which does the same with the same names at the same time. */
+final class Twins {
+    static final Tenant TENANT = new Tenant("acme");
+    static final int FIRST_NUMBER = 500_000;
+    static final String DELIVERIES = "deliveries in the tenant";
+
+    private static final int PORT = 1884;
+    private static final String KEY = "listeners";
+
+    private Twins() {}
+
+    static Variant addTo(Variant variant) {
+        return variant.with(KEY, TENANT + "=tcp://0.0.0.0:" + PORT + "?tenant=" + TENANT);
+    }
+
+    static boolean areIn(Variant variant) {
+        return variant.keys().containsKey(KEY);
+    }
+
+    static Endpoints endpoints(Cluster cluster) {
+        return new Endpoints(
+                atPort(cluster.endpoints().gateways()),
+                atPort(cluster.endpoints().fronts()),
+                List.of());
+    }
+
+    private static List<InetSocketAddress> atPort(List<InetSocketAddress> addresses) {
+        return addresses.stream()
+                .map(each -> new InetSocketAddress(each.getAddress(), PORT))
+                .toList();
+    }
+
+    /** Without the actions of AMQP clients, and without messages that name light queues of the default tenant. */
+    static List<Action> copyOf(Action action) {
+        if (action instanceof Action.Together together) {
+            return List.of(new Action.Together(copyOf(together.actions())));
+        } else if (action instanceof Action.Subscribe it) {
+            return ifMqtt(it.client(), new Action.Subscribe(it.client(), it.filter(), it.qos(), copyOf(it.then())));
+        } else if (action instanceof Action.Connect it) {
+            return ifMqtt(it.client(), it);
+        } else if (action instanceof Action.Leave it) {
+            return ifMqtt(it.client(), it);
+        } else if (action instanceof Action.Unsubscribe it) {
+            return ifMqtt(it.client(), it);
+        } else if (action instanceof Action.Publish it) {
+            return ifMqtt(it.client(), it);
+        } else if (action instanceof Action.Stall it) {
+            return ifMqtt(it.client(), it);
+        }
+        return action instanceof Action.Send it && !it.content().option().name().startsWith("NAMED")
+                ? List.of(it)
+                : List.of();
+    }
+
+    private static List<Action> copyOf(List<Action> actions) {
+        return actions.stream().flatMap(each -> copyOf(each).stream()).toList();
+    }
+
+    private static List<Action> ifMqtt(Profile client, Action action) {
+        return client.isMqtt() ? List.of(action) : List.of();
+    }
+}
