@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.Bytes5;
@@ -458,6 +459,33 @@ final class EveryWayTest extends AccessFixture {
         admin("DELETE", "/users/" + id, "");
         assertThatThrownBy(device::receive).isInstanceOf(IOException.class);
         eventually(() -> !channel.isOpen() && gateway.metric(DROPPED) + other.metric(DROPPED) > before);
+    }
+
+    @Test
+    void movedConnectionStaysInItsTenant() throws Exception {
+        Team team = new Team(gateway, "acme");
+        front.awaitMetric("mqtt_front_gateways", 2);
+        PacketClient device = socket(front.address("mqtt").getPort());
+        assertThat(device.begin(id, team.login(), Team.PASSWORD)).isEqualTo("CONNACK 0");
+        subscribed(device, open);
+        Supplier<String> place =
+                () -> team.request("GET", "/clients/" + id, "").join().replaceFirst("(?s).*?(gateway-\\d).*", "$1");
+        String first = place.get();
+        service.leave();
+        admin("PUT", "/gateways/" + first + "/draining", "");
+        eventually(() -> !place.get().equals(first));
+        admin("DELETE", "/gateways/" + first + "/draining", "");
+        service = socket(first.equals("gateway-0") ? other : gateway);
+        assertThat(service.begin(id, SERVICE, PASSWORD)).isEqualTo("CONNACK 0");
+        subscribed(service, secret, open);
+
+        subscribed(device, secret);
+        for (String topic : List.of(secret, open)) {
+            device.send(Bytes.publish(topic, "of acme"));
+            assertThat(device.receive().text()).isEqualTo("PUBLISH qos=0 " + topic + " of acme");
+        }
+        service.send(Bytes.publish(open, "end"));
+        assertThat(service.receive().text()).endsWith(" end");
     }
 
     private String gatewayOfDevice() {
