@@ -79,13 +79,20 @@ final class QuicStreamHandler extends ChannelDuplexHandler {
         }
     }
 
+    /** The connection flushes its socket too, and would not send what the stream gets during that call. */
     @Override
     public void flush(ChannelHandlerContext ctx) {
+        if (unflushed != null && !unflushed.isEmpty()) {
+            ctx.executor().execute(this::writeToStream);
+        }
+        ctx.flush();
+    }
+
+    private void writeToStream() {
         if (stream != null && unflushed != null && !unflushed.isEmpty()) {
             ChannelPromise written = stream.newPromise();
             stream.writeAndFlush(unflushed.remove(unflushed.readableBytes(), written), written);
         }
-        ctx.flush();
     }
 
     @Override
@@ -93,6 +100,7 @@ final class QuicStreamHandler extends ChannelDuplexHandler {
         if (stream == null) {
             ctx.close(promise);
         } else {
+            writeToStream();
             stream.parent().close().addListener(closed -> ctx.executor().execute(() -> ctx.close(promise)));
         }
     }
