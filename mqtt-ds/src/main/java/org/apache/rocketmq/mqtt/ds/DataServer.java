@@ -26,6 +26,7 @@ import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.internal.TopicAdmission;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
@@ -72,6 +73,7 @@ import org.apache.rocketmq.mqtt.ds.directory.TopicQuota;
 import org.apache.rocketmq.mqtt.ds.event.EventPublisher;
 import org.apache.rocketmq.mqtt.ds.event.ReceiptDesk;
 import org.apache.rocketmq.mqtt.ds.fetch.RecentBursts;
+import org.apache.rocketmq.mqtt.ds.format.NamespaceOwners;
 import org.apache.rocketmq.mqtt.ds.format.Namespaces;
 import org.apache.rocketmq.mqtt.ds.inspect.MessageFinder;
 import org.apache.rocketmq.mqtt.ds.inspect.MessageHistory;
@@ -222,6 +224,9 @@ public final class DataServer implements AutoCloseable {
         reserved.removeAll(closed);
         reserved.addAll(List.of(settings.dispatchTopic(), settings.retryTopic(), settings.notifyRetryTopic()));
         parents = new ParentTopics(settings.defaultParentTopic(), reserved, closed);
+        Set<String> own = new HashSet<>(reserved);
+        own.add(settings.defaultParentTopic());
+        cluster.calls().useOwners(new NamespaceOwners(own, Tenants.none()));
         topics = new TopicDirectory(
                 cluster,
                 settings.forTopics(),
@@ -380,14 +385,7 @@ public final class DataServer implements AutoCloseable {
 
     /** Waits up to {@code patience} for a name server that lists a broker, or throws a FATAL exception. */
     public void start(Duration patience) {
-        for (String topic : settings.ownTopics()) {
-            if (Namespaces.isOfTenant(topic)) {
-                throw new GatewayException(
-                        Category.FATAL,
-                        "topic " + topic
-                                + " of the gateway: its namespace can be that of a tenant (expected: a name without a namespace)");
-            }
-        }
+
         long refreshMillis = settings.refreshInterval().toMillis();
         buckets.start();
         try {
@@ -401,6 +399,8 @@ public final class DataServer implements AutoCloseable {
                             .map(this::findOrCreate)
                             .toList()),
                     START_TIMEOUT);
+            startProblem = "the metadata does not return the tenants";
+            requireNoTenantInOwnNamespaces();
             startProblem = "the metadata does not return the brokers in use";
             host.await(layout.start(), START_TIMEOUT);
             startProblem = "the metadata does not return the number of light queues";
@@ -435,6 +435,22 @@ public final class DataServer implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new GatewayException(Category.FATAL, "interrupted while connecting to " + settings.nameServers(), e);
+        }
+    }
+
+    /** That tenant's clients and services would share topics with the default tenant. */
+    private void requireNoTenantInOwnNamespaces() throws InterruptedException, ExecutionException, TimeoutException {
+        NamespaceOwners owners = cluster.calls().owners();
+        for (String topic : new TreeSet<>(owners.ownTopics())) {
+            Tenant named = Namespaces.tenantOf(topic);
+            // Members of an earlier release may not answer this, and have no tenants. The feed logs the failure.
+            host.await(owners.tenants().confirmExists(named).handle((exists, fault) -> named), START_TIMEOUT);
+            if (!owners.knownTenantOf(topic).isDefault()) {
+                throw new GatewayException(
+                        Category.FATAL,
+                        "topic " + topic + " of the gateway: in the namespace of tenant " + named
+                                + " (expected: another namespace, or none)");
+            }
         }
     }
 
@@ -584,7 +600,11 @@ public final class DataServer implements AutoCloseable {
 
     /** Without this call, no messages of services are read in namespaces. To be called before the start. */
     public void serveTenants(Tenants tenants) {
-        topics.serve(tenants);
+        Set<String> own = cluster.calls().owners().ownTopics();
+        own.stream()
+                .filter(Namespaces::isOfTenant)
+                .forEach(topic -> tenants.reserve(Namespaces.tenantOf(topic), topic));
+        cluster.calls().useOwners(new NamespaceOwners(own, tenants));
         tenants.listen(backend::onTenantsChanged);
     }
 

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.ds;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
@@ -125,20 +126,9 @@ final class NamespacesOfTenantsTest {
                     .singleElement()
                     .satisfies(entry -> assertThat(entry.id()).startsWith(acme + "%MQTT_CLIENT_RETRY."));
         });
-        try (LogReplays replays = GATEWAY.server.openReplays(new ReplaySettings(1, 1_000, 100, 1 << 24))) {
-            TopicFilter filter = acme.qualify(new TopicFilter("\u00e9/#"));
-            Replays.Replay replay =
-                    Objects.requireNonNull(replays.open(filter, client, done(replays.start(filter, "earliest"))));
-            List<Replays.Entry> entries = List.of();
-            while (entries.isEmpty()) {
-                entries = done(replay.next()).entries();
-            }
-            assertThat(entries)
-                    .map(entry -> entry.message().message())
-                    .usingRecursiveFieldByFieldElementComparator()
-                    .containsExactly(message);
-            replay.close();
-        }
+        assertThat(replayed(acme.qualify(new TopicFilter("\u00e9/#"))))
+                .usingRecursiveFieldByFieldElementComparator()
+                .containsExactly(message);
     }
 
     @Test
@@ -332,14 +322,152 @@ final class NamespacesOfTenantsTest {
         }
     }
 
+    @Test
+    void aServiceInANamespaceWithoutATenantReachesTheDefaultTenant() throws Exception {
+        Subscriber subscriber = subscribe(Tenant.DEFAULT, level + "/room/1");
+        Subscriber device = kept(GATEWAY.connect(level));
+        DefaultMQProducer service = service(new Tenant(unique()));
+
+        send(service, level, "queue", Map.of(QUEUES, "%LMQ%" + level + "%room%1%"));
+        send(service, level, "direct", Map.of(QUEUES, "%LMQ%%p2p%" + level + "%"));
+
+        // No gateway reads that topic, so only a sweep or the next message shows the entries.
+        publish(Tenant.DEFAULT, level + "/room/1", "last");
+        publish(Tenant.DEFAULT, level + "/p2p/" + level, "last");
+
+        expect(subscriber, List.of("queue", "last"));
+        expect(device, List.of("direct", "last"));
+        assertThat(subscriber.received().get(0).topic().value()).isEqualTo(level + "/room/1");
+    }
+
+    @Test
+    void theGatewaysOwnTopicsCanHaveANamespace() throws Exception {
+        Tenant prod = new Tenant(unique());
+        try (TestGateways own = new TestGateways(
+                settings -> settings.ownTopicsIn(prod.name()).refreshInterval(Duration.ofMillis(200)))) {
+            Gateway gateway = own.startWithLag("in-a-namespace");
+            assertThat(done(own.tenants.replace(acme, null, entryOf(acme, 0)))).isTrue();
+            String inDefaultTopic = "\u00e9" + level + "/1";
+            publish(Tenant.DEFAULT, level, "creates the topic");
+            Subscriber all = kept(gateway.subscribe("+/" + level));
+            Subscriber one = kept(gateway.subscribe(inDefaultTopic));
+            Subscriber ofTenant = kept(gateway.subscribe(acme.qualify(inDefaultTopic)));
+            List<String> texts =
+                    IntStream.range(0, 20).mapToObj(Integer::toString).toList();
+
+            done(gateway.server.store().append(ofDevice(acme, inDefaultTopic, "of acme")));
+            done(Stages.all(texts.stream()
+                    .map(text -> gateway.server.store().append(ofDevice(Tenant.DEFAULT, inDefaultTopic, text)))
+                    .toList()));
+            send(service(Tenant.DEFAULT), level, "of a service", Map.of(TOPIC, level + "/" + level));
+
+            expect(one, texts);
+            expect(all, List.of("of a service"));
+            expect(ofTenant, List.of("of acme"));
+            await().atMost(30, SECONDS)
+                    .untilAsserted(() -> assertThat(done(gateway.server
+                                            .search()
+                                            .ofTopic(new TopicName(inDefaultTopic), Long.MAX_VALUE, 100))
+                                    .entries())
+                            .hasSameSizeAs(texts));
+            Subscriber unnoticed = kept(Subscriber.to(level + "/asked", gateway.routes, gateway.server));
+            Gateway stale = own.startWithLag("stale-in-a-namespace");
+            stale.lag.cutOff();
+            own.cluster().kill(stale.name);
+            done(stale.server.store().append(ofDevice(Tenant.DEFAULT, level + "/asked", "asked")));
+            expect(unnoticed, List.of("asked")); // through a TopicFollower, like the events of the webhook
+            assertThat(own.tenants.replace(prod, null, entryOf(prod, 0)))
+                    .failsWithin(30, SECONDS)
+                    .withThrowableThat()
+                    .withMessageContaining("its namespace has the gateway's topic " + prod + "%MQTT_");
+        }
+    }
+
+    @Test
+    void aGatewayDoesNotStartInTheNamespaceOfATenant() throws Exception {
+        try (TestGateways own = new TestGateways(settings -> settings.ownTopicsIn(acme.name()))) {
+            assertThat(done(own.tenants.replace(acme, null, entryOf(acme, 0)))).isTrue();
+
+            assertThatThrownBy(() -> own.start("in-a-tenant"))
+                    .hasMessageContaining("in the namespace of tenant " + acme);
+        }
+    }
+
+    @Test
+    void theMessagesOfAnUnknownTenantsClientsStayItsOwn() throws Exception {
+        Tenant unknown = new Tenant(unique());
+        Subscriber own = subscribe(unknown, level);
+        Subscriber ofDefault = subscribe(Tenant.DEFAULT, level);
+        List<String> texts = IntStream.range(0, 20).mapToObj(Integer::toString).toList();
+        Message unheard = ofDevice(unknown, level + "/unheard", "unheard");
+        publish(Tenant.DEFAULT, level, "first");
+
+        done(Stages.all(texts.stream()
+                .map(text -> GATEWAY.server.store().append(ofDevice(unknown, level, text)))
+                .toList()));
+        done(GATEWAY.server.store().appendOnce(unheard, level, false));
+        publish(Tenant.DEFAULT, level, "last");
+
+        expect(own, texts);
+        expect(ofDefault, List.of("first", "last"));
+        assertThat(found(GATEWAY.server.archive().idOf(unheard.topic(), level))
+                        .message()
+                        .topic())
+                .isEqualTo(unheard.topic());
+    }
+
+    @Test
+    void aTenantThatIsCreatedAgainHasNoHistory() throws Exception {
+        Message former = ofDevice(acme, level, "former");
+        done(GATEWAY.server.store().appendOnce(former, level, false));
+        String id = GATEWAY.server.archive().idOf(former.topic(), level);
+        long createdAt = found(id).storedAtMillis() + 1;
+        assertThat(done(GATEWAYS.tenants.replace(acme, entryOf(acme, 0), null))).isTrue();
+        assertThat(done(GATEWAYS.tenants.replace(acme, null, entryOf(acme, createdAt))))
+                .isTrue();
+        await().until(() -> System.currentTimeMillis() > createdAt);
+
+        publish(acme, level, "new");
+
+        assertThat(done(GATEWAY.server.archive().find(id))).isEmpty();
+        await().atMost(30, SECONDS)
+                .untilAsserted(() -> assertThat(
+                                done(GATEWAY.server.search().ofTopic(former.topic(), Long.MAX_VALUE, 10))
+                                        .entries())
+                        .map(entry -> entry.message().payload().utf8())
+                        .containsExactly("new"));
+        assertThat(replayed(acme.qualify(new TopicFilter(level))))
+                .map(message -> message.payload().utf8())
+                .containsExactly("new");
+    }
+
+    /** The first messages of a replay from the start. */
+    private static List<Message> replayed(TopicFilter filter) throws Exception {
+        try (LogReplays replays = GATEWAY.server.openReplays(new ReplaySettings(1, 1_000, 100, 1 << 24))) {
+            ClientId client = Tenant.of(filter).qualify(new ClientId("device"));
+            Replays.Replay replay =
+                    Objects.requireNonNull(replays.open(filter, client, done(replays.start(filter, "earliest"))));
+            List<Replays.Entry> entries = List.of();
+            while (entries.isEmpty()) {
+                entries = done(replay.next()).entries();
+            }
+            replay.close();
+            return entries.stream().map(entry -> entry.message().message()).toList();
+        }
+    }
+
+    private static TenantEntry entryOf(Tenant tenant, long createdAtMillis) {
+        return new TenantEntry(tenant, TenantEntry.State.ACTIVE, createdAtMillis, List.of());
+    }
+
     private static String unique() {
         return "t" + UUID.randomUUID().toString().replace("-", "").substring(0, 12);
     }
 
     private static Tenant created(Tenant tenant) {
-        TenantEntry entry = new TenantEntry(tenant, TenantEntry.State.ACTIVE, 0, List.of());
+
         assertThat(GATEWAYS.tenants
-                        .replace(tenant, null, entry)
+                        .replace(tenant, null, entryOf(tenant, 0))
                         .toCompletableFuture()
                         .join())
                 .isTrue();

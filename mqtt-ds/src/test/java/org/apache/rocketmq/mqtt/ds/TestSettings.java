@@ -31,6 +31,8 @@ public final class TestSettings {
     private Duration sweepInterval = Duration.ofSeconds(30);
     private Duration refreshInterval = Duration.ofSeconds(10);
     private boolean awaitsSlave;
+    private String ownPrefix = "";
+    private Set<String> reservedTopics = Set.of();
     private TopicAccess topicAccess = TopicAccess.ALL;
     private int maxFileLightQueues = LightQueueBudget.DEFAULT_IN_FILES;
     private BrokerChoice brokerChoice = BrokerChoice.FIRST_LEVEL;
@@ -47,6 +49,13 @@ public final class TestSettings {
 
     TestSettings topicAccess(TopicAccess changed) {
         topicAccess = changed;
+        return this;
+    }
+
+    /** Also reserves the topic {@code events} there. */
+    TestSettings ownTopicsIn(String namespace) {
+        ownPrefix = namespace + "%";
+        reservedTopics = Set.of(ownPrefix + "events");
         return this;
     }
 
@@ -100,11 +109,11 @@ public final class TestSettings {
         return new StoreSettings(
                 List.of(nameServer),
                 access,
-                "MQTT_DEFAULT",
-                "MQTT_DISPATCH",
-                "MQTT_CLIENT_RETRY",
-                "MQTT_NOTIFY_RETRY",
-                Set.of(),
+                ownPrefix + "MQTT_DEFAULT",
+                ownPrefix + "MQTT_DISPATCH",
+                ownPrefix + "MQTT_CLIENT_RETRY",
+                ownPrefix + "MQTT_NOTIFY_RETRY",
+                reservedTopics,
                 createsTopics,
                 4,
                 Set.of(),

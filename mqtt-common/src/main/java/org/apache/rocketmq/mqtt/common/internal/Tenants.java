@@ -12,7 +12,9 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BinaryOperator;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore.Edit;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore.Row;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
@@ -29,6 +31,9 @@ public final class Tenants {
     private static final String ASSIGNMENTS = "user-tenant";
 
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    /** Names that no tenant can have, each with a topic of the gateway in that namespace. */
+    private final Map<Tenant, String> reserved = new ConcurrentHashMap<>();
+
     private volatile Known known = new Known(Map.of(), Map.of());
     private final @Nullable AccessFeed feed;
     private volatile @Nullable AccessCopy copy;
@@ -160,6 +165,11 @@ public final class Tenants {
         return known.byServerName.get(name.toLowerCase(Locale.ROOT));
     }
 
+    /** Refuses to create a tenant whose namespace has a topic of the gateway. */
+    public void reserve(Tenant tenant, String topic) {
+        reserved.merge(tenant, topic, BinaryOperator.minBy(String::compareTo));
+    }
+
     /**
      * Creates, changes or removes a tenant. Completes when this copy is up to date.
      *
@@ -172,6 +182,13 @@ public final class Tenants {
         if (rows == null || tenant.isDefault()) {
             return CompletableFuture.failedStage(
                     new GatewayException(Category.REFUSED, "tenant " + tenant + " cannot be changed"));
+        }
+        String topic = expected == null ? reserved.get(tenant) : null;
+        if (topic != null) {
+            return CompletableFuture.failedStage(new GatewayException(
+                    Category.REFUSED,
+                    "tenant " + tenant + ": its namespace has the gateway's topic " + topic
+                            + " (expected: another name)"));
         }
         Row row = rows.rows().get(tenant.name());
         if (!Objects.equals(expected, row == null ? null : TenantEntry.of(row))) {

@@ -30,6 +30,7 @@ import org.apache.rocketmq.mqtt.ds.broker.CommitLogTracker;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
+import org.apache.rocketmq.mqtt.ds.format.Namespaces;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -277,7 +278,7 @@ public final class BackendReader implements RouteListener, AutoCloseable {
     private Set<String> topicsOf(TopicFilter filter) {
         String parent = parents.of(filter.value());
         return Tenant.local(filter).startsWithWildcard()
-                ? Set.of(AgreedStartPoints.allBeside(parent))
+                ? Set.of(Namespaces.topicIn(Tenant.of(filter), AgreedStartPoints.ALL))
                 : new LinkedHashSet<>(List.of(parent, parents.defaultBeside(parent)));
     }
 

@@ -29,7 +29,7 @@ record ServiceTopics(ParentTopics parents, Set<String> feedTopics) {
     }
 
     private boolean readsAllBeside(String topic) {
-        return feedTopics.isEmpty() || Namespaces.isOfTenant(topic);
+        return feedTopics.isEmpty() || !parents.tenantOf(topic).isDefault();
     }
 
     /**

@@ -133,7 +133,8 @@ public final class TopicFollower implements Duty {
                     pullTerms,
                     new PullPauses(scheduler),
                     new ReaderOrder());
-            this.readers = new TopicReaders(cluster, each -> hasName(each) && topics.isServed(each), context, handler);
+            this.readers = new TopicReaders(
+                    cluster, each -> each.equals(topic) || (hasName(each) && topics.isServed(each)), context, handler);
         }
 
         @Override

@@ -5,12 +5,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.Tenants;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.health.BrokerFactsCalls;
@@ -20,6 +22,7 @@ import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.EncodedMessages;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.RequestHeaders;
 import org.apache.rocketmq.mqtt.ds.broker.topology.Replica;
+import org.apache.rocketmq.mqtt.ds.format.NamespaceOwners;
 import org.apache.rocketmq.mqtt.ds.internal.LightQueueBudget;
 import org.apache.rocketmq.remoting.CommandCustomHeader;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
@@ -49,6 +52,7 @@ public final class BrokerCalls {
     final CapabilityPoller capabilities;
     final QueueRebuildCheck rebuilds;
     private final PulledBlocks blocks;
+    private volatile NamespaceOwners owners = new NamespaceOwners(Set.of(), Tenants.none());
 
     BrokerCalls(BrokerConnections connections) {
         this.connections = connections;
@@ -61,6 +65,15 @@ public final class BrokerCalls {
         this.markers = new Markers(connections, Markers.QUEUE);
         this.boundaryMarkers = new Markers(connections, Boundary.MARKERS);
         this.rebuilds = new QueueRebuildCheck(markers);
+    }
+
+    /** To be called before the first request. */
+    public void useOwners(NamespaceOwners wanted) {
+        owners = wanted;
+    }
+
+    public NamespaceOwners owners() {
+        return owners;
     }
 
     public Markers markers() {
@@ -257,15 +270,17 @@ public final class BrokerCalls {
                         Category.RETRY, queue + " ends at " + header.getMaxOffset() + " at slave " + server.id());
             }
         }
-        List<MessageExt> messages =
-                outcome == PullResponse.Outcome.FOUND ? messagesIn(response, queue.broker()) : List.of();
+        List<MessageExt> messages = outcome == PullResponse.Outcome.FOUND
+                ? messagesIn(response, queue.broker(), !MixAll.isLmq(queue.topic()))
+                : List.of();
 
         return new PullResponse(
                 outcome, messages, header.getNextBeginOffset(), header.getMinOffset(), header.getMaxOffset());
     }
 
-    private static List<MessageExt> messagesIn(RemotingCommand response, Broker broker) {
-        return new EncodedMessages(response.getBody(), broker.name());
+    private List<MessageExt> messagesIn(RemotingCommand response, Broker broker, boolean isFromTheirTopic) {
+        return new EncodedMessages(
+                response.getBody(), broker.name(), stored -> owners.assign(stored, isFromTheirTopic));
     }
 
     private static GatewayException pullRefusal(QueueAddress queue, Replica server, RemotingCommand response) {
@@ -419,7 +434,7 @@ public final class BrokerCalls {
                 .read(server, broker, RequestCode.VIEW_MESSAGE_BY_ID, header)
                 .thenApply(response -> switch (response.getCode()) {
                     case ResponseCode.SUCCESS ->
-                        messagesIn(response, broker).stream()
+                        messagesIn(response, broker, false).stream()
                                 .filter(found -> broker.positionOf(found.getCommitLogOffset()) == position)
                                 .findFirst();
                     case ResponseCode.SYSTEM_ERROR -> noMessage(broker, server, position, response);

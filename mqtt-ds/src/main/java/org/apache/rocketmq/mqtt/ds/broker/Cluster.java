@@ -133,7 +133,7 @@ public final class Cluster implements AutoCloseable {
         brokers = new BrokerTable(host, store);
         missing = new MissingBrokers(bookmarks, brokers);
         choice = new ClusterChoice(access.cluster());
-        routes = new TopicRoutes(nameServer, brokers, choice, calls.admin());
+        routes = new TopicRoutes(nameServer, brokers, choice, calls);
         createdTopics = new CreatedTopics(bookmarks);
         openTopics = new OpenTopics(bookmarks, routes);
         commitLogs = new CommitLogTracker(calls, nameServer, brokers, scheduler, store, () -> listener);

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.ds.broker;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -23,6 +24,7 @@ import org.apache.rocketmq.mqtt.ds.broker.BrokerAdmin.TopicType;
 import org.apache.rocketmq.mqtt.ds.broker.topology.ClusterChoice;
 import org.apache.rocketmq.mqtt.ds.broker.topology.NameServerCalls;
 import org.apache.rocketmq.mqtt.ds.capability.BrokerVersion;
+import org.apache.rocketmq.mqtt.ds.format.NamespaceOwners;
 import org.apache.rocketmq.remoting.protocol.route.BrokerData;
 import org.apache.rocketmq.remoting.protocol.route.QueueData;
 import org.apache.rocketmq.remoting.protocol.route.TopicRouteData;
@@ -38,11 +40,13 @@ public final class TopicRoutes {
 
     private static final Logger LOG = LoggerFactory.getLogger(TopicRoutes.class);
     private static final int MAX_REPORTED = 100;
+    private static final String NAMESPACE_SEPARATOR = "%";
 
     private final NameServerCalls nameServer;
     private final BrokerTable brokers;
     private final ClusterChoice choice;
     private final BrokerAdmin admin;
+    private final BrokerCalls calls;
 
     private final Map<String, TopicType> types = new ConcurrentHashMap<>();
 
@@ -55,11 +59,12 @@ public final class TopicRoutes {
     /** The thread on which the name server answers. */
     private final Executor owner;
 
-    TopicRoutes(NameServerCalls nameServer, BrokerTable brokers, ClusterChoice choice, BrokerAdmin admin) {
+    TopicRoutes(NameServerCalls nameServer, BrokerTable brokers, ClusterChoice choice, BrokerCalls calls) {
         this.nameServer = nameServer;
         this.brokers = brokers;
         this.choice = choice;
-        this.admin = admin;
+        this.admin = calls.admin();
+        this.calls = calls;
         this.owner = nameServer.client()::execute;
     }
 
@@ -70,6 +75,7 @@ public final class TopicRoutes {
                 .thenCompose(members -> nameServer.topics(members, choice.name()))
                 .thenApplyAsync(
                         topics -> {
+                            reportNamespaces(topics);
                             Set<String> others = new HashSet<>(topics);
                             others.removeAll(choice.ownTopics());
                             if (!others.isEmpty()) { // a name server that has just started knows none
@@ -78,6 +84,19 @@ public final class TopicRoutes {
                             return others;
                         },
                         owner);
+    }
+
+    private void reportNamespaces(Collection<String> topics) {
+        NamespaceOwners owners = calls.owners();
+        topics.stream()
+                .filter(topic -> topic.indexOf(NAMESPACE_SEPARATOR) > 0
+                        && !owners.isOwn(topic)
+                        && owners.knownTenantOf(topic).isDefault())
+                .findFirst()
+                .ifPresent(topic -> report(
+                        NAMESPACE_SEPARATOR,
+                        "topics in namespaces without a tenant, such as " + topic
+                                + ", cannot be reached by MQTT clients"));
     }
 
     /** Returns the known topics that this list lacks. */

@@ -46,7 +46,12 @@ public record ParentTopics(String defaultTopic, Set<String> reserved, Set<String
 
     /** The default topic in the namespace of another topic. */
     public String defaultBeside(String topic) {
-        return Namespaces.beside(topic, defaultTopic);
+        return Namespaces.topicIn(tenantOf(topic), defaultTopic);
+    }
+
+    /** The gateway's own topics can have a namespace, too. */
+    public Tenant tenantOf(String topic) {
+        return topic.equals(defaultTopic) || reserved.contains(topic) ? Tenant.DEFAULT : Namespaces.tenantOf(topic);
     }
 
     /** Whether messages of a qualified topic or filter are expected in a RocketMQ topic. Their own one may be missing. */
@@ -62,7 +67,7 @@ public record ParentTopics(String defaultTopic, Set<String> reserved, Set<String
 
     /** Whether a topic can have messages for devices: not if it belongs to RocketMQ or to the gateway. */
     public boolean isOpen(String topic) {
-        return isOpen(topic, Namespaces.local(topic));
+        return isOpen(topic, tenantOf(topic).isDefault() ? topic : Namespaces.local(topic));
     }
 
     private boolean isOpen(String topic, String local) {

@@ -17,9 +17,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
-import org.apache.rocketmq.mqtt.common.internal.TenantEntry;
-import org.apache.rocketmq.mqtt.common.internal.Tenants;
-import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -68,7 +65,6 @@ public final class TopicDirectory {
     private final Set<String> postponed = ConcurrentHashMap.newKeySet(); // the same, until the next refresh
     private final Set<String> requested = ConcurrentHashMap.newKeySet(); // waiting or claimed, and not yet in use
     private final Set<String> rechecked = ConcurrentHashMap.newKeySet(); // with a look-up in progress
-    private volatile Tenants tenants = Tenants.none();
 
     /** With the default limits. */
     public TopicDirectory(
@@ -139,27 +135,24 @@ public final class TopicDirectory {
     }
 
     private boolean isLimited(String topic) {
-        return !isOwn(topic) && !rules.unlimited().contains(Namespaces.local(topic));
+        return !isOwn(topic) && !rules.unlimited().contains(localName(topic));
     }
 
     private boolean isOwn(String topic) {
-        return ownTopics.contains(Namespaces.local(topic));
+        return ownTopics.contains(localName(topic));
     }
 
     private String defaultBeside(String topic) {
-        return Namespaces.beside(topic, defaultTopic);
+        return cluster.calls().owners().isOwn(topic) ? defaultTopic : Namespaces.beside(topic, defaultTopic);
     }
 
-    /** To be called before the start. */
-    public void serve(Tenants wanted) {
-        tenants = wanted;
+    private String localName(String topic) {
+        return cluster.calls().owners().isOwn(topic) ? topic : Namespaces.local(topic);
     }
 
     /** Whether the messages of services in a topic may be read: not in the namespace of a missing or deleted tenant. */
     public boolean isServed(String topic) {
-        Tenant tenant = Namespaces.tenantOf(topic);
-        TenantEntry entry = tenants.find(tenant);
-        return tenant.isDefault() || (entry != null && entry.state() != TenantEntry.State.DELETING);
+        return cluster.calls().owners().tenants().exists(Namespaces.tenantOf(topic));
     }
 
     /** Creates the default topic in the namespace of a topic in the background, since services send to it. */

@@ -96,7 +96,7 @@ public final class ReceiptPublisher implements TimetableWorker.Work {
     /** The latest published receipts of a message, as JSON. */
     public CompletionStage<List<String>> find(String messageId) {
         // an id begins with the topic of its message, and so with the namespace
-        String ofTenant = Namespaces.topicIn(Namespaces.tenantOf(messageId), topic);
+        String ofTenant = Namespaces.topicIn(cluster.calls().owners().knownTenantOf(messageId), topic);
         return cluster.routes().queues(ofTenant).thenCompose(exists -> {
             List<CompletableFuture<List<MessageExt>>> answers = cluster.answering().stream()
                     .filter(broker -> exists.isPresent())
@@ -108,6 +108,7 @@ public final class ReceiptPublisher implements TimetableWorker.Work {
             return Stages.all(answers)
                     .thenApply(done -> answers.stream()
                             .flatMap(answer -> answer.join().stream())
+                            .filter(cluster.calls().owners()::isInHistory)
                             .filter(stored -> ReceiptJson.TYPE.equals(stored.getTags())
                                     && messageId.equals(messageIdIn(stored.getBody())))
                             .sorted(Comparator.comparingLong(MessageExt::getStoreTimestamp))

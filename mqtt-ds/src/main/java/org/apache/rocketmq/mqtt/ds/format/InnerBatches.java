@@ -51,6 +51,10 @@ public final class InnerBatches {
             return List.of(withoutTopic(batch.getQueueOffset(), batch.getCommitLogOffset()));
         }
         messages.forEach(each -> each.setSysFlag(each.getSysFlag() & ~MessageSysFlag.NEED_UNWRAP_FLAG));
+        if (Namespaces.isOfTenant(batch.getTopic())
+                && Namespaces.tenantOf(batch).isDefault()) {
+            messages.forEach(Namespaces::giveToDefaultTenant);
+        }
         return messages;
     }
 

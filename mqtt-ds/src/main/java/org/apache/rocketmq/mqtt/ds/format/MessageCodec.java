@@ -219,9 +219,7 @@ public final class MessageCodec {
     public static @Nullable String topicProperty(MessageExt stored) {
         String topic = stored.getUserProperty(MessageProperties.TOPIC);
         String second = topic == null ? stored.getUserProperty(MessageProperties.SECOND_TOPIC) : null;
-        return second == null
-                ? topic
-                : Namespaces.local(stored.getTopic()) + (second.startsWith("/") ? "" : "/") + second;
+        return second == null ? topic : Namespaces.localTopicOf(stored) + (second.startsWith("/") ? "" : "/") + second;
     }
 
     private static @Nullable TopicName validTopic(MessageExt stored, String local) {
@@ -317,7 +315,7 @@ public final class MessageCodec {
 
     /** Whether a tenant's message has local names of queues. The broker has then added it to those of the default tenant. */
     public static boolean hasLocalQueueNames(MessageExt stored) {
-        return Namespaces.isOfTenant(stored.getTopic())
+        return !Namespaces.tenantOf(stored).isDefault()
                 && listedQueues(stored).stream().anyMatch(name -> !Namespaces.mayEnter(stored, name));
     }
 
@@ -337,7 +335,7 @@ public final class MessageCodec {
                 : null;
     }
 
-    private static Set<String> listedQueues(MessageExt stored) {
+    static Set<String> listedQueues(MessageExt stored) {
         return queueNames(
                 stored.getProperty(MessageProperties.DISPATCH_LIST),
                 isInBucket(stored) ? stored.getProperty(MessageProperties.IN_BUCKETS) : null);
@@ -499,7 +497,7 @@ public final class MessageCodec {
         if (topic != null) {
             return topic;
         }
-        return addressed == null ? Namespaces.local(stored.getTopic()) : addressed;
+        return addressed == null ? Namespaces.localTopicOf(stored) : addressed;
     }
 
     private static @Nullable ClientId clientOf(String name) {

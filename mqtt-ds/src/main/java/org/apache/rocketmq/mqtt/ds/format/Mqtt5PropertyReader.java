@@ -82,7 +82,8 @@ final class Mqtt5PropertyReader {
         String ofGateway = stored.getProperty(MessageProperties.RECEIPT_OF);
         if (ofGateway != null && GatewayMark.isOn(stored)) {
             ReceiptRequest request = ReceiptRequest.parse(ofGateway);
-            return Namespaces.tenantOf(request.messageId()).equals(Namespaces.tenantOf(stored)) ? request : null;
+            Tenant tenant = Namespaces.tenantOf(stored); // NamespaceOwners checks the ids in the default tenant
+            return tenant.isDefault() || tenant.equals(Namespaces.tenantOf(request.messageId())) ? request : null;
         }
         String reference = ReceiptRequest.referenceOf(stored.getProperty(ReceiptRequest.PROPERTY));
         if (reference == null) {

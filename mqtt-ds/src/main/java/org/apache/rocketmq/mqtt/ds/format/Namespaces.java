@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.format;
 
+import org.apache.rocketmq.common.message.MessageAccessor;
+import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
@@ -11,9 +13,13 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
  *
  * <p>A stored message belongs to the tenant of its topic. RocketMQ's access control guards only that name: a service can
  * set any property and any body. So a message counts only in the light queues of this tenant, and refers only to its
- * messages.
+ * messages. A namespace can also be no tenant's: {@link NamespaceOwners} decides that for each message, while the methods
+ * for names look only at the spelling.
  */
 public final class Namespaces {
+    /** A property that exists only in memory. No producer can set it, because it contains the end of a name. */
+    private static final String OF_DEFAULT_TENANT = "ofDefaultTenant" + MessageDecoder.NAME_VALUE_SEPARATOR;
+
     private static final char SEPARATOR = '%';
 
     private Namespaces() {}
@@ -27,7 +33,22 @@ public final class Namespaces {
 
     public static Tenant tenantOf(MessageExt stored) {
         String topic = stored.getTopic();
-        return topic == null ? Tenant.DEFAULT : tenantOf(topic);
+        Tenant named = topic == null ? Tenant.DEFAULT : tenantOf(topic);
+        return named.isDefault() || stored.getProperty(OF_DEFAULT_TENANT) == null ? named : Tenant.DEFAULT;
+    }
+
+    static void giveToDefaultTenant(MessageExt stored) {
+        MessageAccessor.putProperty(stored, OF_DEFAULT_TENANT, "1");
+    }
+
+    /** For a message that was reached through one of the tenant. */
+    static void giveToNamedTenant(MessageExt stored) {
+        MessageAccessor.clearProperty(stored, OF_DEFAULT_TENANT);
+    }
+
+    /** The name of its topic within its tenant. */
+    static String localTopicOf(MessageExt stored) {
+        return tenantOf(stored).isDefault() ? stored.getTopic() : local(stored.getTopic());
     }
 
     public static boolean isOfTenant(String topic) {

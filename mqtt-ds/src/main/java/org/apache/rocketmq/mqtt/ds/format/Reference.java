@@ -17,9 +17,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.Lifetimes;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,8 +34,10 @@ import org.jspecify.annotations.Nullable;
  * @param id as in {@link MessageCodec#idOf}; each message of a burst has it in {@link MessageProperties#REFERENCE}
  * @param queues for each light queue, a bit for each message that belongs to it
  * @param lifetimes of each message; empty if the reference does not tell them
+ * @param tenant of the stored reference, and so of its messages
  */
-public record Reference(String id, List<Target> targets, Map<String, Long> queues, List<Lifetimes> lifetimes) {
+public record Reference(
+        String id, List<Target> targets, Map<String, Long> queues, List<Lifetimes> lifetimes, Tenant tenant) {
 
     public static final int MOST = Long.SIZE;
 
@@ -49,6 +53,16 @@ public record Reference(String id, List<Target> targets, Map<String, Long> queue
         this(id, targets, queues, List.of());
     }
 
+    /** For a writer, whose light queues have one tenant. */
+    public Reference(String id, List<Target> targets, Map<String, Long> queues, List<Lifetimes> lifetimes) {
+        this(
+                id,
+                targets,
+                queues,
+                lifetimes,
+                queues.keySet().stream().findFirst().map(LmqNames::tenantOf).orElse(Tenant.DEFAULT));
+    }
+
     /** Tells the lifetimes of the messages, if readers may be able to skip some of them. */
     public Reference withLifetimesOf(List<Message> messages) {
         return messages.stream().anyMatch(each -> Lifetimes.of(each).areShort())
@@ -56,7 +70,8 @@ public record Reference(String id, List<Target> targets, Map<String, Long> queue
                         id,
                         targets,
                         queues,
-                        messages.stream().map(Lifetimes::of).toList())
+                        messages.stream().map(Lifetimes::of).toList(),
+                        tenant)
                 : this;
     }
 
@@ -122,10 +137,13 @@ public record Reference(String id, List<Target> targets, Map<String, Long> queue
     /**
      * Checks a message that was read at the offset of a target, and removes the properties that a service has copied.
      *
-     * @return null if it is another message, or outside the namespace of this reference
+     * @return null if it is another message, or one of another tenant
      */
     public @Nullable MessageExt resolve(int number, MessageExt read) {
-        if (!Namespaces.tenantOf(read).equals(Namespaces.tenantOf(id)) || CopyTopics.contain(read.getTopic())) {
+        if (!tenant.isDefault()) {
+            Namespaces.giveToNamedTenant(read); // this gateway may not know the tenant yet
+        }
+        if (!Namespaces.tenantOf(read).equals(tenant) || CopyTopics.contain(read.getTopic())) {
             return null;
         }
         OfService service = targets.get(number).service();
@@ -284,7 +302,11 @@ public record Reference(String id, List<Target> targets, Map<String, Long> queue
                     ? List.of()
                     : new EncodedLifetimes(in.asLongBuffer().limit(size));
             return new Reference(
-                    MessageCodec.idOf(stored.getTopic(), stored.getProperties()), targets, queues, lifetimes);
+                    MessageCodec.idOf(stored.getTopic(), stored.getProperties()),
+                    targets,
+                    queues,
+                    lifetimes,
+                    Namespaces.tenantOf(stored));
         } catch (BufferUnderflowException | IllegalArgumentException e) {
             return null; // the body is cut off; the reader counts and logs the message
         }

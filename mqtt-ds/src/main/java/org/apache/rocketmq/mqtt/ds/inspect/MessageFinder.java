@@ -118,7 +118,7 @@ public record MessageFinder(Cluster cluster, ParentTopics parents, String dispat
                     && found.get().queues().isEmpty()) {
                 return new DispatchSearch(
                                 cluster,
-                                Namespaces.beside(stored.orElseThrow().getTopic(), dispatchTopic),
+                                Namespaces.topicIn(Namespaces.tenantOf(stored.orElseThrow()), dispatchTopic),
                                 broker,
                                 stored.orElseThrow(),
                                 found.get())
@@ -155,7 +155,9 @@ public record MessageFinder(Cluster cluster, ParentTopics parents, String dispat
     /** A message of a service, as the reference at a position has added it to light queues. */
     private CompletionStage<Optional<Found>> readPart(Broker broker, long position, int number) {
         return cluster.calls().messageAt(broker, position).thenCompose(stored -> {
-            Reference reference = stored.map(Reference::decode).orElse(null);
+            Reference reference = stored.filter(cluster.calls().owners()::isInHistory)
+                    .map(Reference::decode)
+                    .orElse(null);
             if (reference == null || number >= reference.targets().size()) {
                 return CompletableFuture.completedStage(Optional.empty());
             }
@@ -206,7 +208,7 @@ public record MessageFinder(Cluster cluster, ParentTopics parents, String dispat
     private Optional<Found> found(MessageExt stored, Broker broker, long position) {
         parents.removeCopiedProperties(stored);
         Message message = MessageCodec.decode(stored);
-        if (message == null) {
+        if (message == null || !cluster.calls().owners().isInHistory(stored)) {
             return Optional.empty();
         }
         return Optional.of(new Found(

@@ -93,12 +93,17 @@ public record MessageHistory(Cluster cluster, ParentTopics parents, BucketUse bu
         }
         return PullFilter.sql(MessageProperties.TOPIC + " IS NULL OR " + MessageProperties.TOPIC + " = '"
                 + name.replace("'", "''") + "' OR " + MessageProperties.BATCH_SIZE + " IS NOT NULL"
-                + (name.equals(Namespaces.local(queue.topic())) ? " OR " + GatewayMark.SQL_IS_ABSENT : ""));
+                + (queue.topic().equals(Namespaces.topicIn(Tenant.of(topic), name))
+                        ? " OR " + GatewayMark.SQL_IS_ABSENT
+                        : ""));
     }
 
     private @Nullable Hit hitOfTopic(TopicName topic, Broker broker, MessageExt stored) {
         parents.removeCopiedProperties(stored);
-        return topic.equals(MessageCodec.topicOf(stored)) ? hitOf(broker, stored) : null;
+        return topic.equals(MessageCodec.topicOf(stored))
+                        && cluster.calls().owners().isInHistory(stored)
+                ? hitOf(broker, stored)
+                : null;
     }
 
     private static @Nullable Hit hitOf(Broker broker, MessageExt stored) {
@@ -120,7 +125,7 @@ public record MessageHistory(Cluster cluster, ParentTopics parents, BucketUse bu
 
     private @Nullable Hit hitInQueue(LightQueue queue, QueueAddress part, MessageExt stored, PageSearch search) {
         boolean isInOtherPart = !part.topic().equals(queue.name()) && MessageCodec.offsetIn(stored, queue.name()) >= 0;
-        if (isInOtherPart || !queue.has(stored)) {
+        if (isInOtherPart || !queue.has(stored) || !cluster.calls().owners().isInHistory(stored)) {
             return null;
         }
         Reference reference = Reference.decode(stored, queue.name());

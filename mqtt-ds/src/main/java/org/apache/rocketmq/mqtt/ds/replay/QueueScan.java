@@ -200,7 +200,8 @@ final class QueueScan {
         for (MessageExt each : messages) {
             size += BYTES_BESIDE_BODY + (each.getBody() == null ? 0 : each.getBody().length);
             for (LogEntry entry : LogEntry.in(each, queue.broker(), context.parents, isWanted)) {
-                if (entry.position() >= readTo) {
+                if (entry.position() >= readTo
+                        && context.cluster.calls().owners().isInHistory(each)) {
                     entries.add(entry);
                     bytes += entry.stored().weight();
                 }

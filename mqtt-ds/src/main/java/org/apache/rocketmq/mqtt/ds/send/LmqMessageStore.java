@@ -301,7 +301,7 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
     /** Brokers also store each answer, and their own topic for that is outside the namespace of a tenant. */
     private CompletionStage<String> replyTopicFor(TopicName answered) {
         String topic = settings.dispatchTopicFor(answered);
-        return Namespaces.isOfTenant(topic)
+        return !Tenant.of(answered).isDefault()
                 ? senders.context().topics().resolve(topic).thenApply(created -> topic)
                 : CompletableFuture.completedStage(senders.cluster().replyTopic());
     }

@@ -28,6 +28,6 @@ public record SendSettings(
     }
 
     boolean isDispatchTopic(String topic) {
-        return Namespaces.local(topic).equals(dispatchTopic);
+        return topic.equals(dispatchTopic) || Namespaces.local(topic).equals(dispatchTopic);
     }
 }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.apache.rocketmq.common.message.MessageAccessor;
 import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.common.message.MessageExt;
@@ -40,9 +41,15 @@ public final class EncodedMessages extends AbstractList<MessageExt> {
     private final List<ByteBuffer> encoded = new ArrayList<>();
     private final @Nullable MessageExt[] decoded;
     private final @Nullable String broker;
+    private final Consumer<MessageExt> onDecoded;
     private final int bytes;
 
     public EncodedMessages(byte @Nullable [] body, @Nullable String broker) {
+        this(body, broker, message -> {});
+    }
+
+    /** @param onDecoded gets each message before its reader does, on any thread */
+    public EncodedMessages(byte @Nullable [] body, @Nullable String broker, Consumer<MessageExt> onDecoded) {
         ByteBuffer buffer = ByteBuffer.wrap(body == null ? new byte[0] : body);
         while (buffer.remaining() >= MIN_LENGTH) {
             int at = buffer.position();
@@ -55,6 +62,7 @@ public final class EncodedMessages extends AbstractList<MessageExt> {
         }
         this.decoded = new MessageExt[encoded.size()];
         this.broker = broker;
+        this.onDecoded = onDecoded;
         this.bytes = buffer.capacity();
     }
 
@@ -149,6 +157,7 @@ public final class EncodedMessages extends AbstractList<MessageExt> {
             message = withoutTopic(one);
         }
         message.setBrokerName(broker);
+        onDecoded.accept(message);
         return message;
     }
 }

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.format;
+
+import java.util.Set;
+import org.apache.rocketmq.common.message.MessageAccessor;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.internal.LmqNames;
+import org.apache.rocketmq.mqtt.common.internal.TenantEntry;
+import org.apache.rocketmq.mqtt.common.internal.Tenants;
+import org.apache.rocketmq.mqtt.common.model.ReceiptRequest;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
+
+/**
+ * Tells the {@link Namespaces} of tenants from those that operators and services use for other reasons, which belong to the
+ * default tenant. Safe for any thread.
+ *
+ * @param ownTopics the whole names of the gateway's topics. No tenant can have their namespaces
+ */
+public record NamespaceOwners(Set<String> ownTopics, Tenants tenants) {
+
+    public NamespaceOwners {
+        ownTopics = Set.copyOf(ownTopics);
+    }
+
+    public boolean isOwn(String topic) {
+        return ownTopics.contains(topic);
+    }
+
+    /** The tenant of a topic or message id, if this gateway knows it in any state; otherwise the default one. */
+    public Tenant knownTenantOf(String topic) {
+        Tenant named = Namespaces.tenantOf(topic);
+        return named.isDefault() || tenants.find(named) == null ? Tenant.DEFAULT : named;
+    }
+
+    /**
+     * Decides what {@link Namespaces#tenantOf(MessageExt)} returns for a message that a broker has sent.
+     *
+     * @param isFromItsTopic whether it was pulled from its topic. Gateways pull only their own namespaced topics and those of
+     *     tenants, and a reader may outlast its tenant
+     */
+    public void assign(MessageExt stored, boolean isFromItsTopic) {
+        Tenant named = Namespaces.tenantOf(stored);
+        if (!named.isDefault()) {
+            if (!isOwn(stored.getTopic()) && (isFromItsTopic || belongsTo(named, stored))) {
+                return;
+            }
+            Namespaces.giveToDefaultTenant(stored);
+        }
+        String receipt = stored.getProperty(MessageProperties.RECEIPT_OF);
+        if (receipt != null
+                && !knownTenantOf(ReceiptRequest.parse(receipt).messageId()).isDefault()) {
+            MessageAccessor.clearProperty(stored, MessageProperties.RECEIPT_OF);
+        }
+    }
+
+    /**
+     * The tenant may be deleted, or newer than this gateway's list. The message of its client still shows it: a gateway has
+     * written it, and has named only queues of that tenant, or none.
+     */
+    private boolean belongsTo(Tenant named, MessageExt stored) {
+        if (tenants.find(named) != null) {
+            return true;
+        }
+        Set<String> queues = MessageCodec.listedQueues(stored);
+        return queues.isEmpty()
+                ? stored.getProperty(MessageProperties.GATEWAY) != null
+                : queues.stream().anyMatch(queue -> LmqNames.tenantOf(queue).equals(named));
+    }
+
+    /** False for a message from before the creation of its tenant, which may be that of another team. */
+    public boolean isInHistory(MessageExt stored) {
+        Tenant tenant = Namespaces.tenantOf(stored);
+        TenantEntry entry = tenant.isDefault() ? null : tenants.find(tenant);
+        return entry == null || stored.getStoreTimestamp() >= entry.createdAtMillis();
+    }
+}
