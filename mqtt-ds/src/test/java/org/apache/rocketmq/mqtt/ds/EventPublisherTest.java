@@ -300,6 +300,26 @@ final class EventPublisherTest {
         }
     }
 
+    @Test
+    void sendsTheEventsOfATopicWithANamespace() throws Exception {
+        String namespace = "n" + UUID.randomUUID().toString().substring(0, 8);
+        try (TestGateways gateways = new TestGateways(settings -> settings.ownTopicsIn(namespace));
+                Receiver receiver = new Receiver()) {
+            Gateway gateway = gateways.start("in-a-namespace");
+            SingleNode duties = new SingleNode(gateway.name);
+            duties.ready();
+            Optional<WebhookSettings> webhook = Optional.of(new WebhookSettings(receiver.url(), "", false));
+            try (EventPublisher publisher = publisher(
+                    gateway, new EventPublisher.Settings(namespace + "%events", false, webhook), name -> 0, duties)) {
+                publisher.add(Events.connected(client, 1));
+
+                await().atMost(30, SECONDS)
+                        .untilAsserted(() -> assertThat(idsSince(0, receiver)).containsExactly("7-1"));
+                assertThat(receiver.received().get(0).body()).doesNotContain(namespace);
+            }
+        }
+    }
+
     private static List<String> idsSince(int request, Receiver receiver) {
         List<Receiver.Received> all = receiver.received();
         return all.subList(request, all.size()).stream()
