@@ -83,7 +83,8 @@ record AccessReport(
                     listener.name(),
                     urls.get(i),
                     clients == null ? "none" : clients.required() ? "required" : "optional",
-                    !listener.balancers().isEmpty()));
+                    !listener.balancers().isEmpty(),
+                    listener.tenant().isDefault() ? null : listener.tenant().name()));
         }
         return all;
     }

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.launcher;
 
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.api.ApiPorts;
 import org.apache.rocketmq.mqtt.common.internal.BacklogCounter;
 import org.apache.rocketmq.mqtt.common.internal.DelayedMessages;
@@ -23,6 +24,7 @@ import org.apache.rocketmq.mqtt.common.internal.StoredForwards;
 import org.apache.rocketmq.mqtt.common.internal.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.internal.TimetableWorker;
+import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.MessageStore;
 import org.apache.rocketmq.mqtt.common.port.Meters;
@@ -78,7 +80,11 @@ final class DeviceFeatures {
             Meters meters,
             Host host) {}
 
-    private record Served(Forwarding forwarding, ServerSubscriptions subscriptions, NamedQueues queues) {}
+    private record Served(
+            Forwarding forwarding,
+            ServerSubscriptions subscriptions,
+            NamedQueues queues,
+            Predicate<Message> takeRates) {}
 
     DeviceFeatures(DeviceSettings settings, ClientLimits limits, Ports access, Parts parts) {
         this.parts = parts;
@@ -161,7 +167,8 @@ final class DeviceFeatures {
                 forwards,
                 () -> served().forwarding,
                 () -> served().subscriptions,
-                () -> served().queues);
+                () -> served().queues,
+                message -> served().takeRates.test(message));
     }
 
     private Served served() {
@@ -183,7 +190,7 @@ final class DeviceFeatures {
                 forwards,
                 parts.gateways.duties(),
                 forward -> (forward.bridge() == null ? webhooks : bridges).apply(forward));
-        served = new Served(forwarding, server.serverSubscriptions(), server.namedQueues());
+        served = new Served(forwarding, server.serverSubscriptions(), server.namedQueues(), server::takeRates);
         parts.metadata.removeDeleted(
                 parts.tenants, tenant -> served().queues.deleteAll(tenant, parts.metadata.clients()));
         CompletionStage<Void> unusedFirst = forwarding.reload();

@@ -17,6 +17,7 @@ import org.apache.rocketmq.mqtt.api.http.HttpPipeline;
 import org.apache.rocketmq.mqtt.api.http.Route;
 import org.apache.rocketmq.mqtt.api.signin.People;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.Tenants;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +55,7 @@ public final class Api implements AutoCloseable {
         charts = new ChartRecorder(
                 ports.insight().chartFolder(), new OwnMeters(ports, host)::read, calls, threads, host::millis);
         files = new FileDifferences(ports.insight().access(), access.tokens(), calls);
+        hideFormerTenants(ports);
         routes = new Resources(ports, calls).routes(access, people, charts, files);
         pipeline = new HttpPipeline(new ApiRoutes(new Dispatcher(
                 routes,
@@ -62,6 +64,16 @@ public final class Api implements AutoCloseable {
                 ports.devices().ports().tenants(),
                 access.audit(),
                 threads)));
+    }
+
+    /** A new tenant must not see what this gateway remembers of a deleted one with the same name. */
+    private static void hideFormerTenants(ApiPorts ports) {
+        Tenants tenants = ports.devices().ports().tenants();
+        ports.history().follow(tenants);
+        ports.traces().omissions().follow(tenants);
+        ports.insight().refusals().follow(tenants);
+        tenants.onRemoval(ports.traces()::forget);
+        tenants.onRemoval(ports.insight().topics()::forget);
     }
 
     List<Route> routes() {

@@ -24,6 +24,7 @@ import org.apache.rocketmq.mqtt.common.internal.NamedQueues;
 import org.apache.rocketmq.mqtt.common.internal.ServerSubscriptions;
 import org.apache.rocketmq.mqtt.common.internal.StoredForwards;
 import org.apache.rocketmq.mqtt.common.internal.Timetable;
+import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
@@ -113,6 +114,7 @@ public record ApiPorts(
      * @param forwarding fails while the gateway starts
      * @param subscriptions the same
      * @param namedQueues the same
+     * @param takeRates the same; counts a message for the rates of its tenant, unless one is used up
      */
     public record Devices(
             DevicePorts ports,
@@ -122,7 +124,8 @@ public record ApiPorts(
             StoredForwards forwards,
             Supplier<Forwarding> forwarding,
             Supplier<ServerSubscriptions> subscriptions,
-            Supplier<NamedQueues> namedQueues) {
+            Supplier<NamedQueues> namedQueues,
+            Predicate<Message> takeRates) {
         public static Devices missing() {
             return new Devices(
                     DevicePorts.NONE,
@@ -132,7 +135,8 @@ public record ApiPorts(
                     new StoredForwards(MissingPorts.of(Bookmarks.class)),
                     () -> MissingPorts.of(Forwarding.class),
                     () -> MissingPorts.of(ServerSubscriptions.class),
-                    () -> MissingPorts.of(NamedQueues.class));
+                    () -> MissingPorts.of(NamedQueues.class),
+                    message -> true);
         }
     }
 

@@ -178,7 +178,14 @@ final class Resources {
                 groups,
                 ports.devices().delayed(),
                 host);
-        routes.addAll(new PublishResource(publisher, checks, waits, messages.directTopic(), host).routes());
+        routes.addAll(new PublishResource(
+                        publisher,
+                        checks,
+                        waits,
+                        messages.directTopic(),
+                        ports.devices().takeRates(),
+                        host)
+                .routes());
         routes.addAll(new RetainedResource(messages.retained(), messages.archive(), checks, host).routes());
         routes.addAll(new SubscriptionResource(calls, messages.routes(), ports.queues()).routes());
         routes.addAll(new DeadLetterResource(clients, ports.storedQueues(), messages.redelivery(), host).routes());

@@ -42,7 +42,7 @@ final class FakeAccess implements AccessSource, AccessSource.Users, Authorizer {
 
     @Override
     public List<Listener> listeners() {
-        return List.of(new Listener("tls", "tls://0.0.0.0:8883", "required", false));
+        return List.of(new Listener("tls", "tls://0.0.0.0:8883", "required", false, "acme"));
     }
 
     @Override

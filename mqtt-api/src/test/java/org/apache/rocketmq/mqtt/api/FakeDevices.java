@@ -47,6 +47,8 @@ final class FakeDevices implements Delays, Receipts, Forwarding, ServerSubscript
 
     /** Of all receipts. */
     volatile String result = "acknowledged";
+    /** Of all tenants. */
+    volatile boolean hasRates = true;
     /** Of all forwards. */
     volatile @Nullable String problem;
 
@@ -75,7 +77,8 @@ final class FakeDevices implements Delays, Receipts, Forwarding, ServerSubscript
                 forwards,
                 () -> this,
                 () -> this,
-                () -> queues);
+                () -> queues,
+                message -> hasRates);
     }
 
     @Override

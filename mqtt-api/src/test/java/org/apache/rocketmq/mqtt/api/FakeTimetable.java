@@ -41,7 +41,7 @@ final class FakeTimetable implements Timetable {
     @Override
     public CompletionStage<Page> list(Selection selection, @Nullable String after, int most) {
         List<Entry> found = entries.values().stream()
-                .filter(each -> each.message().topic().value().startsWith(selection.topicPrefix()))
+                .filter(each -> selection.hasTopic(each.message().topic().value()))
                 .sorted(Comparator.comparingLong(Entry::dueAtMillis))
                 .limit(most)
                 .toList();

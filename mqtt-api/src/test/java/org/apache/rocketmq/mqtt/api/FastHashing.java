@@ -9,8 +9,11 @@ final class FastHashing implements PasswordHashing {
 
     volatile Runnable whileChecking = () -> {};
 
+    volatile Runnable whileHashing = () -> {};
+
     @Override
     public String hash(String password) {
+        whileHashing.run();
         return Token.hashOf(password);
     }
 

@@ -7,6 +7,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -54,6 +55,7 @@ import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMessageStore;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
+import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.jspecify.annotations.Nullable;
 
 /** The API of one gateway behind a real socket, with fakes of the other parts. */
@@ -89,6 +91,9 @@ final class TestGateway implements AutoCloseable {
     final InMemoryMessageStore messages = new InMemoryMessageStore(routes);
     final FakeQueues storedQueues = new FakeQueues();
     final InMemoryMetadata retained = new InMemoryMetadata(routes);
+    /** A live subscription opens when this completes. */
+    volatile CompletableFuture<Void> routing = CompletableFuture.completedFuture(null);
+
     final FakeDevices devices;
     final FakeSearch search = new FakeSearch();
     final FakeAccess access = new FakeAccess();
@@ -171,7 +176,7 @@ final class TestGateway implements AutoCloseable {
                             redelivered.add(client + " " + message.topic());
                             return CompletableFuture.completedStage(null);
                         },
-                        routes,
+                        heldRoutes(),
                         access,
                         "direct",
                         search,
@@ -180,6 +185,15 @@ final class TestGateway implements AutoCloseable {
                 traces,
                 new ApiPorts.Insight(() -> system, refusals, topics, system, access, charts),
                 devices.ports(queues, Tenants.of(tokens.feed()), directory.quotas));
+    }
+
+    private RouteTable heldRoutes() {
+        return (RouteTable) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {RouteTable.class},
+                (proxy, method, args) -> method.getName().equals("add")
+                        ? routes.add((TopicFilter) args[0]).thenCompose(added -> routing)
+                        : method.invoke(routes, args));
     }
 
     /** Reports connections of a client that all ended for the same reason. */

@@ -261,4 +261,28 @@ final class TenantAccessTest {
                 .as("no will")
                 .hasSize(1);
     }
+
+    private int publishByApi(String topic) throws Exception {
+        return http.send(
+                        HttpRequest.newBuilder(gateway.adminUri("/api/v1/publish?tenant=small&topic=" + topic))
+                                .header("Authorization", "Bearer " + gateway.localToken())
+                                .POST(HttpRequest.BodyPublishers.ofString("x"))
+                                .build(),
+                        HttpResponse.BodyHandlers.ofString())
+                .statusCode();
+    }
+
+    @Test
+    void messagesOfTheApiCountForTheTopicsAndRatesOfTheirTenant() throws Exception {
+        admin("PUT", "/tenants/small", "");
+        admin("PUT", "/tenants/small/quotas/topics", "{'limit':1}");
+        assertThat(publishByApi("first")).isEqualTo(200);
+        assertThat(publishByApi("second")).isEqualTo(400);
+        assertThat(publishByApi("first")).isEqualTo(200);
+
+        admin("PUT", "/tenants/small/quotas/message_rate", "{'limit':1}");
+        await().atMost(FrontUnderTest.PATIENCE).until(() -> publishByApi("first") == 429);
+        admin("PUT", "/tenants/small/quotas/message_rate", "{'limit':1000}");
+        await().atMost(FrontUnderTest.PATIENCE).until(() -> publishByApi("first") == 200);
+    }
 }

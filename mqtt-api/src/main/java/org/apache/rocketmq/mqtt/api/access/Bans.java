@@ -54,7 +54,7 @@ public final class Bans {
             }
         }
 
-        private String key() {
+        public String key() {
             return PREFIX + kind.text() + "/" + who;
         }
 
@@ -74,15 +74,18 @@ public final class Bans {
 
     /** Reads the bans from the metadata. After a failure, the earlier ones stay. Never fails. */
     public CompletionStage<Void> reload() {
-        return bookmarks.load(PREFIX).handle((stored, fault) -> {
-            if (fault == null) {
-                Map<Ban, Long> read = new HashMap<>();
-                stored.forEach((key, until) -> read.put(Ban.of(key), until));
-                use(read);
-            } else {
-                LOG.warn("bans were not read, earlier ones stay valid: {}", fault.toString());
-            }
+        return read().exceptionally(fault -> {
+            LOG.warn("bans were not read, earlier ones stay valid: {}", fault.toString());
             return null;
+        });
+    }
+
+    /** Like {@link #reload}, but reports a failure. */
+    public CompletionStage<Void> read() {
+        return bookmarks.load(PREFIX).thenAccept(stored -> {
+            Map<Ban, Long> read = new HashMap<>();
+            stored.forEach((key, until) -> read.put(Ban.of(key), until));
+            use(read);
         });
     }
 
@@ -113,11 +116,11 @@ public final class Bans {
             }
         });
         changes.put(ban.key(), until);
-        return bookmarks.saveIf(Map.of(), changes).thenCompose(done -> reload());
+        return bookmarks.saveIf(Map.of(), changes).thenCompose(done -> read());
     }
 
     public CompletionStage<Void> delete(Ban ban) {
-        return bookmarks.saveIf(Map.of(), Map.of(ban.key(), -1L)).thenCompose(done -> reload());
+        return bookmarks.saveIf(Map.of(), Map.of(ban.key(), -1L)).thenCompose(done -> read());
     }
 
     boolean isEmpty() {

@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.Tenants;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Connected;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.DeadLetter;
@@ -42,6 +43,7 @@ public final class ClientHistory {
     private final ConnectionLog connections;
     private final Latest<ClientEvent> others = new Latest<>(MAX_EVENTS);
     private final LongSupplier clock;
+    private volatile Tenants tenants = Tenants.none();
     private final long createdAtMillis;
 
     /** @param clock milliseconds since 1970 */
@@ -100,6 +102,11 @@ public final class ClientHistory {
         }
     }
 
+    /** Hides what is older than its tenant. */
+    void follow(Tenants present) {
+        tenants = present;
+    }
+
     void add(ClientEvent event) {
         if (event.change() instanceof Connected || event.change() instanceof Disconnected) {
             if (!connections.add(event)) {
@@ -113,7 +120,8 @@ public final class ClientHistory {
     }
 
     private Stream<ClientEvent> events() {
-        return Stream.concat(connections.stream(), others.stream());
+        return Stream.concat(connections.stream(), others.stream())
+                .filter(each -> !tenants.predates(each.client().value(), each.atMillis()));
     }
 
     /** The events of a client, in any order. */

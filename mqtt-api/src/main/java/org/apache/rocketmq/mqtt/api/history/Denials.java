@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.Tenants;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SystemTopics;
@@ -25,6 +27,7 @@ public final class Denials {
     private final Latest<Request> requests = new Latest<>(MAX_REQUESTS);
     private final Authorizer authorizer;
     private final LongSupplier clock;
+    private volatile Tenants tenants = Tenants.none();
 
     private record Request(Authorizer.Person client, String action, String topic, Qos qos, long atMillis) {
 
@@ -53,6 +56,16 @@ public final class Denials {
         this.clock = clock;
     }
 
+    /** Hides what is older than its tenant. */
+    void follow(Tenants present) {
+        tenants = present;
+    }
+
+    private Stream<Request> requests() {
+        return requests.stream()
+                .filter(each -> !tenants.predates(each.client.client().value(), each.atMillis));
+    }
+
     void add(Authorizer.Person client, String action, String topic, Qos qos) {
         requests.add(new Request(client, action, topic, qos, clock.getAsLong()));
     }
@@ -67,7 +80,7 @@ public final class Denials {
         long since = clock.getAsLong() - ClientHistory.RECENT_MILLIS;
         Map<Kind, Long> counts = new LinkedHashMap<>();
         Map<Kind, Request> last = new LinkedHashMap<>();
-        requests.stream()
+        requests()
                 .filter(each -> each.atMillis >= since
                         && isWanted.test(each.client.client().value()))
                 .forEach(each -> {
@@ -84,7 +97,7 @@ public final class Denials {
 
     /** The latest denied subscription of a client that matches a topic. */
     public Optional<Denial> ofSubscription(ClientId client, TopicName topic) {
-        return requests.stream()
+        return requests()
                 .filter(each -> each.client.client().equals(client) && each.isSubscription())
                 .filter(each -> new TopicFilter(each.topic).matches(topic))
                 .reduce((one, later) -> later)

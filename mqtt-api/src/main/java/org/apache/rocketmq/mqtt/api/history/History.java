@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.api.history;
 import java.util.function.LongSupplier;
 import org.apache.rocketmq.mqtt.common.internal.ClientEventListeners;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.Tenants;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -44,6 +45,12 @@ public record History(
             PositionMoves moves,
             Denials denials) {
         this(events, storedSessions, otherSessions, moves, new SessionDeletions(Host.system()::millis), denials);
+    }
+
+    /** Hides the events and denials that are older than their tenant. */
+    public void follow(Tenants tenants) {
+        events.follow(tenants);
+        denials.follow(tenants);
     }
 
     public SubscriptionHistory changesOf(boolean isStored) {

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.Tenants;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Omission;
 import org.apache.rocketmq.mqtt.common.model.OmittedMessages;
@@ -21,6 +22,7 @@ public final class Omissions {
 
     private final Latest<Omitted> omitted = new Latest<>(MAX_OMISSIONS);
     private final LongSupplier clock;
+    private volatile Tenants tenants = Tenants.none();
     private final long createdAtMillis;
 
     private record Omitted(ClientId client, OmittedMessages messages, long atMillis) {}
@@ -35,6 +37,11 @@ public final class Omissions {
     Omissions(LongSupplier clock) {
         this.clock = clock;
         this.createdAtMillis = clock.getAsLong();
+    }
+
+    /** Hides what is older than its tenant. */
+    public void follow(Tenants present) {
+        tenants = present;
     }
 
     void add(ClientId client, OmittedMessages messages) {
@@ -69,7 +76,7 @@ public final class Omissions {
     /** What limits for backlogs have discarded of a client's messages, the earliest first. */
     public List<Discards> discards(ClientId client) {
         return omitted.stream()
-                .filter(each -> each.client.equals(client))
+                .filter(each -> each.client.equals(client) && !tenants.predates(client.value(), each.atMillis))
                 .flatMap(each -> Stream.ofNullable(each.messages.why().limit())
                         .map(limit -> new Discards(limit, each.messages.count(), Instant.ofEpochMilli(each.atMillis))))
                 .toList();

@@ -10,6 +10,7 @@ import java.util.function.LongSupplier;
 import org.apache.rocketmq.mqtt.common.internal.PlainText;
 import org.apache.rocketmq.mqtt.common.internal.RefusalReason;
 import org.apache.rocketmq.mqtt.common.internal.RefusedConnection;
+import org.apache.rocketmq.mqtt.common.internal.Tenants;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.ClientEvents;
@@ -29,6 +30,7 @@ public final class Refusals {
 
     private final ClientEvents events;
     private final LongSupplier clock;
+    private volatile Tenants tenants = Tenants.none();
 
     // guarded by this object; the kind that was refused last is at the end
     private final Map<Kind, Count> counts = new LinkedHashMap<>(16, 0.75f, true);
@@ -72,6 +74,11 @@ public final class Refusals {
         this.clock = clock;
     }
 
+    /** Hides what is older than its tenant. */
+    public void follow(Tenants present) {
+        tenants = present;
+    }
+
     public void add(RefusedConnection refused) {
         Kind kind = new Kind(cut(refused.client()), refused.address(), refused.reason());
         ClientEvent event = count(kind, cut(PlainText.of(refused.detail(), '?')));
@@ -89,7 +96,9 @@ public final class Refusals {
     private synchronized @Nullable ClientEvent count(Kind kind, String detail) {
         long now = clock.getAsLong();
         Count count = counts.get(kind);
-        if (count == null || now - count.lastMillis > ClientHistory.RECENT_MILLIS) {
+        if (count == null
+                || now - count.lastMillis > ClientHistory.RECENT_MILLIS
+                || tenants.predates(kind.client, count.lastMillis)) {
             count = new Count(now);
             counts.put(kind, count);
         }
@@ -131,6 +140,7 @@ public final class Refusals {
                 Instant.ofEpochMilli(count.firstMillis),
                 Instant.ofEpochMilli(count.lastMillis),
                 gateway)));
+        all.removeIf(each -> each.client != null && tenants.predates(each.client, each.at.toEpochMilli()));
         return all;
     }
 }

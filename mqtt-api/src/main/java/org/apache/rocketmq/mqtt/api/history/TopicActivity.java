@@ -87,6 +87,12 @@ public final class TopicActivity {
                 : counts.computeIfAbsent(name, absent -> new Count());
     }
 
+    public void forget(Tenant tenant) {
+        for (Map<String, Count> counts : List.of(topics, branches)) {
+            counts.keySet().removeIf(topic -> Tenant.of(topic).equals(tenant));
+        }
+    }
+
     /** Messages since the start. */
     public long total() {
         return total.sum();

@@ -28,6 +28,9 @@ public final class Traces implements Tracer {
 
     private static final int MAX_OF_TENANT = 3;
 
+    /** How long a trace that has ended is safe from other tenants. Without an end, four tenants could block all. */
+    private static final long KEPT_MILLIS = 86_400_000;
+
     private final String gateway;
     private final LongSupplier clock;
     private final AtomicLong sequence = new AtomicLong();
@@ -80,25 +83,28 @@ public final class Traces implements Tracer {
         all.remove(trace.name());
         Tenant tenant = Tenant.of(trace.name());
         if (tenant.isDefault()) {
-            makeRoom(Tenant::isDefault, MAX_TRACES, now);
+            makeRoom(tenant, Tenant::isDefault, MAX_TRACES, now);
         } else {
-            makeRoom(tenant::equals, MAX_OF_TENANT, now);
-            makeRoom(each -> !each.isDefault(), MAX_TRACES, now);
+            makeRoom(tenant, tenant::equals, MAX_OF_TENANT, now);
+            makeRoom(tenant, each -> !each.isDefault(), MAX_TRACES, now);
         }
         all.put(trace.name(), new Recording(trace, gateway));
         findRunning();
     }
 
-    private synchronized void makeRoom(Predicate<Tenant> isCounted, int most, long now) {
+    private synchronized void makeRoom(Tenant tenant, Predicate<Tenant> isCounted, int most, long now) {
         List<Recording> counted = all.values().stream()
                 .filter(each -> isCounted.test(Tenant.of(each.trace().name())))
                 .toList();
         if (counted.size() >= most) {
             Recording ended = counted.stream()
-                    .filter(each -> each.hasEnded(now))
+                    .filter(each ->
+                            each.hasEnded(Tenant.of(each.trace().name()).equals(tenant) ? now : now - KEPT_MILLIS))
                     .findFirst()
                     .orElseThrow(() -> new GatewayException(
-                            Category.REFUSED, most + " traces are running (expected: delete one first)"));
+                            Category.REFUSED,
+                            most + " traces are running" + (tenant.isDefault() ? "" : " or belong to other tenants")
+                                    + " (expected: delete one first)"));
             all.remove(ended.trace().name());
         }
     }
@@ -108,6 +114,11 @@ public final class Traces implements Tracer {
         boolean existed = all.remove(name) != null;
         findRunning();
         return existed;
+    }
+
+    public synchronized void forget(Tenant tenant) {
+        all.keySet().removeIf(name -> Tenant.of(name).equals(tenant));
+        findRunning();
     }
 
     private synchronized void findRunning() {

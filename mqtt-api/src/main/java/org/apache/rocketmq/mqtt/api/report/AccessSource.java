@@ -52,8 +52,16 @@ public interface AccessSource {
     @Nullable
     Users users();
 
-    /** @param clientCertificates none, optional or required */
-    record Listener(String name, String url, String clientCertificates, boolean hasProxyProtocol) {}
+    /**
+     * @param clientCertificates none, optional or required
+     * @param tenant null unless it is the entrance of one
+     */
+    record Listener(
+            String name,
+            String url,
+            String clientCertificates,
+            boolean hasProxyProtocol,
+            @Nullable String tenant) {}
 
     /**
      * A certificate in a file of the configuration.

@@ -22,6 +22,7 @@ import org.apache.rocketmq.mqtt.api.http.Scope;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.ServiceIds;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients.Connection;
@@ -32,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 public final class BanResource {
 
     private static final int PAGE = 1_000;
+
+    /** Each gateway has all bans in memory. */
+    private static final int MAX_LENGTH_IN_TENANT = 256;
 
     private final Host host;
     private final Bans bans;
@@ -103,7 +107,7 @@ public final class BanResource {
     }
 
     private CompletionStage<Boolean> exists(Ban ban) {
-        return bans.reload().thenApply(done -> bans.current().containsKey(ban));
+        return bans.read().thenApply(done -> bans.current().containsKey(ban));
     }
 
     private CompletionStage<ChangedBan> ban(Request request) {
@@ -111,12 +115,21 @@ public final class BanResource {
         if (ban.kind() == Kind.CLIENT) {
             Request.parse("who", ban.who(), ClientId::new, "a client id");
         }
+        int length = Tenant.local(ban.who()).length();
+        if (!request.scope().isCluster() && length > MAX_LENGTH_IN_TENANT) {
+            throw ApiException.invalid("who", length + " characters", "at most " + MAX_LENGTH_IN_TENANT);
+        }
         Instant until = request.body().length == 0
                 ? null
                 : request.body(BanRequest.class).until();
         Request.requireFuture("until", until, host);
         Who who = new Who(ban.kind().text(), ban.who());
         return exists(ban)
+                .thenApply(existed -> {
+                    AccessResource.requireRoom(
+                            "bans", ban.key(), bans.current().keySet().stream().map(Ban::key), request.scope());
+                    return existed;
+                })
                 .thenCompose(existed -> bans.put(ban, until == null ? Bans.NEVER : until.toEpochMilli())
                         .thenCompose(done -> enforce.askLiving(who))
                         .thenApply(answers -> new ChangedBan(
@@ -141,7 +154,7 @@ public final class BanResource {
 
     /** Reads the changed bans first, so that a disconnected client cannot connect again. */
     private CompletionStage<Enforced> enforce(Who banned) {
-        return bans.reload()
+        return bans.read()
                 .thenCompose(done -> switch (banned.kind) {
                     case "client" -> {
                         ClientId client = new ClientId(banned.who);

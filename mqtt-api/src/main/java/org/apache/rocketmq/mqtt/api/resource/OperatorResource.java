@@ -4,8 +4,11 @@ package org.apache.rocketmq.mqtt.api.resource;
 import com.google.gson.JsonParseException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.api.access.Caller;
 import org.apache.rocketmq.mqtt.api.access.Operator;
@@ -19,13 +22,20 @@ import org.apache.rocketmq.mqtt.api.http.Route;
 import org.apache.rocketmq.mqtt.api.http.Scope;
 import org.apache.rocketmq.mqtt.api.signin.Passwords;
 import org.apache.rocketmq.mqtt.api.signin.People;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.jspecify.annotations.Nullable;
 
 /** Lets admins manage the accounts of people. */
 public final class OperatorResource {
 
+    /** Sign-ins wait for the same thread, and most of its queue stays theirs. */
+    private static final int MAX_HASHING_TENANTS = 8;
+
     private final Operators operators;
     private final Passwords passwords;
+
+    /** The tenants with a password that is being hashed or stored. Guarded by this. */
+    private final Set<Tenant> hashing = new HashSet<>();
 
     record Shown(
             String name,
@@ -98,18 +108,40 @@ public final class OperatorResource {
 
     private CompletionStage<Shown> save(Request request) {
         String name = nameOf(request);
-        AccessResource.requireRoom("operators", name, operators.all().map(Map.Entry::getKey), request.scope());
+        Scope scope = request.scope();
+        requireRoom(name, scope);
         Wanted wanted = request.body(Wanted.class);
         if (wanted.role == null && wanted.password == null) {
             throw ApiException.invalid("body", "no change", "role, password or both");
         }
         Role role = wanted.role == null ? null : AccessResource.role(wanted.role);
-        return wanted.password == null
-                ? save(name, role, null)
-                : passwords.hash(wanted.password).thenCompose(hash -> save(name, role, hash));
+        String password = wanted.password;
+        if (password == null) {
+            return save(name, role, null, scope);
+        }
+        beginHashing(scope);
+        return CompletableFuture.completedStage(password)
+                .thenCompose(passwords::hash)
+                .thenCompose(hash -> save(name, role, hash, scope))
+                .whenComplete((saved, fault) -> endHashing(scope));
     }
 
-    private CompletionStage<Shown> save(String name, @Nullable Role role, @Nullable String hash) {
+    private void requireRoom(String name, Scope scope) {
+        AccessResource.requireRoom("operators", name, operators.all().map(Map.Entry::getKey), scope);
+    }
+
+    private synchronized void beginHashing(Scope scope) {
+        if (!scope.isCluster() && (hashing.size() >= MAX_HASHING_TENANTS || !hashing.add(scope.tenant()))) {
+            throw new ApiException(
+                    Code.TOO_MANY_REQUESTS, "password: another one is being stored (expected: one at a time)");
+        }
+    }
+
+    private synchronized void endHashing(Scope scope) {
+        hashing.remove(scope.tenant());
+    }
+
+    private CompletionStage<Shown> save(String name, @Nullable Role role, @Nullable String hash, Scope scope) {
         return change(name, present -> {
             if (present == null) {
                 if (role == null || hash == null) {
@@ -118,6 +150,7 @@ public final class OperatorResource {
                             "missing",
                             "one, because " + name + " is a new operator");
                 }
+                requireRoom(name, scope); // another gateway may have filled it during the hashing
                 return new Operator(role, Caller.Via.PASSWORD, hash);
             }
             if (present.via() == Caller.Via.PROVIDER) {

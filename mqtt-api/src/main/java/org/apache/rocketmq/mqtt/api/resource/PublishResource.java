@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.Json;
@@ -20,12 +21,18 @@ import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
 
 /** Publishes messages. Answers after they are stored. */
 public record PublishResource(
-        Publisher publisher, PublishChecks checks, PublishWaits waits, String directTopic, Host host) {
+        Publisher publisher,
+        PublishChecks checks,
+        PublishWaits waits,
+        String directTopic,
+        Predicate<Message> takeRates,
+        Host host) {
 
     private static final int MAX_MESSAGES = 1_000;
     private static final int MAX_KEY = 200;
@@ -63,7 +70,16 @@ public record PublishResource(
         if (wait == null && request.query("timeoutSeconds") != null) {
             throw ApiException.invalid("wait", "missing", "receipt or answer, because of timeoutSeconds");
         }
+        requireRates(message);
         return wait == null ? publisher.publish(message, request, key) : waits.publish(wait, message, key, request);
+    }
+
+    private void requireRates(Message message) {
+        if (!Tenant.of(message.topic()).isDefault() && !takeRates.test(message)) {
+            throw new ApiException(
+                    ApiException.Code.TOO_MANY_REQUESTS,
+                    "quota message_rate or byte_rate of this tenant is used up (expected: a later request)");
+        }
     }
 
     /** The body has everything. */
@@ -127,6 +143,7 @@ public record PublishResource(
                 .thenCompose(same -> {
                     Message message = Json.convert(wanted, PublishRequest.class).message(directTopic, host.millis());
                     checks.check(message, request);
+                    requireRates(message);
                     CompletionStage<?> earlier = awaited.get(message.topic());
                     CompletionStage<Published> published = earlier == null
                             ? publisher.publish(message, request, key)

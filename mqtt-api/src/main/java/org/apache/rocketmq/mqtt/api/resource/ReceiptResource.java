@@ -46,10 +46,8 @@ public record ReceiptResource(Timetable timetable, Function<String, CompletionSt
         Timetable.Selection all = new Timetable.Selection(
                 false, Long.MAX_VALUE, null, scope.tenant().prefix());
         return timetable.list(all, request.query("after"), request.limit()).thenApply(page -> {
-            List<Awaited> items = page.entries().stream()
-                    .filter(entry -> scope.has(entry.message().topic().value()))
-                    .map(ReceiptResource::awaited)
-                    .toList();
+            List<Awaited> items =
+                    page.entries().stream().map(ReceiptResource::awaited).toList();
             return new AwaitedPage(items, page.next(), scope.isCluster() ? page.total() : items.size());
         });
     }

@@ -3,13 +3,14 @@ package org.apache.rocketmq.mqtt.api.resource;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
@@ -22,6 +23,7 @@ import org.apache.rocketmq.mqtt.api.subscription.LiveSubscription;
 import org.apache.rocketmq.mqtt.api.subscription.ReceivedMessages;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
@@ -35,6 +37,10 @@ public final class SubscriptionResource {
 
     private static final int MAX_OPEN = 10;
     private static final int MAX_OF_TENANT = 3;
+
+    /** The rest is for the operators of the whole cluster. */
+    private static final int MAX_OF_TENANTS = 7;
+
     private static final int DEFAULT_SECONDS = 300;
     private static final int MAX_SECONDS = 3_600;
 
@@ -48,7 +54,9 @@ public final class SubscriptionResource {
     private final Operation<ReadRequest, ReceivedPage> read;
     private final Operation<EndRequest, Ended> end;
     private final Map<String, Open> open = new ConcurrentHashMap<>();
-    private final Semaphore free = new Semaphore(MAX_OPEN);
+
+    /** The tenant of each subscription that is open or being opened. Guarded by this. */
+    private final List<Tenant> reserved = new ArrayList<>();
 
     record ReadRequest(String id, long after, @Nullable String tenant) {}
 
@@ -75,9 +83,11 @@ public final class SubscriptionResource {
     private static final class Open {
         final Subscription description;
         final LiveSubscription subscription;
+        final Tenant tenant;
         volatile long readAtMillis;
 
-        Open(Subscription description, LiveSubscription subscription, long nowMillis) {
+        Open(Subscription description, LiveSubscription subscription, Tenant tenant, long nowMillis) {
+            this.tenant = tenant;
             readAtMillis = nowMillis;
             this.description = description;
             this.subscription = subscription;
@@ -115,30 +125,38 @@ public final class SubscriptionResource {
             throw new ApiException(
                     ApiException.Code.UNAVAILABLE, "light queues: no broker supports them (expected: enableLmq=true)");
         }
-        Scope scope = request.scope();
-        if (!scope.isCluster()
-                && open.values().stream()
-                                .filter(each -> scope.has(each.description.filter))
-                                .count()
-                        >= MAX_OF_TENANT) {
-            throw new ApiException(
-                    ApiException.Code.CONFLICT,
-                    "subscriptions of the tenant: " + MAX_OF_TENANT
-                            + " (expected: fewer; end one, or wait two minutes)");
-        }
-        if (!free.tryAcquire()) { // released when the subscription ends
-            throw new ApiException(
-                    ApiException.Code.CONFLICT,
-                    "subscriptions of this gateway: " + MAX_OPEN + " (expected: fewer; end one, or wait two minutes)");
-        }
+        Tenant tenant = request.scope().tenant();
+        reserve(tenant);
         return CompletableFuture.completedFuture(filter)
                 .thenCompose(wanted -> LiveSubscription.open(wanted, routeTable, queues, host::millis))
                 .whenComplete((opened, fault) -> {
                     if (fault != null) {
-                        free.release();
+                        release(tenant);
                     }
                 })
-                .thenApply(opened -> add(opened, seconds));
+                .thenApply(opened -> add(opened, tenant, seconds));
+    }
+
+    private synchronized void reserve(Tenant tenant) {
+        if (!tenant.isDefault()) {
+            requireFewer("the tenant", Collections.frequency(reserved, tenant), MAX_OF_TENANT);
+            requireFewer(
+                    "all tenants", reserved.size() - Collections.frequency(reserved, Tenant.DEFAULT), MAX_OF_TENANTS);
+        }
+        requireFewer("this gateway", reserved.size(), MAX_OPEN);
+        reserved.add(tenant);
+    }
+
+    private static void requireFewer(String owner, int count, int most) {
+        if (count >= most) {
+            throw new ApiException(
+                    ApiException.Code.CONFLICT,
+                    "subscriptions of " + owner + ": " + most + " (expected: fewer; end one, or wait two minutes)");
+        }
+    }
+
+    private synchronized void release(Tenant tenant) {
+        reserved.remove(tenant);
     }
 
     private static int seconds(Request request) {
@@ -151,11 +169,11 @@ public final class SubscriptionResource {
         return seconds;
     }
 
-    private Subscription add(LiveSubscription opened, int seconds) {
+    private Subscription add(LiveSubscription opened, Tenant tenant, int seconds) {
         String id = host.newUuid() + "." + calls.nodes().self();
         Subscription description =
                 new Subscription(id, opened.filter().value(), host.instant().plusSeconds(seconds));
-        open.put(id, new Open(description, opened, host.millis()));
+        open.put(id, new Open(description, opened, tenant, host.millis()));
         closeWhenOver(id);
         return description;
     }
@@ -182,7 +200,7 @@ public final class SubscriptionResource {
         try {
             closed.subscription.close();
         } finally {
-            free.release();
+            release(closed.tenant);
         }
         return true;
     }

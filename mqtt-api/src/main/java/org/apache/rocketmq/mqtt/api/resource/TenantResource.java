@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 import org.apache.rocketmq.mqtt.api.access.Role;
@@ -249,8 +250,39 @@ public record TenantResource(
             TenantEntry next = change.of(present);
             CompletionStage<Boolean> written = tenants.replace(tenant, present, next);
             return written.thenCompose(isDone -> isDone
-                    ? barrier.after(written).thenApply(unreached -> Shown.of(next, unreached))
+                    ? confirmServerNames(present == null ? List.of() : present.serverNames(), next)
+                            .thenCompose(confirmed -> barrier.after(written))
+                            .thenApply(unreached -> Shown.of(next, unreached))
                     : change(tenant, change));
         });
+    }
+
+    /** Two requests can both find a name free. The later write sees the earlier one, and is taken back. */
+    private CompletionStage<?> confirmServerNames(List<String> before, TenantEntry written) {
+        Tenant tenant = written.tenant();
+        List<String> lost = written.serverNames().stream()
+                .filter(name -> !before.contains(name) && isOfAnother(name, tenant))
+                .toList();
+        if (lost.isEmpty()) {
+            return CompletableFuture.completedStage(written);
+        }
+        return change(tenant, present -> {
+                    TenantEntry entry = existing(tenant, present);
+                    List<String> names = before.stream()
+                            .filter(name -> !isOfAnother(name, tenant))
+                            .toList();
+                    return new TenantEntry(tenant, entry.state(), entry.createdAtMillis(), names);
+                })
+                .thenRun(() -> {
+                    throw new ApiException(
+                            Code.CONFLICT,
+                            "serverNames: " + lost.get(0) + " was claimed at the same time (expected: a free one)");
+                });
+    }
+
+    private boolean isOfAnother(String serverName, Tenant tenant) {
+        return tenants.all().stream()
+                .anyMatch(each ->
+                        !each.tenant().equals(tenant) && each.serverNames().contains(serverName));
     }
 }

@@ -124,7 +124,8 @@ final class PublisherTest {
                 new Waits(new InMemoryRoutes(), new InMemoryMessageStore(new InMemoryRoutes()), Host.system()),
                 new AnswerTopics(retained, Host.system()),
                 id -> CompletableFuture.completedStage(List.of()));
-        CompletionStage<?> answer = new PublishResource(publisher, checks, waits, "direct", Host.system())
+        CompletionStage<?> answer = new PublishResource(
+                        publisher, checks, waits, "direct", message -> true, Host.system())
                 .routes()
                 .get(1)
                 .handler()

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BinaryOperator;
+import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore.Edit;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore.Row;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
@@ -34,6 +35,7 @@ public final class Tenants {
     /** Names that no tenant can have, each with a topic of the gateway in that namespace. */
     private final Map<Tenant, String> reserved = new ConcurrentHashMap<>();
 
+    private final List<Consumer<Tenant>> removalListeners = new CopyOnWriteArrayList<>();
     private volatile Known known = new Known(Map.of(), Map.of());
     private final @Nullable AccessFeed feed;
     private volatile @Nullable AccessCopy copy;
@@ -60,12 +62,25 @@ public final class Tenants {
     private void use(SortedMap<String, Row> rows) {
         Map<Tenant, TenantEntry> entries = new LinkedHashMap<>();
         Map<String, Tenant> byServerName = new HashMap<>();
+        Map<String, Long> claimedAt = new HashMap<>();
         for (Row row : rows.values()) {
             TenantEntry entry = TenantEntry.of(row);
             entries.put(entry.tenant(), entry);
-            entry.serverNames().forEach(name -> byServerName.putIfAbsent(name, entry.tenant()));
+            for (String name : entry.serverNames()) {
+                // Of two simultaneous claims, the later one is about to be taken back.
+                if (claimedAt.merge(name, row.revision(), Math::min) == row.revision()) {
+                    byServerName.put(name, entry.tenant());
+                }
+            }
         }
+        Collection<TenantEntry> before = all();
         known = new Known(Collections.unmodifiableMap(entries), byServerName);
+        for (TenantEntry old : before) {
+            TenantEntry now = entries.get(old.tenant());
+            if (now == null || now.createdAtMillis() != old.createdAtMillis()) {
+                removalListeners.forEach(each -> each.accept(old.tenant()));
+            }
+        }
         listeners.forEach(Runnable::run);
     }
 
@@ -74,6 +89,19 @@ public final class Tenants {
         if (feed != null) {
             listeners.add(changed);
         }
+    }
+
+    /** The listener gets each tenant that is gone, also if a new one has its name by now. It must not block. */
+    public void onRemoval(Consumer<Tenant> listener) {
+        if (feed != null) {
+            removalListeners.add(listener);
+        }
+    }
+
+    /** Whether an event is older than the present tenant of a qualified name, so that it is not that tenant's. */
+    public boolean predates(String qualified, long atMillis) {
+        TenantEntry entry = find(Tenant.of(qualified));
+        return entry != null && atMillis < entry.createdAtMillis();
     }
 
     /** The follower learns of changed {@linkplain #assign assignments} when they are in force. */

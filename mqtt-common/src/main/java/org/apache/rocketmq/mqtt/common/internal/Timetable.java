@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.jspecify.annotations.Nullable;
 
@@ -97,6 +98,13 @@ public interface Timetable {
     record Selection(
             boolean isBegun, long untilMillis, @Nullable String owner, String topicPrefix) {
         public static final Selection BEGUN = new Selection(true, Long.MAX_VALUE, null, "");
+
+        /** The {@linkplain Tenant#prefix prefix of a tenant} does not match the tenants with longer names. */
+        public boolean hasTopic(String topic) {
+            return topic.startsWith(topicPrefix)
+                    && (!Quotas.isTenant(topicPrefix)
+                            || Tenant.of(topic).prefix().equals(topicPrefix));
+        }
 
         public static Selection dueUntil(long millis) {
             return new Selection(false, millis, null, "");

@@ -47,6 +47,12 @@ public final class SharedRate {
     /** Has the debts of closed connections. */
     private final Publisher departed = new Publisher();
 
+    /** Stands for all requests of the API. They cannot be paused, so they are refused while it has debts. */
+    private final Publisher requests = new Publisher();
+
+    /** Whether the metadata has answered since the rate became active. */
+    private boolean isGranted;
+
     private boolean isActive;
     private boolean isUnlimited;
 
@@ -122,12 +128,22 @@ public final class SharedRate {
         return new Publisher();
     }
 
+    /** Until the share is known, requests pass and run up debts: the tenant may have no limit at all. */
+    synchronized boolean refusesRequests() {
+        return isGranted && !isUnlimited && waiting.contains(requests);
+    }
+
+    void countRequest(int amount) {
+        CompletionStage<Void> unused = requests.take(amount);
+    }
+
     private boolean arrive(int amount) {
         arrived += amount;
         if (isActive) {
             return false;
         }
         isActive = true;
+        isGranted = false;
         roundFrom = host.nanos();
         idleRounds = 0;
         clients = 1;
@@ -241,6 +257,7 @@ public final class SharedRate {
     boolean granted(long next) {
         boolean isSmaller;
         synchronized (this) {
+            isGranted = true;
             isUnlimited = next == Quotas.UNLIMITED;
             isSmaller = next < share;
             setShare(isUnlimited || !isActive ? 0 : next, host.nanos());

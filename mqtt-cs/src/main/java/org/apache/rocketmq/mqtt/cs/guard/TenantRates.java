@@ -10,11 +10,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.Quotas.Demand;
 import org.apache.rocketmq.mqtt.common.internal.Tenants;
+import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.slf4j.Logger;
@@ -59,6 +61,21 @@ public final class TenantRates {
 
     public SharedRate of(Tenant tenant, QuotaKind kind) {
         return rates.computeIfAbsent(new Key(tenant, kind), key -> new SharedRate(host, tenant, kind, this::add));
+    }
+
+    /** Counts a message of the API for the rates of its tenant. Returns false, and counts nothing, if one is used up. */
+    public boolean tryTake(Message message) {
+        Tenant tenant = Tenant.of(message.topic());
+        List<QuotaKind> kinds = Stream.of(QuotaKind.MESSAGE_RATE, QuotaKind.BYTE_RATE)
+                .filter(kind -> !tenant.isDefault() && isLimited(kind))
+                .toList();
+        if (kinds.stream().anyMatch(kind -> of(tenant, kind).refusesRequests())) {
+            return false;
+        }
+        int bytes = Tenant.local(message.topic().value()).length()
+                + message.payload().size();
+        kinds.forEach(kind -> of(tenant, kind).countRequest(kind == QuotaKind.BYTE_RATE ? bytes : 1));
+        return true;
     }
 
     private void add(SharedRate rate) {

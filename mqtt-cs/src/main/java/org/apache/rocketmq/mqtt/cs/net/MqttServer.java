@@ -33,6 +33,7 @@ import org.apache.rocketmq.mqtt.common.internal.NamedQueues;
 import org.apache.rocketmq.mqtt.common.internal.ServerSubscriptions;
 import org.apache.rocketmq.mqtt.common.internal.StoredForwards;
 import org.apache.rocketmq.mqtt.common.internal.TrafficObserver;
+import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
 import org.apache.rocketmq.mqtt.common.port.Duties;
@@ -300,6 +301,11 @@ public final class MqttServer implements AutoCloseable {
         List<EventExecutor> all = List.copyOf(loops.keySet());
         return forward -> new BridgeTarget(
                 forward, services, all.get(Math.floorMod(forward.name().hashCode(), all.size())));
+    }
+
+    /** Counts a message of the API for the rates of its tenant. Returns false if one is used up. */
+    public boolean takeRates(Message message) {
+        return node.rates().tryTake(message);
     }
 
     public RemoteClient remoteClient() {

@@ -9,6 +9,7 @@ import org.apache.rocketmq.mqtt.common.internal.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.TopicAdmission;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public record TopicQuota(ParentTopics parents, TopicDirectory topics, Quotas quotas) implements TopicAdmission {
     @Override
     public @Nullable CompletionStage<Void> admit(Message message) {
-        ClientId publisher = message.publisher();
+        ClientId publisher = publisherOf(message);
         if (publisher == null || !quotas.isCounted(QuotaKind.TOPICS, publisher)) {
             return null;
         }
@@ -32,6 +33,15 @@ public record TopicQuota(ParentTopics parents, TopicDirectory topics, Quotas quo
         return DelayedTopic.isOne(message.topic())
                 ? reserved.thenCompose(done -> topics.resolve(topic)).thenAccept(queues -> {})
                 : reserved;
+    }
+
+    /** A tenant's message without a publisher gets an ID that no client has, so it counts for the tenant alone. */
+    private static @Nullable ClientId publisherOf(Message message) {
+        if (message.publisher() != null) {
+            return message.publisher();
+        }
+        Tenant tenant = Tenant.of(message.topic());
+        return tenant.isDefault() ? null : new ClientId(tenant.qualify(""));
     }
 
     /** An administrator may have created the topic since the name server has listed them. */

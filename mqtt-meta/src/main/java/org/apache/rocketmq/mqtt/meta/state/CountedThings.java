@@ -136,7 +136,9 @@ record CountedThings(StateTransaction transaction, QuotaRows quotas, ClaimRows c
         ClientId client = command.client();
         boolean isReplay = kind == QuotaKind.REPLAYS;
         String thing = isReplay ? replayOf(client, command.thing()) : command.thing();
-        String user = quotas.userOf(client, kind);
+        String user = kind == QuotaKind.TOPICS
+                ? QuotaRows.orTenantOf(quotas.userOf(client, kind), client.value())
+                : quotas.userOf(client, kind);
         if (user == null
                 || quotas.find(kind, thing) != null
                 || (isReplay ? !isConnected(client) : exists(kind, thing) != command.isInUse())) {

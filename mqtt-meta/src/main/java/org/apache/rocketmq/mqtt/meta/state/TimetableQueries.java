@@ -61,7 +61,7 @@ record TimetableQueries(TableStore store, TimetableKeys keys) {
         return row.isBegun() == selection.isBegun()
                 && (selection.owner() == null
                         || selection.owner().equals(row.entry().owner()))
-                && row.entry().message().topic().value().startsWith(selection.topicPrefix());
+                && selection.hasTopic(row.entry().message().topic().value());
     }
 
     private @Nullable Row row(String id) {
