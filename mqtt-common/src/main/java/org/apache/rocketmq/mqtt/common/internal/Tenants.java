@@ -31,6 +31,9 @@ public final class Tenants {
     /** The kind of the rows that assign users of the common list to tenants. */
     private static final String ASSIGNMENTS = "user-tenant";
 
+    /** The kind of the rows with the names of deleted tenants, whose messages stay in RocketMQ. */
+    private static final String DELETED = "deleted-tenant";
+
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     /** Names that no tenant can have, each with a topic of the gateway in that namespace. */
     private final Map<Tenant, String> reserved = new ConcurrentHashMap<>();
@@ -40,6 +43,7 @@ public final class Tenants {
     private final @Nullable AccessFeed feed;
     private volatile @Nullable AccessCopy copy;
     private volatile @Nullable AccessCopy assignments;
+    private volatile @Nullable AccessCopy deleted;
 
     private record Known(Map<Tenant, TenantEntry> entries, Map<String, Tenant> byServerName) {}
 
@@ -54,6 +58,7 @@ public final class Tenants {
 
     public static Tenants of(AccessFeed feed) {
         Tenants tenants = new Tenants(feed);
+        tenants.deleted = AccessCopy.of(feed, DELETED, rows -> {}); // first, so that a reload forgets no name
         tenants.copy = AccessCopy.of(feed, KIND, tenants::use);
         tenants.assignments = AccessCopy.of(feed, ASSIGNMENTS, rows -> {});
         return tenants;
@@ -130,6 +135,12 @@ public final class Tenants {
     public boolean exists(Tenant tenant) {
         TenantEntry entry = find(tenant);
         return tenant.isDefault() || (entry != null && entry.state() != TenantEntry.State.DELETING);
+    }
+
+    /** Whether a namespace of RocketMQ is or was that of a tenant. */
+    public boolean hasEverExisted(Tenant tenant) {
+        AccessCopy names = deleted;
+        return find(tenant) != null || (names != null && names.rows().containsKey(tenant.name()));
     }
 
     /** Like {@link #exists}, but asks the metadata before it denies: the tenant may be newer than this copy. */
@@ -222,7 +233,11 @@ public final class Tenants {
         if (!Objects.equals(expected, row == null ? null : TenantEntry.of(row))) {
             return CompletableFuture.completedStage(false);
         }
-        return rows.write(List.of(new Edit(
-                tenant.name(), next == null ? null : next.text(), row == null ? Edit.ABSENT : row.revision())));
+        List<Edit> edit = List.of(
+                new Edit(tenant.name(), next == null ? null : next.text(), row == null ? Edit.ABSENT : row.revision()));
+        AccessCopy names = deleted;
+        return next == null && row != null && names != null
+                ? names.write(List.of(new Edit(tenant.name(), row.value()))).thenCompose(done -> rows.write(edit))
+                : rows.write(edit);
     }
 }

@@ -54,11 +54,11 @@ public record NamespaceOwners(Set<String> ownTopics, Tenants tenants) {
     }
 
     /**
-     * The tenant may be deleted, or newer than this gateway's list. The message of its client still shows it: a gateway has
+     * The tenant may be newer than this gateway's list. The message of its client still shows it: a gateway has
      * written it, and has named only queues of that tenant, or none.
      */
     private boolean belongsTo(Tenant named, MessageExt stored) {
-        if (tenants.find(named) != null) {
+        if (tenants.hasEverExisted(named)) {
             return true;
         }
         Set<String> queues = MessageCodec.listedQueues(stored);
