@@ -102,7 +102,7 @@ public final class TestGateway implements AutoCloseable {
         clock.freezeTime();
     }
 
-    private static DevicePorts devices(FakePorts fakes) {
+    public static DevicePorts devices(FakePorts fakes) {
         DevicePorts none = DevicePorts.NONE;
         return new DevicePorts(
                 none.delays(),

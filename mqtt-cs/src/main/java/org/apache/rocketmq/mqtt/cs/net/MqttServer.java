@@ -92,7 +92,7 @@ public final class MqttServer implements AutoCloseable {
     private final ConnectSettings settings;
     private final Ports ports;
     private final @Nullable ClientLoops sharedLoops;
-    private final NodeServices node;
+    final NodeServices node;
     private final LocalSubscriptions subscriptions;
     private volatile boolean draining;
     final OpenChannels connections = new OpenChannels();

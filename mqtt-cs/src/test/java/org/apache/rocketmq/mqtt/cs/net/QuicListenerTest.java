@@ -14,10 +14,19 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import org.apache.rocketmq.mqtt.common.internal.MemoryAccessStore;
+import org.apache.rocketmq.mqtt.common.internal.TenantEntry;
+import org.apache.rocketmq.mqtt.common.internal.Tenants;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
+import org.apache.rocketmq.mqtt.common.port.Authenticator.Cause;
+import org.apache.rocketmq.mqtt.common.port.Authenticator.Refused;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
 import org.apache.rocketmq.mqtt.common.tls.TestIdentity;
@@ -25,11 +34,14 @@ import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.Bytes5;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.ConnectionLimits;
 import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
 import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.TlsSettings;
+import org.apache.rocketmq.mqtt.cs.auth.AnonymousAuthenticator;
 import org.apache.rocketmq.mqtt.cs.front.Front;
 import org.apache.rocketmq.mqtt.cs.front.FrontSettings;
+import org.apache.rocketmq.mqtt.cs.guard.TestLoad;
 import org.apache.rocketmq.mqtt.cs.link.LinkSecurity;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -172,6 +184,37 @@ final class QuicListenerTest {
         }
     }
 
+    /** The clients run at the same time, because a repeat takes up to a second. */
+    @Test
+    void aLoginSurvivesTheLossOfAnyDatagram() throws Exception {
+        try (ServerUnderTest server = server()) {
+            List<FutureTask<Void>> logins = new ArrayList<>();
+            for (int n = 1; n <= 6; n++) {
+                logins.add(startLogin(server, Set.of(n)));
+                logins.add(startLogin(server, Set.of(-n)));
+            }
+
+            for (FutureTask<Void> login : logins) {
+                login.get();
+            }
+            assertThat(server.seen).hasSameSizeAs(logins);
+        }
+    }
+
+    private static FutureTask<Void> startLogin(ServerUnderTest server, Set<Integer> lost) {
+        FutureTask<Void> login = new FutureTask<>(() -> {
+            try (UdpRelay relay = new UdpRelay(server.address("quic"), lost);
+                    KwikClient client = new KwikClient(relay.address())) {
+                client.login(Bytes.connect("lost " + lost)).ping();
+                return null;
+            } catch (IOException | AssertionError e) {
+                throw new AssertionError("lost datagrams: " + lost, e);
+            }
+        });
+        new Thread(login).start();
+        return login;
+    }
+
     @Test
     void ticketsAllowNoEarlyData() throws Exception {
         try (ServerUnderTest server = server()) {
@@ -280,6 +323,85 @@ final class QuicListenerTest {
             assertThat(server.fakes.meters.count("mqtt_discard", "reason", "too_many_connections"))
                     .isPositive();
             first.login(Bytes.connect("first"));
+        }
+    }
+
+    @Test
+    void failedLoginsBanTheAddress() throws Exception {
+        ConnectionLimits usual = ConnectionLimits.DEFAULT;
+        ConnectionLimits.Ban failures = new ConnectionLimits.Ban(1, Duration.ofHours(1), Duration.ofHours(1));
+        try (ServerUnderTest server = new ServerUnderTest(
+                ConnectSettings.builder()
+                        .with(s -> s.connectionLimits =
+                                new ConnectionLimits(0, 0, usual.perAddress(), usual.flapping(), failures)),
+                fakes -> fakes.authenticator =
+                        credentials -> CompletableFuture.completedStage(new Refused(Cause.BAD_CREDENTIALS)),
+                quic(0, null))) {
+            assertRefused(server, 4);
+            assertRefused(server, 4);
+
+            assertRefused(server, 3);
+            assertThat(server.fakes.meters.discarded("address_fails")).isOne();
+        }
+    }
+
+    @Test
+    void anOverloadedGatewayRefusesOnlyNewClients() throws Exception {
+        try (ServerUnderTest server = server()) {
+            watcher(server);
+            // This thread measures the load, so the load stays while it waits.
+            var acceptor = server.channels().get(0).parent().eventLoop();
+            KwikClient present = open(server).login(Bytes.connect("present"));
+            CountDownLatch end = new CountDownLatch(1);
+            Future<Void> overload = acceptor.submit(() -> {
+                TestLoad.REFUSING.applyTo(server.overload());
+                end.await();
+                TestLoad.NORMAL.applyTo(server.overload());
+                return null;
+            });
+            try {
+                await().until(server.overload()::rejectsClients);
+
+                assertRefused(server, 3);
+                assertThat(server.fakes.meters.discarded("overloaded")).isOne();
+                present.ping();
+            } finally {
+                end.countDown();
+            }
+            overload.get();
+            open(server).login(Bytes.connect("later"));
+        }
+    }
+
+    private static void assertRefused(ServerUnderTest server, int code) throws IOException {
+        KwikClient client = open(server);
+        client.send(Bytes.connectAs("refused", "user", "password"));
+        assertThat(client.in.readAllBytes()).isEqualTo(Bytes.bytes(0x20, 2, 0, code));
+    }
+
+    @ParameterizedTest(name = "by the server name: {0}")
+    @ValueSource(booleans = {false, true})
+    void theListenerOrTheServerNameLeadsIntoATenant(boolean isByName) throws Exception {
+        Tenant acme = new Tenant("acme");
+        Tenants tenants = Tenants.of(new MemoryAccessStore().newFeed());
+        List<String> names = isByName ? List.of("localhost") : List.of();
+        assertThat(tenants.replace(acme, null, new TenantEntry(acme, TenantEntry.State.ACTIVE, 1, names)))
+                .isCompletedWithValue(true);
+        try (ServerUnderTest server = new ServerUnderTest(
+                ConnectSettings.builder(),
+                fakes -> {
+                    fakes.tenants = tenants;
+                    fakes.authenticator = new AnonymousAuthenticator();
+                },
+                quic(0, null).with(isByName ? Tenant.DEFAULT : acme))) {
+            KwikClient client = open(server).login(Bytes.connect("c"));
+
+            client.send(Bytes.publish("t/a", "m", 1, 7));
+
+            client.expect(Bytes.bytes(0x40, 2, 0, 7));
+            assertThat(server.fakes.store.appended())
+                    .extracting(message -> message.topic().value())
+                    .containsExactly(acme.qualify("t/a"));
         }
     }
 

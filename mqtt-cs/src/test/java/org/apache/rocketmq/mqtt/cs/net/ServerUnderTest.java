@@ -15,11 +15,15 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Accepted;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Credentials;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.Listener;
+import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.apache.rocketmq.mqtt.cs.access.AutoSubscriptions;
+import org.apache.rocketmq.mqtt.cs.guard.OverloadMonitor;
 import org.apache.rocketmq.mqtt.cs.link.LinkSecurity;
 
 /** A server on free local ports, with the other modules in memory. Nothing may remain when it is closed. */
@@ -38,17 +42,25 @@ final class ServerUnderTest implements Closeable {
     }
 
     ServerUnderTest(ConnectSettings.Builder settings, Listener... listeners) {
+        this(settings, fakes -> {}, listeners);
+    }
+
+    ServerUnderTest(ConnectSettings.Builder settings, Consumer<FakePorts> changes, Listener... listeners) {
         fakes.authenticator = credentials -> {
             seen.add(credentials);
             return CompletableFuture.completedStage(new Accepted("somebody"));
         };
+        changes.accept(fakes);
         server = new MqttServer(
                 settings.with(s -> {
                             s.eventLoops = 2;
                             s.listeners = List.of(listeners);
                         })
                         .build(),
-                fakes.ports());
+                fakes.ports(),
+                null,
+                TestGateway.devices(fakes),
+                AutoSubscriptions.NONE);
         server.start();
     }
 
@@ -62,6 +74,10 @@ final class ServerUnderTest implements Closeable {
 
     InetSocketAddress acceptFronts(LinkSecurity security) {
         return server.acceptFronts(new InetSocketAddress("127.0.0.1", 0), security, () -> true);
+    }
+
+    OverloadMonitor overload() {
+        return server.node.overload();
     }
 
     void drainWhile(BooleanSupplier isWanted) {

@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -16,6 +17,8 @@ import java.util.function.Consumer;
 /** Stands between one client and a server like a NAT router, which can change its address and lose datagrams. */
 final class UdpRelay implements Closeable {
     private final InetSocketAddress server;
+    private final Set<Integer> lost;
+    private final AtomicInteger requests = new AtomicInteger();
     private final DatagramSocket inside = newSocket();
     private volatile DatagramSocket outside = newSocket();
     private volatile SocketAddress client;
@@ -27,7 +30,13 @@ final class UdpRelay implements Closeable {
     final List<Integer> answers = new CopyOnWriteArrayList<>();
 
     UdpRelay(InetSocketAddress server) throws IOException {
+        this(server, Set.of());
+    }
+
+    /** @param lost {@code n} loses the n-th datagram of the client, and {@code -n} that of the server */
+    UdpRelay(InetSocketAddress server, Set<Integer> lost) throws IOException {
         this.server = server;
+        this.lost = lost;
         read(inside, this::toServer);
         read(outside, this::toClient);
     }
@@ -52,12 +61,14 @@ final class UdpRelay implements Closeable {
 
     private void toServer(DatagramPacket datagram) {
         client = datagram.getSocketAddress();
-        send(outside, datagram, server);
+        if (!lost.contains(requests.incrementAndGet())) {
+            send(outside, datagram, server);
+        }
     }
 
     private void toClient(DatagramPacket datagram) {
         answers.add(datagram.getData()[0] & 0xFF);
-        if (losses.getAndUpdate(left -> Math.max(0, left - 1)) == 0) {
+        if (losses.getAndUpdate(left -> Math.max(0, left - 1)) == 0 && !lost.contains(-answers.size())) {
             send(inside, datagram, client);
         }
     }
