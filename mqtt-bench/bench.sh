@@ -33,6 +33,10 @@ case $1 in
         ;;
     scenarios) set -- --help ;;
 esac
+# For each QUIC connection, the native library would read the system's certificates, which no client here uses.
+case " $* " in
+    *[\ =]quic\ *) export SSL_CERT_FILE=/dev/null ;;
+esac
 # JAVA_OPTS has several words.
 # shellcheck disable=SC2086
 exec "$JAVA" ${JAVA_OPTS:-} -cp "$CLASS_PATH" org.apache.rocketmq.mqtt.bench.Bench "$@"
