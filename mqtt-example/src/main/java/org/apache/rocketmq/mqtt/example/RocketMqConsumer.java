@@ -11,6 +11,7 @@ import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
@@ -24,8 +25,7 @@ public final class RocketMqConsumer implements Program {
 
     @Override
     public Options options() {
-        return new Options("RocketMqConsumer: prints messages of devices (RocketMQ SDK)")
-                .with("namesrv", "127.0.0.1:9876", "RocketMQ name server")
+        return NameServer.withOptions(new Options("RocketMqConsumer: prints messages of devices (RocketMQ SDK)"))
                 .with(
                         "topic",
                         "demo",
@@ -52,18 +52,18 @@ public final class RocketMqConsumer implements Program {
         String group = options.text("group") + (isReceipts ? "_receipts" : "");
         // A new group of a new topic begins with the first message, in spite of ConsumeFromWhere.
         long since = options.oneOf("old", "true", "false").equals("true") ? 0 : System.currentTimeMillis();
-        createTopic(options.text("namesrv"), options.text("cluster"), topic);
+        createTopic(options, topic);
 
         DefaultMQProducer answers = new DefaultMQProducer("demo_answers");
-        useNameServer(answers, options.text("namesrv"));
+        useNameServer(answers, options);
         answers.start();
         CountDownLatch assigned = new CountDownLatch(1);
         DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(group);
-        useNameServer(consumer, options.text("namesrv"));
+        useNameServer(consumer, options);
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_LAST_OFFSET);
         consumer.subscribe(topic, isReceipts ? "receipt" : DeviceProperty.TAG);
         consumer.setMessageQueueListener((name, all, mine) -> {
-            if (name.equals(topic) && !mine.isEmpty()) {
+            if (!name.startsWith(MixAll.RETRY_GROUP_TOPIC_PREFIX) && !mine.isEmpty()) {
                 assigned.countDown();
             }
         });
@@ -117,16 +117,17 @@ public final class RocketMqConsumer implements Program {
     }
 
     /** The SDK's 3 s are too short for the first request of a new process on a busy host. */
-    private static void useNameServer(ClientConfig client, String address) {
-        client.setNamesrvAddr(address);
+    private static void useNameServer(ClientConfig client, Options options) {
+        NameServer.use(client, options);
         client.setMqClientApiTimeout(10_000);
     }
 
     /** Creates a missing topic, so that the consumer can start before the first message. */
     @SuppressWarnings("deprecation") // the alternative to createTopic is in rocketmq-tools, which needs many libraries
-    private static void createTopic(String nameServer, String cluster, String topic) throws MQClientException {
+    private static void createTopic(Options options, String topic) throws MQClientException {
+        String cluster = options.text("cluster");
         DefaultMQProducer producer = new DefaultMQProducer("demo_topic");
-        useNameServer(producer, nameServer);
+        useNameServer(producer, options);
         producer.start();
         try {
             if (!exists(producer, topic)) {
@@ -134,7 +135,9 @@ public final class RocketMqConsumer implements Program {
             }
         } catch (MQClientException e) {
             throw new IllegalStateException(
-                    "cannot make topic " + topic + " in cluster " + cluster + ", name server " + nameServer, e);
+                    "cannot make topic " + topic + " in cluster " + cluster + ", name server "
+                            + options.text("namesrv"),
+                    e);
         } finally {
             producer.shutdown();
         }

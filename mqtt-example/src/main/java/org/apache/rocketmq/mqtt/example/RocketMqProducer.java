@@ -22,8 +22,7 @@ public final class RocketMqProducer implements Program {
 
     @Override
     public Options options() {
-        return new Options("RocketMqProducer: sends messages to devices (RocketMQ SDK)")
-                .with("namesrv", "127.0.0.1:9876", "RocketMQ name server")
+        return NameServer.withOptions(new Options("RocketMqProducer: sends messages to devices (RocketMQ SDK)"))
                 .with("way", "plain", "plain: to a topic; queue: into the light queue of a topic; p2p: to one client")
                 .with("topic", "demo", "RocketMQ topic = first level of the MQTT topic")
                 .with(
@@ -48,7 +47,7 @@ public final class RocketMqProducer implements Program {
         boolean isRequest = options.oneOf("request", "true", "false").equals("true");
         message(options, 1);
         DefaultMQProducer producer = new DefaultMQProducer("demo_producer");
-        producer.setNamesrvAddr(options.text("namesrv"));
+        NameServer.use(producer, options);
         producer.setSendMsgTimeout(timeout * 1000);
         producer.setMqClientApiTimeout(timeout * 1000); // also for the name server
         producer.start();

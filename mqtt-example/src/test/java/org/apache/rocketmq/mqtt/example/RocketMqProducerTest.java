@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.example;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.apache.rocketmq.client.ClientConfig;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.junit.jupiter.api.Test;
@@ -64,6 +65,17 @@ class RocketMqProducerTest {
         assertThat(answer.getProperties())
                 .containsEntry("originMqttTopic", "home/answers/7")
                 .containsEntry("mqttCorrelation", "cmVxdWVzdA==");
+    }
+
+    @Test
+    @SuppressWarnings("deprecation") // withNamespace is what the SDK calls
+    void theNamespaceLeadsToTheTopicsOfATenant() throws UsageException {
+        ClientConfig client = new ClientConfig();
+        NameServer.use(client, new RocketMqProducer().options());
+        assertThat(client.withNamespace("demo")).isEqualTo("demo");
+
+        NameServer.use(client, new RocketMqConsumer().options().parse("--namespace", "acme"));
+        assertThat(client.withNamespace("demo")).isEqualTo("acme%demo");
     }
 
     @Test
