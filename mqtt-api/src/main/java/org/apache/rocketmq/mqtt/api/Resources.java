@@ -73,6 +73,7 @@ import org.apache.rocketmq.mqtt.api.subscription.Waits;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
+import org.apache.rocketmq.mqtt.common.internal.Tenants;
 import org.jspecify.annotations.Nullable;
 
 /** Creates all resources, some of which share their questions to other gateways. */
@@ -232,8 +233,9 @@ final class Resources {
         UpgradeFiles files = new UpgradeFiles(source, access.tokens(), calls);
         routes.addAll(new BanResource(access.bans(), ports.directory(), ports.clients(), calls).routes());
         routes.addAll(new AccessResource(access.tokens(), barrier, files, calls).routes());
-        routes.addAll(new AuditResource(access.audit(), ports.devices().ports().tenants(), calls).routes());
-        routes.addAll(new UserResource(source, store, barrier, files, calls).routes());
+        Tenants tenants = ports.devices().ports().tenants();
+        routes.addAll(new AuditResource(access.audit(), tenants, calls).routes());
+        routes.addAll(new UserResource(source, store, barrier, files, tenants, calls).routes());
         routes.addAll(new StoredRuleResource(source, store, barrier).routes());
         routes.addAll(new RuleResource(
                         source, checks, new KnownPersons(operations, ports.clients(), ports.history(), calls), calls)

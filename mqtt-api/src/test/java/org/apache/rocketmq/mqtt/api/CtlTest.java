@@ -72,7 +72,7 @@ final class CtlTest {
 
         assertThat(run("import", users.toString(), rules.toString())).isOne();
 
-        assertThat(messages.toString(StandardCharsets.UTF_8)).contains("expected: with file");
+        assertThat(messages.toString(StandardCharsets.UTF_8)).contains("set auth=file", "usersFile=none", "restart");
         assertThat(gateway.get("/rules/stored", "StoredRules").toString()).doesNotContain("deny");
     }
 

@@ -105,6 +105,29 @@ final class TenantsTest extends TwoGateways {
     }
 
     @Test
+    void namesTheCommandThatCreatesAMissingTenant() {
+        assertThat(ctl(TestGateway.ADMIN, "--tenant", "cars", "users", "list")).isNotZero();
+        assertThat(printed.toString(UTF_8)).contains("mqttctl tenants add cars");
+    }
+
+    @Test
+    void refusesANewCommonUserThatWouldHideOneOfATenant() throws Exception {
+        admin("users", "add", "cars:old", "secret");
+        admin("tenants", "add", "cars");
+
+        assertThat(ctl(TestGateway.ADMIN, "users", "add", "cars:bob", "secret")).isOne();
+        assertThat(printed.toString(UTF_8)).contains("mqttctl --tenant cars users add bob -");
+        assertThat(two.send("POST", "/users/import", "{\"users\":[{\"name\":\"cars:bob\",\"password\":\"x\"}]}")
+                        .body())
+                .contains("mqttctl --tenant cars users add bob -");
+
+        admin("users", "add", "cars:old", "changed");
+        admin("users", "add", "vans:eve", "secret");
+        admin("--tenant", "cars", "users", "add", "cars:anna", "secret");
+        assertThat(admin("users", "list")).contains("cars:old", "vans:eve").doesNotContain("bob");
+    }
+
+    @Test
     void storesAUserUnderItsQualifiedName() {
         admin("tenants", "add", "acme");
         admin("users", "add", "bob", "secret");

@@ -40,7 +40,7 @@ final class QuotaCommands {
                     "/quotas/refusals",
                     List.of("user", "limit"),
                     List.of("at", "user", "kind", "limit", "count", "client"),
-                    "users that a quota has refused, the latest first"));
+                    "users that a quota has refused, the latest first; $tenant: the limit of a whole tenant"));
 
     private QuotaCommands() {}
 }

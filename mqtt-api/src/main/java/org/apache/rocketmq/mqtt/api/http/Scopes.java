@@ -57,8 +57,10 @@ record Scopes(Tenants tenants) {
         TenantEntry entry = tenants.find(tenant);
         boolean isOwn = !caller.tenant().isDefault();
         if (entry == null) {
-            throw new ApiException(
-                    isOwn ? Code.FORBIDDEN : Code.NOT_FOUND, "tenant: " + tenant + " (expected: one that exists)");
+            String missing = "the tenant " + tenant + " does not exist";
+            throw isOwn
+                    ? new ApiException(Code.FORBIDDEN, missing)
+                    : new ApiException(Code.NOT_FOUND, missing + ". Create it with: mqttctl tenants add " + tenant);
         }
         boolean changes = !route.method().equals("GET") && route.role() != Role.VIEWER;
         if (entry.state() == TenantEntry.State.DELETING && (isOwn || changes)) {

@@ -26,6 +26,7 @@ import org.apache.rocketmq.mqtt.common.internal.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore.Edit;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore.Row;
 import org.apache.rocketmq.mqtt.common.internal.StoredUser;
+import org.apache.rocketmq.mqtt.common.internal.Tenants;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,7 @@ public final class UserResource {
     private final AccessStore store;
     private final AccessBarrier barrier;
     private final UpgradeFiles upgradeFiles;
+    private final Tenants tenants;
     private final UserList list;
 
     /** They hash passwords and read the file, and end when they are idle. */
@@ -76,12 +78,14 @@ public final class UserResource {
             AccessStore store,
             AccessBarrier barrier,
             UpgradeFiles upgradeFiles,
+            Tenants tenants,
             GatewayCalls calls) {
         threads = calls.host().newPool("mqtt-api-users", 2, MAX_WAITING);
         this.source = source;
         this.store = store;
         this.barrier = barrier;
         this.upgradeFiles = upgradeFiles;
+        this.tenants = tenants;
         list = new UserList(store, () -> users().names(), calls);
     }
 
@@ -98,8 +102,10 @@ public final class UserResource {
         if (users == null) {
             throw new ApiException(
                     ApiException.Code.CONFLICT,
-                    "auth: " + String.join(",", source.authentication())
-                            + " (expected: with file, for users with passwords)");
+                    "this gateway has no users with passwords, because auth="
+                            + String.join(",", source.authentication())
+                            + ". In conf/service.conf, set auth=file or add file to that list, and set usersFile=none"
+                            + " unless you have a file of users. Then restart the gateway");
         }
         return users;
     }
@@ -146,6 +152,18 @@ public final class UserResource {
         return stored == null ? users().names().contains(name) : isUser(stored);
     }
 
+    /** A login finds the common list first, so a user {@code TENANT:USER} there would hide that of the tenant. */
+    private void refuseIfHiding(String name, @Nullable Row stored) {
+        Tenant tenant = tenants.ofPrefix(name);
+        if (tenant != null && !exists(name, stored)) {
+            throw new ApiException(
+                    ApiException.Code.CONFLICT,
+                    "the name " + name + " is the login of a user of the tenant " + tenant
+                            + ". Add that user with: mqttctl --tenant " + tenant + " users add "
+                            + name.substring(tenant.name().length() + 1) + " -");
+        }
+    }
+
     private CompletionStage<ChangedUser> write(String name, @Nullable String value, boolean existed) {
         return barrier.after(store.write(AccessStore.USERS, List.of(new Edit(name, value))))
                 .thenApply(unreached -> new ChangedUser(name, existed, unreached));
@@ -172,6 +190,7 @@ public final class UserResource {
     private CompletionStage<ChangedUser> put(String name, String password, boolean isForScram) {
         return withStored(List.of(name), stored -> {
             Row row = stored.get(name);
+            refuseIfHiding(name, row);
             String hash = Request.parse(
                     "name",
                     name,
@@ -251,6 +270,7 @@ public final class UserResource {
         for (int i = 0; i < all.size(); i++) {
             try {
                 String name = checked("name", all.get(i).name, AccessStore.MAX_NAME_LENGTH);
+                refuseIfHiding(name, stored.get(name));
                 if (!batch.add(i, name, hashOf(name, all.get(i), stored.get(name)))) {
                     refused.add(new RefusedUser(i, "duplicate user"));
                 }
