@@ -112,6 +112,14 @@ public final class Rechecks implements AccessChanges {
                 ifRevoked(person, connection.executor(), () -> connection.end(EndRequest.REVOKED));
     }
 
+    /** The reason string of a DISCONNECT. The end of a tenant dismisses its clients, as an operator does. */
+    String explain(DisconnectReason reason, Person person) {
+        if (reason != DisconnectReason.DISMISSED_WITHOUT_WILL || tenants.isActive(person.tenant())) {
+            return reason.tag();
+        }
+        return tenants.exists(person.tenant()) ? "the tenant is suspended" : "the tenant is deleted";
+    }
+
     private CompletionStage<Void> ifRevoked(Person person, EventExecutor loop, Runnable end) {
         return Retry.on(loop, PAUSES).run(failures -> checks.standingOf(person)).handle((standing, fault) -> {
             if (fault != null) {

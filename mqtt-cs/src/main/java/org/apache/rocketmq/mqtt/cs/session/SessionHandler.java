@@ -669,7 +669,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
     /** @param reason the cause, unless the client has sent DISCONNECT before */
     private void end(DisconnectReason cause, DisconnectReason reason, String detail) {
         if (session.isAccepted()) {
-            disconnects.tell(reason.reasonCode(), reason.tag());
+            disconnects.tell(reason.reasonCode(), node.rechecks().explain(reason, client.person()));
         }
         endReason = reason;
         LOG.debug(

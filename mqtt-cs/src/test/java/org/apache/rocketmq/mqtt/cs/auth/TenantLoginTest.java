@@ -41,6 +41,7 @@ import org.apache.rocketmq.mqtt.common.port.Authenticator.Verdict;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.cs.Bytes;
+import org.apache.rocketmq.mqtt.cs.Bytes5;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.ConnectionLimits;
 import org.apache.rocketmq.mqtt.cs.ConnectionLimits.Ban;
@@ -371,6 +372,21 @@ final class TenantLoginTest {
 
         set(ACME, State.ACTIVE, 1);
         assertThat(login("", "acme:anna", "of-acme")).isEqualTo("$tenant:acme/c $tenant:acme/anna");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SUSPENDED, the tenant is suspended", "DELETING, the tenant is deleted"})
+    void tellsAClientThatItsTenantHasEnded(State state, String reason) {
+        fakes.authenticator = new AnonymousAuthenticator();
+        fakes.claims.shut();
+        TestClient client = at("acme", "");
+        client.send(Bytes5.connect("c"));
+
+        set(ACME, state, 1);
+        fakes.claims.open();
+        gateway.run();
+
+        assertThat(new String(client.takenBytes(), StandardCharsets.ISO_8859_1)).endsWith(reason);
     }
 
     @Test
