@@ -56,7 +56,8 @@ record LoopHost(ScheduledExecutorService loop, LongSupplier skewMillis) implemen
 
     @Override
     public ExecutorService newPool(String name, int threads, int maxWaiting) {
-        return SYSTEM.newPool(name, threads, maxWaiting);
+        // A survey schedules tasks on the test's event loop, which is not thread-safe.
+        return name.equals("mqtt-survey") ? loop : SYSTEM.newPool(name, threads, maxWaiting);
     }
 
     @Override
