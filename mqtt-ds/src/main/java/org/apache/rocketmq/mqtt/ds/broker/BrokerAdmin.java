@@ -187,7 +187,7 @@ public final class BrokerAdmin {
 
     /** Where the log ends on the master and on the slave that is furthest. Fails if the master does not answer. */
     public CompletionStage<CommitLogEnds> ends(Broker broker) {
-        return connections.requireCheckedLog(broker, askForEnds(broker));
+        return connections.requireCheckedLog(broker, () -> askForEnds(broker));
     }
 
     private CompletionStage<CommitLogEnds> askForEnds(Broker broker) {

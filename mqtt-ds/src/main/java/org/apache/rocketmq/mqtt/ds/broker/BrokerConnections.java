@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.topic.TopicValidator;
 import org.apache.rocketmq.mqtt.common.internal.Host;
@@ -124,9 +125,11 @@ final class BrokerConnections {
      * Completes with a response of the master once its log is checked. Fails with RETRY if that is not possible, or if
      * a log generation has begun since the request: the offsets in the response may then be those of either log.
      */
-    <T> CompletionStage<T> requireCheckedLog(Broker broker, CompletionStage<T> answer) {
+    <T> CompletionStage<T> requireCheckedLog(Broker broker, Supplier<CompletionStage<T>> request) {
+        // Before the request: another thread can change both at any time.
+        String master = broker.address();
         long generation = broker.logGeneration();
-        return checkLog(broker, answer, false).thenApply(value -> {
+        return checkLog(broker, master, request.get(), false).thenApply(value -> {
             requireGeneration(broker, generation);
             if (broker.isSuspect()) {
                 throw new GatewayException(Category.RETRY, broker + " does not say where its commit log ends");
@@ -139,10 +142,10 @@ final class BrokerConnections {
      * Completes with a response of the master after trying to check its log, if that is necessary. Fails with RETRY if
      * another server has become the master since the request: the former one may still write a log of its own.
      *
+     * @param master its address before the request was sent
      * @param confirmsRole whether a master with a controller is asked for its role even without a doubt
      */
-    <T> CompletionStage<T> checkLog(Broker broker, CompletionStage<T> answer, boolean confirmsRole) {
-        String master = broker.address();
+    <T> CompletionStage<T> checkLog(Broker broker, String master, CompletionStage<T> answer, boolean confirmsRole) {
         return answer.whenComplete((value, fault) -> {
                     if (!master.equals(broker.address())) {
                         return;
@@ -195,7 +198,7 @@ final class BrokerConnections {
     CompletionStage<RemotingCommand> read(
             Replica server, Broker broker, int code, CommandCustomHeader header, long timeoutMillis) {
         if (server.isMaster()) {
-            return requireCheckedLog(broker, callMaster(pulls, broker, code, header, timeoutMillis));
+            return requireCheckedLog(broker, () -> callMaster(pulls, broker, code, header, timeoutMillis));
         }
         slaveReads.increment();
         long generation = broker.logGeneration();

@@ -46,10 +46,11 @@ public final class KeyIndex {
      * request uses the connection for sends, so it does not overtake a send.
      */
     public CompletionStage<Optional<Long>> find(Broker broker, String topic, String key) {
-        CompletionStage<RemotingCommand> answer =
-                connections.callMaster(connections.sends, broker, RequestCode.QUERY_MESSAGE, query(topic, key));
         return connections
-                .requireCheckedLog(broker, answer)
+                .requireCheckedLog(
+                        broker,
+                        () -> connections.callMaster(
+                                connections.sends, broker, RequestCode.QUERY_MESSAGE, query(topic, key)))
                 .thenApply(response -> messageIn(response, broker, topic, key)
                         .map(found -> broker.positionOf(found.getCommitLogOffset())));
     }

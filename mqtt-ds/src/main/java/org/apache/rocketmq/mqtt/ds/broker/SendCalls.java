@@ -233,7 +233,7 @@ public final class SendCalls {
         // A master that becomes a slave confirms the sends that wait for its slaves, and then deletes them.
         boolean confirmsRole = monitor.needsSlave() && broker.logEndRequest == LogEndRequest.REPLICATION_STATUS;
         return connections
-                .checkLog(broker, answer, confirmsRole)
+                .checkLog(broker, master, answer, confirmsRole)
                 .thenCompose(response -> broker.logGeneration() == generation
                                 || resultOf(broker, response).stored() != IsStored.YES
                         ? CompletableFuture.completedStage(response)
