@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The entrances, rules and suspension of tenants, with two gateways and a front. The tenants acme and beta each have a user
- * anna, whose password is the name of the tenant.
+ * anna. Her password is the name of her tenant.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // start sets the fields

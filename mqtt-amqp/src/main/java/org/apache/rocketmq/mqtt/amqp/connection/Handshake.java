@@ -39,8 +39,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A connection until {@code connection.open-ok}: authenticates the client, agrees on the limits, and then replaces itself
- * with an {@link AmqpConnection}. While the cluster has tenants, the authentication waits for the virtual host, which tells whose
- * user is meant. Event loop only.
+ * with an {@link AmqpConnection}. While the cluster has tenants, the authentication waits for the virtual host, because that
+ * can name the user's tenant. Event loop only.
  */
 public final class Handshake extends ChannelInboundHandlerAdapter implements ServiceLogin.Callbacks {
     private static final Logger LOG = LoggerFactory.getLogger(Handshake.class);

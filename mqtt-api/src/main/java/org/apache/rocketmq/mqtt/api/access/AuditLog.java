@@ -73,7 +73,7 @@ public final class AuditLog {
         add(kind, caller, caller == null ? Tenant.DEFAULT : caller.tenant(), address, action, result, reason);
     }
 
-    /** @param tenant whose admins may see the entry */
+    /** @param tenant the admins of this tenant may see the entry */
     public void add(
             Kind kind,
             @Nullable Caller caller,

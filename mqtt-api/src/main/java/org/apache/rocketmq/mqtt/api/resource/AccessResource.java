@@ -144,7 +144,7 @@ public final class AccessResource {
                 return deleted(name, true, tokens.forget(name));
             }
             if (tokens.all().stream().anyMatch(token -> token.name().equals(name))) {
-                // A tenant has no file whose line could count again.
+                // A tenant's tokens are in no file, so no revocation needs to be stored.
                 return deleted(name, true, Tenant.of(name).isDefault() ? tokens.revoke(name) : tokens.forget(name));
             }
             return ofFile.askOthers(new Nothing()).thenCompose(answers -> {

@@ -10,7 +10,8 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An HTTP receiver or another MQTT server, and the topics whose messages it gets. Its name and filters are qualified, and the names in a {@link Bridge} are local.
+ * Sends the messages of some topics to an HTTP receiver or another MQTT server. Its name and filters are qualified. The
+ * names in a {@link Bridge} are local.
  *
  * @param batchSize most messages in a request
  * @param secret signs the requests; empty: they are not signed
