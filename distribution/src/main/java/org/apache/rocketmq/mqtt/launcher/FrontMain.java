@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
-import java.security.Security;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -121,9 +120,6 @@ public final class FrontMain implements Launch.Part {
     }
 
     public static void main(String[] args) throws InterruptedException {
-        // Java would keep the addresses of a name for 30 seconds, and find new gateways late.
-        Security.setProperty("networkaddress.cache.ttl", "2");
-        Security.setProperty("networkaddress.cache.negative.ttl", "1");
         Launch.run(
                 "front",
                 args,

@@ -72,6 +72,7 @@ final class Launch {
     /** Returns only when the process ends. */
     static void run(String name, String[] args, Function<Folders, Part> start) throws InterruptedException {
         ownsProcess = true;
+        NameCache.shorten();
         long begin = System.nanoTime();
         CountDownLatch stopped = new CountDownLatch(1);
         try {

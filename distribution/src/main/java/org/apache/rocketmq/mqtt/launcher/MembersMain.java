@@ -34,6 +34,7 @@ final class MembersMain implements Callable<Integer> {
     final Folders folders = new Folders();
 
     public static void main(String[] args) {
+        NameCache.shorten();
         NETWORK.setLevel(Level.OFF);
         Commands.exit(new MembersMain(), args);
     }

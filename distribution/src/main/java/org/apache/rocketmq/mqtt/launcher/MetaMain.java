@@ -61,9 +61,14 @@ public final class MetaMain implements Launch.Part {
         }
     }
 
-    /** Returns when the member listens. @throws StartException with the reason and the exit code of the process */
+    /**
+     * Returns when the member listens, for which its name must lead to this host.
+     *
+     * @throws StartException with the reason and the exit code of the process
+     */
     public static MetaMain start(MemberSettings settings) {
         settings.warnings().forEach(LOG::warn);
+        new OwnName(settings.member().self()).await(Host.system());
         DataFolder folder = DataFolder.open(settings.member().directory());
         PrometheusMeters meters = new PrometheusMeters();
         try {

@@ -27,7 +27,11 @@ public record ListenSettings(List<Entry> entries) {
     record Entry(InetSocketAddress address, String host, String port) {
 
         private boolean overlaps(InetSocketAddress other) {
-            return address.getPort() == other.getPort() && (address.equals(other) || isAny(address) || isAny(other));
+            return address.getPort() == other.getPort()
+                    && (address.equals(other)
+                            || address.getHostString().equals(other.getHostString())
+                            || isAny(address)
+                            || isAny(other));
         }
 
         private static boolean isAny(InetSocketAddress address) {

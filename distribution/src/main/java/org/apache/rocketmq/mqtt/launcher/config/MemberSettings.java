@@ -3,34 +3,17 @@ package org.apache.rocketmq.mqtt.launcher.config;
 
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
 
 /** Settings of a separate metadata member, with warnings to log at start. */
 public record MemberSettings(MetaSettings member, AdminSettings admin, ListenSettings listen, List<String> warnings) {
 
-    /** How long a new pod of Kubernetes may need to get its name in DNS: longer than Java caches a failed lookup. */
-    private static final Duration NAME_PATIENCE = Duration.ofSeconds(25);
-
-    private static final long NAME_PAUSE_MILLIS = 500;
-
-    /** Waits up to 25 seconds until the host name of this member has an address. */
+    /** The name of the member need not have an address yet; the start waits for it. */
     public static MemberSettings load(Path directory, Path home, Map<String, String> environment) {
-        return load(directory, home, environment, MemberSettings::isKnown, NAME_PATIENCE);
-    }
-
-    /**
-     * @param isKnown whether a host name has an address
-     * @param patience how long to wait for the name of this member
-     */
-    static MemberSettings load(
-            Path directory, Path home, Map<String, String> environment, Predicate<String> isKnown, Duration patience) {
         Validation checked = new Validation(directory, home, environment);
         String self = checked.get(MetaKeys.SELF);
         List<String> group = checked.get(MetaKeys.GROUP);
@@ -38,11 +21,6 @@ public record MemberSettings(MetaSettings member, AdminSettings admin, ListenSet
             checked.missing(MetaKeys.SELF, "host:port, as the other members and the gateways reach this one");
         } else if (!group.isEmpty() && !group.contains(self)) {
             checked.fault(MetaKeys.SELF, self, "one of membersAddress, " + String.join(",", group));
-        }
-        if (!self.isEmpty()
-                && !waitUntilKnown(
-                        checked.faults() == 0 ? patience : Duration.ZERO, MetaSettings.host(self), isKnown)) {
-            checked.fault(MetaKeys.SELF, self, "an address of this host, or a name for one, with a port");
         }
         AdminSettings admin = AdminSettings.of(checked, MetaKeys.EXPORTER_ADDRESS, MetaKeys.EXPORTER_PORT);
         Optional<TlsFiles> tls = ClusterTls.ofMetadata(checked);
@@ -65,28 +43,9 @@ public record MemberSettings(MetaSettings member, AdminSettings admin, ListenSet
                 checked.warnings());
     }
 
-    private static boolean waitUntilKnown(Duration patience, String host, Predicate<String> isKnown) {
-        long end = System.nanoTime() + patience.toNanos();
-        while (!isKnown.test(host)) {
-            if (System.nanoTime() - end >= 0) {
-                return false;
-            }
-            try {
-                TimeUnit.MILLISECONDS.sleep(NAME_PAUSE_MILLIS);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private static boolean isKnown(String host) {
-        return !new InetSocketAddress(host, 0).isUnresolved();
-    }
-
     private static boolean isLoopback(String self) {
-        return new InetSocketAddress(MetaSettings.host(self), 0).getAddress().isLoopbackAddress();
+        InetSocketAddress address = new InetSocketAddress(MetaSettings.host(self), 0);
+        return !address.isUnresolved() && address.getAddress().isLoopbackAddress();
     }
 
     static MetaSettings.Timing timing(Validation checked) {

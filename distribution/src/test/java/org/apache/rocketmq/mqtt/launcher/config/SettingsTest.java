@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.ConnectionLimits;
 import org.apache.rocketmq.mqtt.cs.OverloadSettings;
@@ -190,36 +189,6 @@ final class SettingsTest {
                 .asString()
                 .contains(
                         "environment: MQTT_SELF_ADDRESS: 127.0.0.1:8081 (expected: one of membersAddress, b:8081,c:8081)");
-    }
-
-    @Test
-    void memberMustListenAtAnAddressOfItsHost() {
-        assertThat(TestSettings.faults(() -> MemberSettings.load(
-                        NO_FILES,
-                        HOME,
-                        Map.of("MQTT_SELF_ADDRESS", "no.such.host.invalid:8081"),
-                        host -> false,
-                        Duration.ZERO)))
-                .singleElement()
-                .asString()
-                .contains(
-                        "environment: MQTT_SELF_ADDRESS: no.such.host.invalid:8081 (expected: an address of this host");
-    }
-
-    /** The name of a new pod is in DNS only some seconds after its container has started. */
-    @Test
-    void memberWaitsUntilItsNameHasAnAddress() {
-        AtomicInteger asked = new AtomicInteger();
-
-        MemberSettings settings = MemberSettings.load(
-                NO_FILES,
-                HOME,
-                Map.of("MQTT_SELF_ADDRESS", "localhost:8081"),
-                host -> asked.incrementAndGet() > 1,
-                Duration.ofMinutes(1));
-
-        assertThat(settings.member().self()).isEqualTo("localhost:8081");
-        assertThat(asked).hasValue(2);
     }
 
     @Test
