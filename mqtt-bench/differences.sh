@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 #
-# Runs generated client programs on the gateway and on mosquitto. See docs/differences.md.
+# Runs generated client programs on the gateway and on mosquitto. See docs/reference/differences.md.
 
 usage() {
     cat <<'END'
@@ -15,7 +15,7 @@ also move after each packet.
 
 environment: JAVA_HOME, JAVA_OPTS of the clients
 needs: mosquitto, a JDK (17 or later) and Maven 3.8.7 or later
-exit code: 0 if docs/differences.md lists all differences that were found
+exit code: 0 if docs/reference/differences.md lists all differences that were found
 END
 }
 

@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 #
-# Tests servers on this machine with a fleet of slow devices on bad links. See docs/benchmarks.md.
+# Tests servers on this machine with a fleet of slow devices on bad links. See docs/reference/benchmarks.md.
 
 usage() {
     cat <<'END'

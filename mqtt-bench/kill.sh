@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 #
-# Kills the gateway under load repeatedly and counts lost and repeated messages. See docs/benchmarks.md.
+# Kills the gateway under load repeatedly and counts lost and repeated messages. See docs/reference/benchmarks.md.
 
 usage() {
     cat <<'END'

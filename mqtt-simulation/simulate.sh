@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 #
-# Runs a cluster in simulated time. Builds it first if sources have changed. See --help and docs/simulation.md.
+# Runs a cluster in simulated time. Builds it first if sources have changed. See --help and docs/internals/simulation.md.
 
 HERE=$(CDPATH='' cd -P "$(dirname "$0")" && pwd -P) || exit 3
 BUILT=$("$HERE/../build.sh" simulation) || exit 3

@@ -1,4 +1,4 @@
-<!-- Think hard before changing this file: it is the module graph of docs/architecture.md, and every line opens a door that is hard to shut again. -->
+<!-- Think hard before changing this file: it is the module graph of docs/internals/architecture.md, and every line opens a door that is hard to shut again. -->
 <!DOCTYPE import-control PUBLIC "-//Checkstyle//DTD ImportControl Configuration 1.4//EN"
     "https://checkstyle.org/dtds/import_control_1_4.dtd">
 <!--

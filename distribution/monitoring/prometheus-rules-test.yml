@@ -137,4 +137,4 @@ tests:
             exp_annotations:
               summary: The webhook does not accept events
               description: The oldest event on one has waited for 30m 0s.
-              help: docs/operation.md#alerts
+              help: docs/operation/operation.md#alerts

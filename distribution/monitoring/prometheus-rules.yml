@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 #
-# Alerts for MQTT gateways, fronts and metadata members. docs/operation.md, section "Alerts", says what to do for each of them.
+# Alerts for MQTT gateways, fronts and metadata members. docs/operation/operation.md, section "Alerts", says what to do for each of them.
 # The names of their jobs in Prometheus must begin with "mqtt".
 groups:
   - name: mqtt-clients
@@ -12,7 +12,7 @@ groups:
         annotations:
           summary: A gateway, front or metadata member does not answer
           description: '{{ $labels.instance }} has not answered Prometheus for 2 minutes (up = {{ $value }}).'
-          help: docs/operation.md#alerts
+          help: docs/operation/operation.md#alerts
 
       - alert: MqttConnectionsFell
         expr: >
@@ -23,7 +23,7 @@ groups:
         annotations:
           summary: Many clients lost their connections
           description: '{{ $value }} clients are connected, less than 70 % of those 10 minutes ago.'
-          help: docs/operation.md#alerts
+          help: docs/operation/operation.md#alerts
 
       - alert: MqttConnectionsUnanswered
         expr: sum by (job, instance) (increase(mqtt_connects_total{result="unavailable"}[2m])) > 0
@@ -32,7 +32,7 @@ groups:
         annotations:
           summary: Clients cannot connect, because the metadata or the authentication does not answer
           description: '{{ $labels.instance }} refused {{ $value | humanize }} connections in 2 minutes.'
-          help: docs/operation.md#alerts
+          help: docs/operation/operation.md#alerts
 
       - alert: MqttFrontWithoutGateway
         expr: mqtt_front_gateways == 0
@@ -41,7 +41,7 @@ groups:
         annotations:
           summary: The clients of a front are connected, but no gateway serves them
           description: '{{ $labels.instance }} has had {{ $value }} ready gateways for a minute.'
-          help: docs/operation.md#alerts
+          help: docs/operation/operation.md#alerts
 
       - alert: MqttLoginsRefused
         expr: >
@@ -53,7 +53,7 @@ groups:
         annotations:
           summary: Most clients that connect have wrong credentials
           description: '{{ $value | humanize }} logins failed in 10 minutes, more than half of all.'
-          help: docs/operation.md#alerts
+          help: docs/operation/operation.md#alerts
 
       - alert: MqttConnectionsLimited
         expr: >
@@ -65,7 +65,7 @@ groups:
         annotations:
           summary: A limit keeps clients away
           description: '{{ $labels.instance }} refused {{ $value | humanize }} connections in 5 minutes: {{ $labels.reason }}.'
-          help: docs/operation.md#alerts
+          help: docs/operation/operation.md#alerts
 
   - name: mqtt-messages
     rules:
@@ -78,7 +78,7 @@ groups:
         annotations:
           summary: Messages were not stored
           description: '{{ $labels.instance }} did not store {{ $value | humanize }} messages in 10 minutes: {{ $labels.reason }}.'
-          help: docs/operation.md#alerts
+          help: docs/operation/operation.md#alerts
 
       - alert: MqttMessagesNotDelivered
         expr: >
@@ -89,7 +89,7 @@ groups:
         annotations:
           summary: Stored messages did not reach their subscribers
           description: '{{ $labels.instance }} did not deliver {{ $value | humanize }} messages in 10 minutes: {{ $labels.reason }}.'
-          help: docs/operation.md#alerts
+          help: docs/operation/operation.md#alerts
 
       - alert: MqttSubscriptionsFailed
         expr: sum by (job, instance) (increase(mqtt_discard_total{reason="subscription_failed"}[10m])) > 0
@@ -97,7 +97,7 @@ groups:
         annotations:
           summary: Clients did not get their subscriptions
           description: '{{ $labels.instance }} could not set up {{ $value | humanize }} subscriptions in 10 minutes.'
-          help: docs/operation.md#alerts
+          help: docs/operation/operation.md#alerts
 
       - alert: MqttOverload
         expr: mqtt_overload > 0
@@ -106,7 +106,7 @@ groups:
         annotations:
           summary: A gateway is overloaded
           description: '{{ $labels.instance }} slows publishers down (1) or refuses clients (2): {{ $labels.signal }} = {{ $value }}.'
-          help: docs/operation.md#alerts
+          help: docs/operation/operation.md#alerts
 
       - alert: MqttSubscribersBehind
         expr: mqtt_cursors_behind > 0.1 * mqtt_subscriptions
@@ -115,7 +115,7 @@ groups:
         annotations:
           summary: Clients read more slowly than messages arrive
           description: '{{ $value }} subscriptions on {{ $labels.instance }} have been behind for 15 minutes, more than 10 %.'
-          help: docs/operation.md#alerts
+          help: docs/operation/operation.md#alerts
 
       - alert: MqttGatewaysNotLinked
         expr: sum by (job, instance) (increase(mqtt_peer_events_total{way="topic"}[2m])) > 0
@@ -124,7 +124,7 @@ groups:
         annotations:
           summary: Messages arrive late, because gateways cannot reach each other
           description: '{{ $labels.instance }} sent {{ $value | humanize }} notices through RocketMQ in 2 minutes.'
-          help: docs/operation.md#alerts
+          help: docs/operation/operation.md#alerts
 
       - alert: MqttWebhookBehind
         expr: mqtt_webhook_lag_ms / 1000 > 600
@@ -133,7 +133,7 @@ groups:
         annotations:
           summary: The webhook does not accept events
           description: 'The oldest event on {{ $labels.instance }} has waited for {{ $value | humanizeDuration }}.'
-          help: docs/operation.md#alerts
+          help: docs/operation/operation.md#alerts
 
   - name: mqtt-rocketmq
     rules:
@@ -144,7 +144,7 @@ groups:
         annotations:
           summary: Clients cannot publish, because no broker stores messages
           description: '{{ $labels.instance }} has {{ $value }} brokers that store, and is not ready. bin/mqttctl status names the cause.'
-          help: docs/operation.md#alerts
+          help: docs/operation/operation.md#alerts
 
       - alert: MqttBrokerAway
         expr: mqtt_broker_problems{cause=~"away|no_master"} > 0
@@ -153,7 +153,7 @@ groups:
         annotations:
           summary: RocketMQ brokers do not answer, or have no master
           description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. Start them, or check the network.'
-          help: docs/operation.md#alerts
+          help: docs/operation/operation.md#alerts
 
       - alert: MqttSlaveRefusesReads
         expr: mqtt_broker_problems{cause="slave_refuses"} > 0
@@ -162,7 +162,7 @@ groups:
         annotations:
           summary: Messages wait for masters, because their slaves refuse to be read
           description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. Set slaveReadEnable=true on the slaves.'
-          help: docs/operation.md#alerts
+          help: docs/operation/operation.md#alerts
 
       - alert: MqttBrokerDiskFull
         expr: mqtt_broker_problems{cause="disk_full"} > 0
@@ -171,7 +171,7 @@ groups:
         annotations:
           summary: RocketMQ brokers have full disks
           description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. Free or add space.'
-          help: docs/operation.md#alerts
+          help: docs/operation/operation.md#alerts
 
       - alert: MqttBrokerLacksReplicas
         expr: mqtt_broker_problems{cause="too_few_replicas"} > 0
@@ -180,7 +180,7 @@ groups:
         annotations:
           summary: RocketMQ brokers have too few replicas in sync
           description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. Start their slaves.'
-          help: docs/operation.md#alerts
+          help: docs/operation/operation.md#alerts
 
       - alert: MqttBrokerRefuses
         expr: mqtt_broker_problems{cause="refuses"} > 0
@@ -189,7 +189,7 @@ groups:
         annotations:
           summary: RocketMQ brokers refuse all messages
           description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. See their logs, and check their disks.'
-          help: docs/operation.md#alerts
+          help: docs/operation/operation.md#alerts
 
       - alert: MqttBrokerSlow
         expr: mqtt_broker_problems{cause="slow"} > 0
@@ -198,7 +198,7 @@ groups:
         annotations:
           summary: RocketMQ brokers are slow or hang
           description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. Check their processor time, disks and network.'
-          help: docs/operation.md#alerts
+          help: docs/operation/operation.md#alerts
 
       - alert: MqttBrokerReadOnly
         expr: mqtt_broker_problems{cause="read_only"} > 0
@@ -207,7 +207,7 @@ groups:
         annotations:
           summary: RocketMQ brokers are read-only
           description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. After the maintenance, run mqadmin addWritePerm.'
-          help: docs/operation.md#alerts
+          help: docs/operation/operation.md#alerts
 
       - alert: MqttBrokerLostMessages
         expr: mqtt_broker_problems{cause="lost_messages"} > 0
@@ -215,7 +215,7 @@ groups:
         annotations:
           summary: RocketMQ brokers have lost messages in the last hour
           description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. See their logs, and check flushDiskType and the replication.'
-          help: docs/operation.md#alerts
+          help: docs/operation/operation.md#alerts
 
       - alert: MqttBrokerIndexStalled
         expr: mqtt_broker_problems{cause="index_stalled"} > 0
@@ -224,7 +224,7 @@ groups:
         annotations:
           summary: RocketMQ brokers add no messages to their queues
           description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. See their logs, and check ulimit -n, vm.max_map_count and their disks.'
-          help: docs/operation.md#alerts
+          help: docs/operation/operation.md#alerts
 
       - alert: MqttBrokerIndexBehind
         expr: mqtt_broker_problems{cause="index_behind"} > 0
@@ -233,7 +233,7 @@ groups:
         annotations:
           summary: RocketMQ brokers add messages to their queues late
           description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. Check their processor time and disks.'
-          help: docs/operation.md#alerts
+          help: docs/operation/operation.md#alerts
 
       - alert: MqttLightQueueQuota
         expr: mqtt_broker_problems{cause="light_queue_quota"} > 0
@@ -242,7 +242,7 @@ groups:
         annotations:
           summary: RocketMQ brokers have reached their quota of light queues
           description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. Raise maxLmqConsumeQueueNum; with files, first ulimit -n and vm.max_map_count.'
-          help: docs/operation.md#alerts
+          help: docs/operation/operation.md#alerts
 
       - alert: MqttFewLightQueues
         expr: mqtt_broker_problems{cause="few_light_queues"} > 0
@@ -251,7 +251,7 @@ groups:
         annotations:
           summary: RocketMQ brokers have little room for more light queues
           description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. Raise their limits, or keep light queues in RocksDB. bin/mqtt.sh check prints the steps.'
-          help: docs/operation.md#alerts
+          help: docs/operation/operation.md#alerts
 
       - alert: MqttStoreRetries
         expr: increase(mqtt_store_retries_total[2m]) > 0
@@ -260,7 +260,7 @@ groups:
         annotations:
           summary: Brokers refuse messages or answer too late
           description: '{{ $labels.instance }} repeated {{ $value | humanize }} attempts to store a message in 2 minutes.'
-          help: docs/operation.md#alerts
+          help: docs/operation/operation.md#alerts
 
       - alert: MqttStoreSlow
         expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(mqtt_store_latency_seconds_bucket[5m]))) > 1
@@ -269,7 +269,7 @@ groups:
         annotations:
           summary: RocketMQ stores messages slowly
           description: '1 % of the messages from {{ $labels.instance }} take longer than {{ $value | humanizeDuration }}.'
-          help: docs/operation.md#alerts
+          help: docs/operation/operation.md#alerts
 
       - alert: MqttStoreAtRisk
         expr: sum by (job, instance, reason) (increase(mqtt_store_at_risk_total[2m])) > 0
@@ -278,7 +278,7 @@ groups:
         annotations:
           summary: Brokers store messages less safely than configured
           description: '{{ $value | humanize }} messages from {{ $labels.instance }} in 2 minutes: {{ $labels.reason }}.'
-          help: docs/operation.md#alerts
+          help: docs/operation/operation.md#alerts
 
   - name: mqtt-metadata
     rules:
@@ -289,7 +289,7 @@ groups:
         annotations:
           summary: The metadata does not answer
           description: '{{ $labels.instance }} repeated {{ $value | humanize }} changes in 2 minutes. Most members must run, and one with a new disk does not count: start them.'
-          help: docs/operation.md#alerts
+          help: docs/operation/operation.md#alerts
 
       - alert: MqttMemberNotReady
         expr: mqtt_meta_member_ready == 0
@@ -298,7 +298,7 @@ groups:
         annotations:
           summary: A metadata member is not ready
           description: '{{ $labels.instance }} has no leader, or lacks metadata (ready: {{ $value }}). Keep the other members running; its /readyz names the remedy.'
-          help: docs/operation.md#alerts
+          help: docs/operation/operation.md#alerts
 
       - alert: MqttMetadataDiffers
         expr: mqtt_meta_members_differing > 0
@@ -306,7 +306,7 @@ groups:
         annotations:
           summary: Metadata members have different data
           description: '{{ $labels.instance }} differs from {{ $value }} members. Run meta.sh members verify, and give the member that differs an empty data folder.'
-          help: docs/operation.md#alerts
+          help: docs/operation/operation.md#alerts
 
       - alert: MqttMetadataDamaged
         expr: mqtt_meta_damages > 0
@@ -314,7 +314,7 @@ groups:
         annotations:
           summary: Files of the metadata are damaged
           description: '{{ $labels.instance }} has found damage ({{ $value }}). Check its disk; its /status names the file and the remedy.'
-          help: docs/operation.md#alerts
+          help: docs/operation/operation.md#alerts
 
       - alert: MqttMetadataSlow
         expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(mqtt_meta_latency_seconds_bucket[5m]))) > 1
@@ -323,7 +323,7 @@ groups:
         annotations:
           summary: The metadata is slow
           description: '1 % of the changes from {{ $labels.instance }} take longer than {{ $value | humanizeDuration }}.'
-          help: docs/operation.md#alerts
+          help: docs/operation/operation.md#alerts
 
   - name: mqtt-files
     rules:
@@ -333,7 +333,7 @@ groups:
         annotations:
           summary: A certificate or revocation list expires soon
           description: 'Listener {{ $labels.listener }} of {{ $labels.instance }} has {{ $value | humanizeDuration }} left.'
-          help: docs/operation.md#alerts
+          help: docs/operation/operation.md#alerts
 
       - alert: MqttFileRefused
         expr: >
@@ -344,4 +344,4 @@ groups:
         annotations:
           summary: A changed file has a mistake, so the earlier content stays valid
           description: '{{ $labels.instance }} refused rules, users, keys or certificates {{ $value | humanize }} times in an hour.'
-          help: docs/operation.md#alerts
+          help: docs/operation/operation.md#alerts

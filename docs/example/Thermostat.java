@@ -10,7 +10,7 @@ import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
 
-/** The backend service of docs/tutorial.md. It answers each temperature with a command for the heating. */
+/** The backend service of docs/start/tutorial.md. It answers each temperature with a command for the heating. */
 public final class Thermostat {
 
     /** @param args the address of the name server */

@@ -7,7 +7,7 @@
     <copy todir="target/docs" encoding="UTF-8">
       <fileset dir="../docs" includes="**/*.md"/>
       <filterchain>
-        <replacestring from="](../distribution/" to="](../"/>
+        <replacestring from="../distribution/" to="../"/>
       </filterchain>
     </copy>
   </target>

@@ -55,7 +55,7 @@ final class StorePluginTest {
     @CsvSource({
         "MQTT_STORE_CLASS, org.example.Missing, not found",
         "MQTT_STORE_CLASS, java.lang.String, is not a",
-        "MQTT_STORE_PLUGIN_FILE, missing, docs/stores.md",
+        "MQTT_STORE_PLUGIN_FILE, missing, docs/guides/stores.md",
         "MQTT_EMBEDDED, yes, without --embedded",
         "MQTT_CLIENT_EVENTS, true, needs RocketMQ",
         "MQTT_WAIT_FOR_SLAVE, true, needs RocketMQ",

@@ -62,7 +62,7 @@ final class FileDifferences {
                                         .map(Object::toString)
                                         .sorted()
                                         .collect(Collectors.joining(" and "))
-                                + " (expected: copies of one file, or its contents in the metadata; see docs/access-in-a-cluster.md)")
+                                + " (expected: copies of one file, or its contents in the metadata; see docs/guides/access-in-a-cluster.md)")
                 .toList();
     }
 }

@@ -47,7 +47,7 @@ final class AclKeys {
     static final Key<String> CLASS = AUTHORIZATION
             .key("aclClass", "", Syntax.className())
             .describe(
-                    "Your own authorizer class, in a jar in `ext/`, instead of `aclFile`; see docs/authorization.md.");
+                    "Your own authorizer class, in a jar in `ext/`, instead of `aclFile`; see docs/guides/authorization.md.");
     static final Key<String> PLUGIN_FILE = AUTHORIZATION
             .key("aclPluginFile", "", Syntax.pathOrNone())
             .describe("Properties file for the class in `aclClass`.");

@@ -23,7 +23,7 @@ final class AdminKeys {
             .describe("Whether other hosts may read `/metrics` and `/status` without a token.");
     static final Key<String> API_TOKENS = MONITORING
             .key("apiTokensFile", "conf/api-tokens", Syntax.path())
-            .describe("Optional file with further tokens of the REST API, see docs/api.md.");
+            .describe("Optional file with further tokens of the REST API, see docs/reference/api.md.");
     static final Key<Boolean> TLS = MONITORING
             .key("adminTls", "false", Syntax.flag())
             .describe("Whether these pages use HTTPS, also on metadata members.");

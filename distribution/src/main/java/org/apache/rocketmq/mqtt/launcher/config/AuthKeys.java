@@ -114,7 +114,7 @@ final class AuthKeys {
     static final Key<Optional<URI>> HTTP_URL = SERVICE_REQUESTS
             .key("httpAuthUrl", "", url("an http or https URL, or empty", url -> true))
             .describe(
-                    "URL of the service, which gets the passwords of clients: use https; see docs/authentication.md.");
+                    "URL of the service, which gets the passwords of clients: use https; see docs/guides/authentication.md.");
     static final Key<String> HTTP_TOKEN = SERVICE_REQUESTS
             .secret("httpAuthToken", Syntax.anyText())
             .describe("Token that the gateway sends: `Authorization: Bearer TOKEN`.");

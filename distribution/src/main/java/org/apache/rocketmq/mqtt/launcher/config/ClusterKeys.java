@@ -17,7 +17,7 @@ final class ClusterKeys {
     static final Key<List<List<String>>> META_GROUPS = GATEWAYS.key(
                     "metaGroups", "", Syntax.groupsOrNone(Homes.MOST_GROUPS - 1))
             .describe(
-                    "Members of further metadata groups, which share the sessions and retained messages; groups can be appended, but never removed; see docs/metadata-groups.md.");
+                    "Members of further metadata groups, which share the sessions and retained messages; groups can be appended, but never removed; see docs/operation/metadata-groups.md.");
     static final Key<String> SECRET = GATEWAYS.secret("clusterSecret", Syntax.longTextOrNone(16))
             .describe("Secret that all gateways of the cluster share; needed if `metaAddr` is set.");
     static final Key<String> NODE_NAME = GATEWAYS.key("nodeName", "", Syntax.nodeName())
@@ -53,14 +53,14 @@ final class ClusterKeys {
     static final Key<String> EXTENSION = INSTALLATION
             .key("extension", "", Syntax.className())
             .describe(
-                    "Spring configuration class with beans that replace parts of the gateway; see docs/installation.md.");
+                    "Spring configuration class with beans that replace parts of the gateway; see docs/start/installation.md.");
     static final Key<String> NODE_DIRECTORY = INSTALLATION
             .key("nodeDirectory", "data/node", Syntax.path())
             .describe("Folder for the name of this gateway, its audit log and its charts.");
     static final Key<String> COMPATIBLE_WITH = INSTALLATION
             .key("compatibleWith", "none", Syntax.oneOf("none", "9dc8cae3", "d44a9946"))
             .describe(
-                    "Release to which you can go back after an upgrade: gateways use no formats that it cannot read; see docs/operation.md.");
+                    "Release to which you can go back after an upgrade: gateways use no formats that it cannot read; see docs/operation/operation.md.");
     static final Key<Boolean> SECRET_FILES_OPEN = INSTALLATION
             .key("secretFilesOpen", "false", Syntax.flag())
             .describe(

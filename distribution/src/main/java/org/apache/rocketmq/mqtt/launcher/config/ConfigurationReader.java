@@ -233,6 +233,6 @@ public final class ConfigurationReader {
         List<String> names = Keys.ALL.stream().map(Key::name).toList();
         return Nearest.to(name, names)
                 .map(near -> " (did you mean " + near + "?)")
-                .orElse(" (expected: a key of docs/configuration.md)");
+                .orElse(" (expected: a key of docs/reference/configuration.md)");
     }
 }

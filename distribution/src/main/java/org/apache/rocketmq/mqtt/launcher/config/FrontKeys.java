@@ -12,7 +12,7 @@ final class FrontKeys {
 
     static final KeyGroup FRONTS = new KeyGroup(SERVICE, "Fronts");
     static final Key<OptionalInt> LINK_PORT = FRONTS.key("frontLinkPort", "off", Syntax.portOrOff())
-            .describe("Port of the gateway for fronts, usually 7002; see docs/front.md.");
+            .describe("Port of the gateway for fronts, usually 7002; see docs/operation/front.md.");
     static final Key<String> LINK_ADDRESS = FRONTS.key("frontLinkAddress", "", Syntax.hostOrNone())
             .describe("Address on which that port listens; empty: `bindAddress`.");
     static final Key<String> SECRET = FRONTS.secret("frontSecret", Syntax.longTextOrNone(16))

@@ -7,7 +7,7 @@ import java.util.Locale;
  * One configuration key.
  *
  * @param fallback text of the value that applies if the key is not set
- * @param description one sentence for the sample file and docs/configuration.md
+ * @param description one sentence for the sample file and docs/reference/configuration.md
  */
 record Key<T>(ConfigFile file, String name, String fallback, Syntax<T> syntax, Support support, String description) {
 

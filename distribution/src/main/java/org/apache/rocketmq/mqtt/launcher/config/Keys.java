@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** All configuration keys. The sample files and docs/configuration.md are generated from them, in this order. */
+/** All configuration keys. The sample files and docs/reference/configuration.md are generated from them, in this order. */
 final class Keys {
     private Keys() {}
 

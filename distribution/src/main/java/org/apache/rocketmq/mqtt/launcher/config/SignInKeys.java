@@ -20,7 +20,8 @@ final class SignInKeys {
                     "signInSeconds",
                     Long.toString(SignInSettings.DEFAULT.duration().toSeconds()),
                     Syntax.seconds(60, 2_592_000))
-            .describe("How long a person stays signed in to the console or `mqttctl`; see docs/operators.md.");
+            .describe(
+                    "How long a person stays signed in to the console or `mqttctl`; see docs/operation/operators.md.");
     static final Key<Optional<URI>> ISSUER = SIGN_IN.key(
                     "oidcIssuer",
                     "",

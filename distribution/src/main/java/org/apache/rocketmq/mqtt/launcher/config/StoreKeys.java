@@ -8,7 +8,7 @@ final class StoreKeys {
     static final KeyGroup STORE = new KeyGroup(ConfigFile.SERVICE, "Another store than RocketMQ");
 
     static final Key<String> CLASS = STORE.key("storeClass", "", Syntax.className())
-            .describe("Your own store class, in a jar in `ext/`, instead of RocketMQ; see docs/stores.md.");
+            .describe("Your own store class, in a jar in `ext/`, instead of RocketMQ; see docs/guides/stores.md.");
 
     static final Key<String> PLUGIN_FILE = STORE.key("storePluginFile", "", Syntax.pathOrNone())
             .describe("Properties file for the class in `storeClass`.");

@@ -22,7 +22,7 @@ import org.apache.rocketmq.mqtt.ds.send.BrokerChoice;
 /**
  * The allowed values of a key.
  *
- * @param expectation describes them, with their unit, after "expected:" in messages and in docs/configuration.md
+ * @param expectation describes them, with their unit, after "expected:" in messages and in docs/reference/configuration.md
  * @param parser reads a text without blanks at its ends; empty if the value is not allowed
  */
 record Syntax<T>(String expectation, Function<String, Optional<T>> parser) {
@@ -194,7 +194,7 @@ record Syntax<T>(String expectation, Function<String, Optional<T>> parser) {
                 someOf(Stream.concat(TlsSettings.CIPHERS.stream(), TlsSettings.CBC_CIPHERS.stream())
                         .toList());
         return new Syntax<>(
-                "default or some of its suites, and CBC suites of docs/tls.md, each once, separated by commas",
+                "default or some of its suites, and CBC suites of docs/guides/tls.md, each once, separated by commas",
                 text -> names.parse(text.replaceFirst("(?i)\\bdefault\\b", String.join(",", TlsSettings.CIPHERS))));
     }
 

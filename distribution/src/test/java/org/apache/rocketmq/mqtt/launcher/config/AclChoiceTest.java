@@ -61,7 +61,7 @@ final class AclChoiceTest {
     void missingRulesAreExplained() {
         assertThat(faults(Map.of("MQTT_ACL_FILE", "conf/rules", "MQTT_ACL_DEFAULT", "deny")))
                 .containsExactly("environment: MQTT_ACL_FILE: " + home.resolve("conf/rules")
-                        + " (expected: a file that exists; to create it, see docs/authorization.md)");
+                        + " (expected: a file that exists; to create it, see docs/guides/authorization.md)");
     }
 
     @Test
@@ -87,7 +87,7 @@ final class AclChoiceTest {
                 .singleElement()
                 .asString()
                 .isEqualTo("environment: MQTT_ACL_PLUGIN_FILE: " + home.resolve("no-such-file")
-                        + " (expected: a file that exists; to create it, see docs/authorization.md)");
+                        + " (expected: a file that exists; to create it, see docs/guides/authorization.md)");
     }
 
     @Test

@@ -43,7 +43,7 @@ final class BrokerTlsTest {
                 .singleElement()
                 .asString()
                 .isEqualTo("environment: MQTT_ROCKETMQ_TLS_TRUST: " + home.resolve("ca.pem")
-                        + " (expected: a file that exists; to create it, see docs/tls.md)");
+                        + " (expected: a file that exists; to create it, see docs/guides/tls.md)");
     }
 
     @Test

@@ -116,7 +116,7 @@ final class ClusterTlsTest {
         environment.put("MQTT_META_TLS_CERTIFICATE", "none.pem");
 
         assertRefused("environment: MQTT_META_TLS_CERTIFICATE: " + home.resolve("none.pem")
-                + " (expected: a file that exists; to create it, see docs/tls.md)");
+                + " (expected: a file that exists; to create it, see docs/guides/tls.md)");
     }
 
     @Test

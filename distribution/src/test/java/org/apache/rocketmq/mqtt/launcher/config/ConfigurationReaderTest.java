@@ -109,7 +109,7 @@ final class ConfigurationReaderTest {
         assertThat(faults())
                 .singleElement()
                 .asString()
-                .endsWith("unknown key (expected: a key of docs/configuration.md)");
+                .endsWith("unknown key (expected: a key of docs/reference/configuration.md)");
     }
 
     @Test
@@ -177,7 +177,7 @@ final class ConfigurationReaderTest {
                 .hasMessage("mistakes in the configuration:"
                         + "\n  " + directory.resolve("connect.conf") + ": mqttPort: x (expected: 0..65535, or off)"
                         + "\n  " + directory.resolve("connect.conf")
-                        + ": maxPort: unknown key (expected: a key of docs/configuration.md)"
+                        + ": maxPort: unknown key (expected: a key of docs/reference/configuration.md)"
                         + "\n  environment: MQTT_MAX_CONN: many (expected: 1..100000000)");
     }
 

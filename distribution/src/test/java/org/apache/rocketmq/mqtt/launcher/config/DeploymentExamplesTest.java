@@ -108,7 +108,7 @@ final class DeploymentExamplesTest {
     @Test
     void adapterDerivesTheMetricsOfTheAutoscalerFromThoseOfGateways() throws IOException {
         String adapter = Files.readString(Path.of("monitoring/prometheus-adapter.yml"));
-        String offered = Files.readString(Path.of("../docs/metrics.md"));
+        String offered = Files.readString(Path.of("../docs/reference/metrics.md"));
 
         assertThat(names("metric: \\{name: (\\w+)", Files.readString(Path.of("kubernetes/autoscaler.yaml"))))
                 .isNotEmpty()

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Generates docs/configuration.md and the sample files in conf/ from the keys. */
+/** Generates docs/reference/configuration.md and the sample files in conf/ from the keys. */
 final class GeneratedConfigurationTest {
 
     private static final int LINE_WIDTH = 120;
@@ -42,12 +42,12 @@ final class GeneratedConfigurationTest {
             # %s
             #
             # A key after # is shown with its default. To change a value, remove the #, and start the gateway again.
-            # Environment variables override this file: MQTT_MAX_CONN overrides maxConn. More: docs/configuration.md
+            # Environment variables override this file: MQTT_MAX_CONN overrides maxConn. More: docs/reference/configuration.md
             """;
 
     @Test
     void pageDescribesEachKey() throws IOException {
-        GeneratedFile.checkPage("docs/configuration.md", contents() + tables() + predecessorTable());
+        GeneratedFile.checkPage("docs/reference/configuration.md", contents() + tables() + predecessorTable());
     }
 
     @ParameterizedTest

@@ -210,9 +210,9 @@ final class ListenerSettingsTest {
                 "a=tcp://127.0.0.1:1?proxy=10.0.0.1/8|MQTT_LISTENERS: a: proxy: network: 10.0.0.1/8 (expected: no bit set",
                 "a=tls://127.0.0.1:1?client=perhaps|client: perhaps (expected: none or optional or required)",
                 "a=tls://127.0.0.1:1?client=required|tlsClientCa: not set (expected: a file, because of listeners: a)",
-                "a=tls://127.0.0.1:1?cert=gone.pem|a: cert: HOME/gone.pem (expected: a file that exists; to create it, see docs/tls.md)",
+                "a=tls://127.0.0.1:1?cert=gone.pem|a: cert: HOME/gone.pem (expected: a file that exists; to create it, see docs/guides/tls.md)",
                 "a=tls://127.0.0.1:1?crl=list.crl|client: none (expected: optional or required, because ca or crl is set)",
-                "a=tls://127.0.0.1:1?client=required&ca=ca.pem&crl=gone|a: crl: HOME/gone (expected: a file that exists; to create it, see docs/tls.md)"
+                "a=tls://127.0.0.1:1?client=required&ca=ca.pem&crl=gone|a: crl: HOME/gone (expected: a file that exists; to create it, see docs/guides/tls.md)"
             })
     void faultOfANamedListenerIsExplained(String listeners, String fault) {
         assertThat(faults(Map.of("MQTT_LISTENERS", listeners), TLS))

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Checks that docs/conformance.md and docs/conformance-5.md have each statement of MQTT 3.1.1 and 5.0, with an existing
+ * Checks that docs/reference/conformance.md and docs/reference/conformance-5.md have each statement of MQTT 3.1.1 and 5.0, with an existing
  * test or the reason why there is none.
  */
 final class ConformanceTest {
@@ -54,7 +54,7 @@ final class ConformanceTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"conformance.md", "conformance-5.md", "migration.md"})
+    @ValueSource(strings = {"reference/conformance.md", "reference/conformance-5.md", "start/migration.md"})
     void eachNamedTestExists(String document) throws IOException {
         String text = Files.readString(Standard.ROOT.resolve("docs").resolve(document));
         assertThat(named(text)).isNotEmpty();

@@ -11,7 +11,7 @@ import java.util.TreeSet;
 import org.apache.rocketmq.mqtt.launcher.docs.Standard.Row;
 import org.junit.jupiter.api.Test;
 
-/** Fills the last column of docs/conformance-5.md with the tests that name the statement. */
+/** Fills the last column of docs/reference/conformance-5.md with the tests that name the statement. */
 final class GeneratedConformanceTest {
 
     /** {@link ConformanceTest} does not accept it. */
@@ -30,7 +30,7 @@ final class GeneratedConformanceTest {
         for (Row row : Standard.MQTT_5_0.rows()) {
             page = page.replace(row.toString(), withTests(row, tests.getOrDefault(row.statement(), Set.of())));
         }
-        GeneratedFile.check("docs/" + Standard.MQTT_5_0.page, page);
+        GeneratedFile.check("docs/reference/" + Standard.MQTT_5_0.page, page);
     }
 
     /** Keeps the reason of a row without tests. */

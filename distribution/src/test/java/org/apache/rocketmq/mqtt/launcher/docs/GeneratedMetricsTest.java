@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.cs.guard.RejectReason;
 import org.junit.jupiter.api.Test;
 
-/** Generates docs/metrics.md from the registered metrics and from metrics.properties, which describes each of them. */
+/** Generates docs/reference/metrics.md from the registered metrics and from metrics.properties, which describes each of them. */
 final class GeneratedMetricsTest {
 
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
@@ -72,7 +72,7 @@ final class GeneratedMetricsTest {
                 .filter(metric -> !ScrapedMetric.isOurs(metric.name()))
                 .map(ScrapedMetric::row)
                 .forEach(page::append);
-        GeneratedFile.checkPage("docs/metrics.md", page.toString());
+        GeneratedFile.checkPage("docs/reference/metrics.md", page.toString());
     }
 
     private String row(String line) {

@@ -67,7 +67,7 @@ enum Standard {
     }
 
     String text() throws IOException {
-        return Files.readString(ROOT.resolve("docs").resolve(page));
+        return Files.readString(ROOT.resolve("docs/reference").resolve(page));
     }
 
     List<Row> rows() throws IOException {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The short run of the comparison; mqtt-bench/differences.sh is the long one. See docs/differences.md. */
+/** The short run of the comparison; mqtt-bench/differences.sh is the long one. See docs/reference/differences.md. */
 @ExtendWith(GatewayExtension.class)
 final class MosquittoComparisonTest {
 

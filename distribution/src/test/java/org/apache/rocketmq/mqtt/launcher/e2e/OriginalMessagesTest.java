@@ -46,8 +46,8 @@ final class OriginalMessagesTest {
         TransactionMQProducer service = producer(gateway);
         DefaultMQAdminExt admin = admin(gateway);
         try {
-            service.send(
-                    toDoor(first, "first")); // not the message that becomes a dead letter: see docs/existing-cluster.md
+            service.send(toDoor(
+                    first, "first")); // not the message that becomes a dead letter: see docs/start/existing-cluster.md
             SendResult failing = service.send(toDoor(first, "retried"));
             service.sendMessageInTransaction(toDoor(first, "rolled back"), LocalTransactionState.ROLLBACK_MESSAGE);
             // The SDK rolls back as long as a synchronous master has no slave.

@@ -143,7 +143,7 @@ final class RocketMqProcess implements RocketMqUnderTest.Killable {
         awaitRegistration();
     }
 
-    /** A kill can leave a new file empty, and 4.9 does not start with it. See docs/existing-cluster.md. */
+    /** A kill can leave a new file empty, and 4.9 does not start with it. See docs/start/existing-cluster.md. */
     private void deleteEmptyStoreFiles() throws IOException {
         for (String name : List.of("store/commitlog", "store/consumequeue")) {
             try (Stream<Path> empty = Files.find(

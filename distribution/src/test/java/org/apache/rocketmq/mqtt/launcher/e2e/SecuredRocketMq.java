@@ -13,7 +13,7 @@ import org.apache.rocketmq.mqtt.embedded.EmbeddedProcess;
 import org.apache.rocketmq.remoting.RPCHook;
 import org.apache.rocketmq.tools.command.MQAdminStartup;
 
-/** A RocketMQ 5 with access control in its own process. The gateway's user has the rights of docs/existing-cluster.md. */
+/** A RocketMQ 5 with access control in its own process. The gateway's user has the rights of docs/start/existing-cluster.md. */
 public final class SecuredRocketMq implements RocketMqUnderTest.Killable {
 
     private static final String AUTHENTICATION = "org.apache.rocketmq.auth.authentication.provider.";

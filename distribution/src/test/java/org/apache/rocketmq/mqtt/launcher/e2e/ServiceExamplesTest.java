@@ -148,7 +148,7 @@ final class ServiceExamplesTest {
         return "127.0.0.1:" + port;
     }
 
-    /** As in docs/sdks.md. */
+    /** As in docs/guides/sdks.md. */
     private static void createTopicsAndGroup(GatewayUnderTest gateway, String ofGrpc, String ofSpring)
             throws Exception {
         Map<String, String> types = Map.of(

@@ -73,10 +73,10 @@ final class MonitoringFilesTest {
         assertThat(alerts).allSatisfy(alert -> {
             assertThat(alert.annotations()).containsOnlyKeys("summary", "description", "help");
             assertThat(alert.annotations().get("description")).contains("$value");
-            assertThat(alert.annotations()).containsEntry("help", "docs/operation.md#alerts");
+            assertThat(alert.annotations()).containsEntry("help", "docs/operation/operation.md#alerts");
         });
 
-        String page = Files.readString(ROOT.resolve("docs/operation.md"));
+        String page = Files.readString(ROOT.resolve("docs/operation/operation.md"));
         assertThat(DOCUMENTED
                         .matcher(page.substring(page.indexOf("\n## Alerts\n")))
                         .results()

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Follows docs/tutorial.md on free ports. A block {@code sh} is a command, and a block {@code text} its whole output,
+ * Follows docs/start/tutorial.md on free ports. A block {@code sh} is a command, and a block {@code text} its whole output,
  * in which "..." stands for any text. Blocks marked {@code service} belong to the second terminal.
  */
 @Tag("packaged")
@@ -82,7 +82,7 @@ final class TutorialTest {
     void commandsPrintWhatThePageShows() throws Exception {
         Command last = null;
         Command service = null;
-        for (Page.Block block : Page.of("docs/tutorial.md").blocks()) {
+        for (Page.Block block : Page.of("docs/start/tutorial.md").blocks()) {
             String content = withFreePorts(block.content());
             switch (block.language()) {
                 case "sh" -> {

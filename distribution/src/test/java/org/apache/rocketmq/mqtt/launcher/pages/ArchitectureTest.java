@@ -43,7 +43,7 @@ final class ArchitectureTest {
 
     @Test
     void architectureNamesOnlyClassesThatExist() throws IOException {
-        List<String> named = named(CLASS, List.of(Page.of("docs/architecture.md")));
+        List<String> named = named(CLASS, List.of(Page.of("docs/internals/architecture.md")));
 
         assertThat(named).isNotEmpty();
         assertThat(named).filteredOn(name -> !CLASSES.contains(name)).isEmpty();

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * A gateway or member accepts each configuration example. The examples begin with the name of their file. Certificates come from the commands of
- * docs/tls.md. Nothing is started.
+ * docs/guides/tls.md. Nothing is started.
  */
 final class ConfigurationExamplesTest {
 

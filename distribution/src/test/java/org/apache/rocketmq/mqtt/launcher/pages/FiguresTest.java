@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** One work has one figure: the README repeats the bold figures of docs/benchmarks.md. */
+/** One work has one figure: the README repeats the bold figures of docs/reference/benchmarks.md. */
 final class FiguresTest {
 
     private static final Pattern FIGURE = Pattern.compile("\\*\\*(\\d[^*]*)\\*\\*");
@@ -17,7 +17,7 @@ final class FiguresTest {
     @ParameterizedTest
     @ValueSource(strings = {"README.md", "README.zh-CN.md"})
     void readmeHasTheFiguresOfTheBenchmarks(String readme) throws IOException {
-        List<String> measured = Page.of("docs/benchmarks.md").find(FIGURE);
+        List<String> measured = Page.of("docs/reference/benchmarks.md").find(FIGURE);
 
         assertThat(Page.of(readme).find(FIGURE)).isNotEmpty().containsExactlyElementsOf(measured);
     }

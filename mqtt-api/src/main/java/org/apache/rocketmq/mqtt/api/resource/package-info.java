@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The resources of the API. docs/api.md and openapi.json describe them. */
+/** The resources of the API. docs/reference/api.md and openapi.json describe them. */
 @NullMarked
 package org.apache.rocketmq.mqtt.api.resource;
 

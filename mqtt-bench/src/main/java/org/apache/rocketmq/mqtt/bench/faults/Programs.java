@@ -17,7 +17,7 @@ import java.util.Optional;
  */
 record Programs(Path distribution, Optional<Path> former, Optional<Path> rocketmq) {
 
-    /** What a gateway or member runs: the steps of an upgrade in docs/operation.md. */
+    /** What a gateway or member runs: the steps of an upgrade in docs/operation/operation.md. */
     enum Stage {
         FORMER,
         /** The new release, with the key {@code compatibleWith}. */

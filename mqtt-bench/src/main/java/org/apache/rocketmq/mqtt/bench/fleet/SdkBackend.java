@@ -23,7 +23,7 @@ import org.apache.rocketmq.mqtt.bench.mqtt.Publish;
 import org.apache.rocketmq.remoting.exception.RemotingException;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
 
-/** A backend service that uses the RocketMQ SDK as docs/messages.md describes. Any thread may send. */
+/** A backend service that uses the RocketMQ SDK as docs/guides/messages.md describes. Any thread may send. */
 final class SdkBackend implements AutoCloseable {
     private static final int QUEUES = 4;
     private static final int TIMEOUT_MILLIS = 60_000;

@@ -22,7 +22,7 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps messages in place of RocketMQ: the class that the key {@code storeClass} names. See docs/stores.md.
+ * Keeps messages in place of RocketMQ: the class that the key {@code storeClass} names. See docs/guides/stores.md.
  *
  * <p>A store has one or more named logs, which other types call brokers. Each message has a position in its log, and an
  * offset in each queue that refers to it. The gateway chooses the queues. Positions only grow, also across restarts,

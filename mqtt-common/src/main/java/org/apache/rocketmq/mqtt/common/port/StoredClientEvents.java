@@ -17,7 +17,7 @@ public interface StoredClientEvents {
     boolean areStored();
 
     /**
-     * The latest events of a client before a time, the newest first, as the JSON texts of docs/events.md. New events are
+     * The latest events of a client before a time, the newest first, as the JSON texts of docs/guides/events.md. New events are
      * found after a second or two. Fails with category RETRY if a broker does not answer.
      *
      * @param most maximum number of events, at most 64

@@ -4,7 +4,7 @@ package org.apache.rocketmq.mqtt.common.compare;
 import java.util.Locale;
 
 /**
- * The differences that docs/differences.md lists. Where it can, the comparison corrects the run on mosquitto at the
+ * The differences that docs/reference/differences.md lists. Where it can, the comparison corrects the run on mosquitto at the
  * one place that a constant names, and expects the corrected result from the gateway.
  */
 public enum KnownDifference {

@@ -77,7 +77,7 @@ final class ProgramTest {
 
     @Test
     void thePageListsExactlyTheKnownDifferences() throws IOException {
-        List<String> listed = Files.readAllLines(Path.of("../docs/differences.md")).stream()
+        List<String> listed = Files.readAllLines(Path.of("../docs/reference/differences.md")).stream()
                 .takeWhile(line -> !line.startsWith("## "))
                 .filter(line -> line.startsWith("| `"))
                 .map(line -> line.split("`", -1)[1])

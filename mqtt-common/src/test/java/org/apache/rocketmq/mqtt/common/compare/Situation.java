@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 /**
  * A written script for what generated programs leave out, with the result that its clients must see.
  *
- * @param onMosquitto differs from {@code expected} only if docs/differences.md lists the name
+ * @param onMosquitto differs from {@code expected} only if docs/reference/differences.md lists the name
  */
 public record Situation(String name, Script script, String expected, String onMosquitto) {
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.io.TempDir;
 
-/** All contracts for a {@link Store}. The test class of a store extends this one; see docs/stores.md. */
+/** All contracts for a {@link Store}. The test class of a store extends this one; see docs/guides/stores.md. */
 public abstract class StoreKit {
 
     private final InMemoryRoutes routes = new InMemoryRoutes();

@@ -20,7 +20,7 @@ import org.apache.rocketmq.mqtt.cs.FrontConnection.Handover;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The type and fields of a frame; {@code docs/link.md} has the format. Fronts outlive releases of the gateway, so a
+ * The type and fields of a frame; {@code docs/internals/link.md} has the format. Fronts outlive releases of the gateway, so a
  * release may only add types, and fields at the end of a frame.
  */
 public sealed interface LinkFrame {

@@ -150,7 +150,7 @@ final class RuleSetTest {
         assertThat(denying.subscribe(ALICE, "#")).isTrue();
     }
 
-    /** The rules in {@code docs/events.md}. */
+    /** The rules in {@code docs/guides/events.md}. */
     @Test
     void canReserveTheTopicsOfStatisticsForGatewaysAndBridges() {
         TestRules rules = TestRules.of(

@@ -145,7 +145,7 @@ final class BrokerSteps {
                     "Add this entry to conf/plain_acl.yml of each broker, below accounts: (brokers read the changed file without a restart)");
             AccessRights.plainAclLines(named).forEach(line -> lines.add("  " + line));
             lines.add(
-                    "With admin: true the user may also change brokers. docs/existing-cluster.md tells how to do without.");
+                    "With admin: true the user may also change brokers. docs/start/existing-cluster.md tells how to do without.");
         } else {
             addCommands(denial, named, nameServers, lines);
         }

@@ -14,7 +14,7 @@ import org.apache.rocketmq.mqtt.common.model.ClientEvent.Subscribed;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Unsubscribed;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 
-/** The JSON text of an event in the events topic: see docs/events.md. It has local names. */
+/** The JSON text of an event in the events topic: see docs/guides/events.md. It has local names. */
 final class EventJson {
 
     private EventJson() {}

@@ -15,7 +15,7 @@ import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
 
-/** The JSON text of a receipt: see docs/receipts.md. */
+/** The JSON text of a receipt: see docs/guides/receipts.md. */
 final class ReceiptJson {
     static final String TYPE = "receipt";
 

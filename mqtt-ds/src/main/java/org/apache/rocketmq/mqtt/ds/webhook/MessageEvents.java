@@ -25,7 +25,7 @@ import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.runtime.Sha256;
 
 /**
- * Writes the messages of a forward in the content modes of CloudEvents 1.0: see docs/forwarding.md.
+ * Writes the messages of a forward in the content modes of CloudEvents 1.0: see docs/guides/forwarding.md.
  *
  * @param isLegacy whether payloads are written as release 9dc8cae3 did
  */

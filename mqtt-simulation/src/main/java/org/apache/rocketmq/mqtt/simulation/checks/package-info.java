@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Judges the history of a run by the guarantees of {@code docs/reliability.md}. */
+/** Judges the history of a run by the guarantees of {@code docs/reference/reliability.md}. */
 @NullMarked
 package org.apache.rocketmq.mqtt.simulation.checks;
 

@@ -98,7 +98,7 @@ public record Variant(List<BrokerSetup> brokers, SortedMap<String, String> keys)
         return Duration.ofSeconds(Long.parseLong(keys.getOrDefault("retryIntervalSeconds", "30")));
     }
 
-    /** Whether each new master has all acknowledged messages of clients (docs/existing-cluster.md). */
+    /** Whether each new master has all acknowledged messages of clients (docs/start/existing-cluster.md). */
     public boolean survivesFailover() {
         return keys.containsKey("waitForSlave")
                 || brokers.stream()

@@ -6,7 +6,7 @@ import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 
 /** A packet that the server must answer on the same connection. */
 public final class Request {
-    /** From this delay on, the front may answer a PINGREQ itself (docs/link.md). */
+    /** From this delay on, the front may answer a PINGREQ itself (docs/internals/link.md). */
     private static final long FRONT_ANSWERS = SECOND * 3 / 10;
 
     public final Connection connection;

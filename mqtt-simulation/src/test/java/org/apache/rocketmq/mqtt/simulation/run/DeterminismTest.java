@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.slf4j.event.Level;
 
-/** If this fails, see "When a seed does not repeat" in docs/simulation.md. */
+/** If this fails, see "When a seed does not repeat" in docs/internals/simulation.md. */
 final class DeterminismTest {
     private static final List<Long> SEEDS = List.of(1L, 2L, 3L, 4L, 5L, 6L);
 
