@@ -7,7 +7,7 @@
   <parent>
     <groupId>org.apache.rocketmq.mqtt</groupId>
     <artifactId>mqtt-parent</artifactId>
-    <version>2.0.0-SNAPSHOT</version>
+    <version>2.0.0</version>
   </parent>
 
   <artifactId>mqtt-common</artifactId>
@@ -44,7 +44,7 @@
                   <goal>test-jar</goal>
                 </goals>
               </execution>
-              <execution><!-- For the tests of other stores: docs/stores.md -->
+              <execution><!-- For the tests of other stores: docs/guides/stores.md -->
                 <id>store-kit</id>
                 <goals>
                   <goal>test-jar</goal>

@@ -1,19 +1,19 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- SPDX-License-Identifier: Apache-2.0 -->
-<!-- Without our parent on purpose: copy this folder to begin a store. See docs/stores.md. -->
+<!-- Without our parent on purpose: copy this folder to begin a store. See docs/guides/stores.md. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
     xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>org.apache.rocketmq.mqtt</groupId>
   <artifactId>mqtt-example-store</artifactId>
-  <version>2.0.0-SNAPSHOT</version>
+  <version>2.0.0</version>
   <description>A store in memory, in place of RocketMQ.</description>
 
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>17</maven.compiler.release>
-    <gateway.version>2.0.0-SNAPSHOT</gateway.version>
+    <gateway.version>2.0.0</gateway.version>
   </properties>
 
   <dependencies>
