@@ -46,8 +46,15 @@ public record Page(Path path, List<String> text, List<Block> blocks) {
         return parse(Path.of(path), Files.readAllLines(REPOSITORY.resolve(path)));
     }
 
+    /** The text before the first heading of the second level, and then each such heading with its text. */
+    public static List<Page> sections(Path path) throws IOException {
+        return Stream.of(Files.readString(REPOSITORY.resolve(path)).split("(?m)^(?=## )"))
+                .map(section -> parse(path, section.lines().toList()))
+                .toList();
+    }
+
     /** All pages, by path. */
-    static Map<Path, Page> all() throws IOException {
+    public static Map<Path, Page> all() throws IOException {
         return in(REPOSITORY);
     }
 
@@ -97,7 +104,7 @@ public record Page(Path path, List<String> text, List<Block> blocks) {
     }
 
     /** Targets of the links, as written. */
-    List<String> links() {
+    public List<String> links() {
         return find(LINK);
     }
 
