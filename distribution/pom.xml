@@ -373,7 +373,7 @@
             </executions>
           </plugin>
           <plugin>
-            <!-- Sets build.version, for the names of the archives and their folder. -->
+            <!-- Sets build.name, for the names of the archives and their folder. -->
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>properties-maven-plugin</artifactId>
             <version>1.2.1</version>
@@ -488,7 +488,7 @@
                   <goal>single</goal>
                 </goals>
                 <configuration>
-                  <finalName>rocketmq-mqtt-${build.version}-no-embedded</finalName>
+                  <finalName>rocketmq-mqtt-${build.name}-no-embedded</finalName>
                   <descriptors>
                     <descriptor>src/main/assembly/archive-no-embedded.xml</descriptor>
                   </descriptors>
@@ -501,7 +501,7 @@
                   <goal>single</goal>
                 </goals>
                 <configuration>
-                  <finalName>rocketmq-mqtt-${build.version}</finalName>
+                  <finalName>rocketmq-mqtt-${build.name}</finalName>
                   <descriptors>
                     <descriptor>src/main/assembly/archive.xml</descriptor>
                   </descriptors>

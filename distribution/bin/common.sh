@@ -148,6 +148,9 @@ run_tool() {
         --conf "$CONF" --home "$HOME_DIR" "$@"
 }
 
+# The arguments are those of the script that reads this file.
+[ "$*" != --version ] || run_java "$INSTALL/lib/*" org.apache.rocketmq.mqtt.launcher.Version
+
 # shellcheck source=SCRIPTDIR/classes.sh
 . "$INSTALL/bin/classes.sh"
 

@@ -6,7 +6,7 @@
 usage() {
     cat <<'EOF'
 usage: front.sh start [--foreground]
-       front.sh stop | status | ready | restart | help
+       front.sh stop | status | ready | restart | help | --version
 
 A front holds the connections of MQTT clients, so that gateways can restart without disconnecting them.
 

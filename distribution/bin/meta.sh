@@ -6,7 +6,7 @@
 usage() {
     cat <<'EOF'
 usage: meta.sh start [--foreground]
-       meta.sh stop | status | ready | restart | help
+       meta.sh stop | status | ready | restart | help | --version
        meta.sh members [add ADDRESS | remove ADDRESS | replace OLD NEW | verify | reset]
        meta.sh backup FILE | restore [--metadata-only] FILE
 

@@ -7,7 +7,7 @@ usage() {
     cat <<'EOF'
 usage: mqtt.sh check
        mqtt.sh start [--embedded] [--foreground]
-       mqtt.sh stop | status | ready | restart [--embedded] | archive | help
+       mqtt.sh stop | status | ready | restart [--embedded] | archive | help | --version
        mqtt.sh passwd [-f FILE] [-d] [--stdin] [--scram] USER
        mqtt.sh backup FILE | restore [--metadata-only] FILE
 
@@ -69,11 +69,11 @@ launch_main() {
     launch_part gateway "$INSTALL/lib/*:$HOME_DIR/ext/*" "${MQTT_JAVA_OPTS:--Xms256m -Xmx1g}" Gateway "$1"
 }
 
-# Release d44a9946 reads light queues only from files, so they stay there, or move back, while the way back to it is open.
+# Builds of format 2 read light queues only from files, so they stay there, or move back, while the way back is open.
 light_queues_in_rocksdb() {
     release=${MQTT_COMPATIBLE_WITH:-$(sed -n 's/^[[:space:]]*compatibleWith[[:space:]]*[=:]//p' "$CONF"/*.conf 2>/dev/null)}
-    case $release in
-        *d44a9946*) printf false ;;
+    case $(printf '%s' "$release" | tr -d '[:space:]') in
+        2 | *[dD]44[aA]9946*) printf false ;;
         *) printf true ;;
     esac
 }

@@ -7,7 +7,7 @@
   <formats>
     <format>tar.gz</format>
   </formats>
-  <baseDirectory>rocketmq-mqtt-${build.version}</baseDirectory>
+  <baseDirectory>rocketmq-mqtt-${build.name}</baseDirectory>
   <componentDescriptors>
     <componentDescriptor>src/main/assembly/contents.xml</componentDescriptor>
     <componentDescriptor>src/main/assembly/embedded.xml</componentDescriptor>

@@ -1,24 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.util.Properties;
+import org.apache.rocketmq.mqtt.launcher.release.Build;
 
-/** The version of this build, with its commit. {@code src/main/ant/version.xml} writes it. */
+/** The version as operators see it, and the option {@code --version} of the scripts. */
 final class Version {
 
     private Version() {}
 
+    public static void main(String[] arguments) {
+        System.out.println("rocketmq-mqtt " + text());
+    }
+
+    /** In the form of Semantic Versioning, such as {@code 2.0.0+1a2b3c4d}. */
     static String text() {
-        Properties build = new Properties();
-        try (InputStream file = Version.class.getResourceAsStream("version.properties")) {
-            if (file != null) {
-                build.load(file);
-            }
-            return build.getProperty("build.version", "unpackaged");
-        } catch (IOException e) {
-            return "unknown (" + e + ")";
-        }
+        Build build = Build.read();
+        return build.version() + "+" + build.id();
     }
 }

@@ -58,9 +58,9 @@ final class ClusterKeys {
             .key("nodeDirectory", "data/node", Syntax.path())
             .describe("Folder for the name of this gateway, its audit log and its charts.");
     static final Key<String> COMPATIBLE_WITH = INSTALLATION
-            .key("compatibleWith", "none", Syntax.oneOf("none", "9dc8cae3", "d44a9946"))
+            .key("compatibleWith", "none", Syntax.format())
             .describe(
-                    "Release to which you can go back after an upgrade: gateways use no formats that it cannot read; see docs/operation/operation.md.");
+                    "Format to which you can go back after an upgrade: gateways write nothing newer; see docs/operation/upgrade.md.");
     static final Key<Boolean> SECRET_FILES_OPEN = INSTALLATION
             .key("secretFilesOpen", "false", Syntax.flag())
             .describe(

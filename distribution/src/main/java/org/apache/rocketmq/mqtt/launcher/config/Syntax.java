@@ -128,6 +128,15 @@ record Syntax<T>(String expectation, Function<String, Optional<T>> parser) {
                 text -> Optional.of(spelledAs(allowed, text)).filter(allowed::contains));
     }
 
+    /** The format of this release restricts nothing, so it is read as {@code none}. */
+    static Syntax<String> format() {
+        Set<String> present = Set.of("4", "2.0.0");
+        Syntax<String> earlier = oneOf("none", "3", "9dc8cae3", "2", "d44a9946");
+        return new Syntax<>(
+                "none, 2, 3, 4, or a release in docs/operation/upgrade.md",
+                text -> earlier.parse(present.contains(text) ? "none" : text));
+    }
+
     /** The equal word if case is ignored, or else the text itself. */
     static String spelledAs(Collection<String> words, String text) {
         return words.stream().filter(text::equalsIgnoreCase).findFirst().orElse(text);

@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
+import org.apache.rocketmq.mqtt.launcher.release.Build;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 
 /**
@@ -48,6 +49,8 @@ public final class PrometheusMeters implements Meters, AutoCloseable {
         new JvmThreadMetrics().bindTo(registry);
         new ProcessorMetrics().bindTo(registry);
         new UptimeMetrics().bindTo(registry);
+        Build build = Build.read();
+        gauge("mqtt_build_info", () -> 1, "version", build.version(), "build", build.id());
     }
 
     private static Properties descriptions() {

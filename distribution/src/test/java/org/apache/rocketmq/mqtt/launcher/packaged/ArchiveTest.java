@@ -10,6 +10,10 @@ import java.util.List;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.launcher.Outcome;
+import java.io.StringReader;
+import java.util.Properties;
+import org.apache.rocketmq.mqtt.launcher.release.Build;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,11 +47,12 @@ final class ArchiveTest {
 
     @Test
     void archiveAndItsFolderAreNamedByTheBuild() throws Exception {
+        Properties build = new Properties();
         Path file = Path.of("target/classes/org/apache/rocketmq/mqtt/launcher/version.properties");
-        String version = Files.readString(file).replace("build.version=", "");
-        String name = "rocketmq-mqtt-" + version;
+        build.load(new StringReader(Files.readString(file)));
+        String name = "rocketmq-mqtt-" + build.getProperty("build.name");
 
-        assertThat(version).matches("\\d.*-(src)?[0-9a-f]{8,}");
+        assertThat(name).matches("rocketmq-mqtt-\\d+\\.\\d+\\.\\d+((-SNAPSHOT)?-(src)?[0-9a-f]{8,})?");
         for (String suffix : List.of("", "-no-embedded")) {
             Outcome listed = Outcome.of(new ProcessBuilder("tar", "-tzf", "target/" + name + suffix + ".tar.gz"));
             assertThat(listed.output().lines())
@@ -55,6 +60,19 @@ final class ArchiveTest {
                     .anyMatch(entry -> entry.contains("/rocketmq-tools-"))
                     .allMatch(entry -> entry.startsWith(name + "/"));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"mqtt.sh", "meta.sh", "front.sh", "mqttctl", "mqadmin", "example.sh"})
+    void eachScriptPrintsTheVersionAndTheCommit(String script) throws Exception {
+        Build build = Build.read();
+        String path = PackagedGateway.FOLDER.resolve("bin").resolve(script).toString();
+
+        Outcome printed = Outcome.of(new ProcessBuilder(path, "--version"));
+
+        assertThat(build.id()).matches("(src)?[0-9a-f]{8,}");
+        assertThat(printed.exitCode()).isZero();
+        assertThat(printed.output().lines()).contains("rocketmq-mqtt " + build.version() + "+" + build.id());
     }
 
     /** The test cannot run the libraries for other platforms. */

@@ -66,6 +66,8 @@ public final class CtlMain {
         return help.append("""
               completion
                   prints a script for bash and zsh that completes commands and options
+              --version
+                  prints the version of this program
 
             options:  -o table|json|jsonl   format of the output
                       --yes                 answers questions with yes

@@ -5,8 +5,11 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Where the programs of a cluster are.
@@ -17,7 +20,9 @@ import java.util.Optional;
  */
 record Programs(Path distribution, Optional<Path> former, Optional<Path> rocketmq) {
 
-    /** What a gateway or member runs: the steps of an upgrade in docs/operation/operation.md. */
+    private static final Pattern AMQP_JAR = Pattern.compile("mqtt-amqp-(.+)\\.jar");
+
+    /** What a gateway or member runs: the steps of an upgrade in docs/operation.md. */
     enum Stage {
         FORMER,
         /** The new release, with the key {@code compatibleWith}. */
@@ -35,13 +40,24 @@ record Programs(Path distribution, Optional<Path> former, Optional<Path> rocketm
 
     /** Whether all have replays, receipts, delayed messages and AMQP, which came together. */
     boolean haveFeatures() {
-        return former.map(folder -> Files.exists(folder.resolve("lib/mqtt-amqp-2.0.0-SNAPSHOT.jar")))
-                .orElse(true);
+        return former.isEmpty() || formerVersion().isPresent();
     }
 
-    /** The value of {@code compatibleWith} during an upgrade. */
+    /** The value of {@code compatibleWith} during an upgrade. The builds before 2.0.0 all had one version. */
     String formerRelease() {
-        return haveFeatures() ? "9dc8cae3" : "d44a9946";
+        return formerVersion()
+                .map(version -> version.equals("2.0.0-SNAPSHOT") ? "9dc8cae3" : version)
+                .orElse("d44a9946");
+    }
+
+    /** The version in the name of the AMQP module, which d44a9946 lacks. */
+    private Optional<String> formerVersion() {
+        return former.map(folder -> folder.resolve("lib").toFile().list()).stream()
+                .flatMap(Arrays::stream)
+                .map(AMQP_JAR::matcher)
+                .filter(Matcher::matches)
+                .map(jar -> jar.group(1))
+                .findFirst();
     }
 
     /** The JVM option for the archive of classes that {@code bin/mqtt.sh} has written for a folder of jars, if any. */

@@ -75,6 +75,11 @@ class CommandsTest {
         Files.createFile(Files.createDirectory(former.resolve("lib")).resolve("mqtt-amqp-2.0.0-SNAPSHOT.jar"));
 
         assertThat(programs.formerRelease()).isEqualTo("9dc8cae3");
+
+        Files.move(former.resolve("lib/mqtt-amqp-2.0.0-SNAPSHOT.jar"), former.resolve("lib/mqtt-amqp-2.0.0.jar"));
+
+        assertThat(programs.formerRelease()).isEqualTo("2.0.0");
+        assertThat(programs.haveFeatures()).isTrue();
     }
 
     private static Commands withController(Path work) {

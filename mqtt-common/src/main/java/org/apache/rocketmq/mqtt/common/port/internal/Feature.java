@@ -48,10 +48,10 @@ public enum Feature {
     public static Set<Feature> compatibleWith(String release) {
         return switch (release) {
             case "none" -> EnumSet.allOf(Feature.class);
-            case "9dc8cae3" -> EnumSet.range(REFERENCES, PLANNED_RESTARTS);
-            case "d44a9946" -> EnumSet.noneOf(Feature.class);
+            case "3", "9dc8cae3" -> EnumSet.range(REFERENCES, PLANNED_RESTARTS);
+            case "2", "d44a9946" -> EnumSet.noneOf(Feature.class);
             default ->
-                throw new IllegalArgumentException("release: " + release + " (expected: none, 9dc8cae3 or d44a9946)");
+                throw new IllegalArgumentException("release: " + release + " (expected: none, 2 or 3)");
         };
     }
 }
