@@ -22,8 +22,8 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
-import org.apache.rocketmq.mqtt.launcher.release.Build;
 import org.apache.rocketmq.mqtt.common.port.Meters;
+import org.apache.rocketmq.mqtt.launcher.release.Build;
 
 /**
  * Metrics in the format of Prometheus, with those of the JVM. The counter {@code mqtt_publish_in} is
@@ -50,7 +50,7 @@ public final class PrometheusMeters implements Meters, AutoCloseable {
         new ProcessorMetrics().bindTo(registry);
         new UptimeMetrics().bindTo(registry);
         Build build = Build.read();
-        gauge("mqtt_build_info", () -> 1, "version", build.version(), "build", build.id());
+        gauge("mqtt_version", () -> 1, "version", build.version(), "build", build.id());
     }
 
     private static Properties descriptions() {

@@ -4,20 +4,20 @@ package org.apache.rocketmq.mqtt.launcher.packaged;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Properties;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.launcher.Outcome;
-import java.io.StringReader;
-import java.util.Properties;
 import org.apache.rocketmq.mqtt.launcher.release.Build;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the archives of this build, after the packaging. */
 @Tag("packaged")

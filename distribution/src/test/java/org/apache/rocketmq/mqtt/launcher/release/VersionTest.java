@@ -36,7 +36,7 @@ final class VersionTest {
 
         try (PrometheusMeters meters = new PrometheusMeters()) {
             assertThat(meters.scrape())
-                    .contains("\nmqtt_build_info{build=\"" + build.id() + "\",version=\"" + build.version() + "\"} 1");
+                    .contains("\nmqtt_version{build=\"" + build.id() + "\",version=\"" + build.version() + "\"} 1");
         }
     }
 

@@ -206,7 +206,7 @@ public final class FaultTest implements Scenario {
                 .max();
         if (end.isPresent() && !report.ok()) {
             report.note("the upgrade ended at " + end.getAsLong() + " ms of history.jsonl; compare earlier violations"
-                    + " with \"Differences between versions\" in docs/operation/operation.md");
+                    + " with \"Differences between versions\" in docs/operation/upgrade.md");
         }
     }
 

@@ -22,7 +22,7 @@ record Programs(Path distribution, Optional<Path> former, Optional<Path> rocketm
 
     private static final Pattern AMQP_JAR = Pattern.compile("mqtt-amqp-(.+)\\.jar");
 
-    /** What a gateway or member runs: the steps of an upgrade in docs/operation.md. */
+    /** What a gateway or member runs: the steps of an upgrade in docs/operation/upgrade.md. */
     enum Stage {
         FORMER,
         /** The new release, with the key {@code compatibleWith}. */

@@ -50,8 +50,7 @@ public enum Feature {
             case "none" -> EnumSet.allOf(Feature.class);
             case "3", "9dc8cae3" -> EnumSet.range(REFERENCES, PLANNED_RESTARTS);
             case "2", "d44a9946" -> EnumSet.noneOf(Feature.class);
-            default ->
-                throw new IllegalArgumentException("release: " + release + " (expected: none, 2 or 3)");
+            default -> throw new IllegalArgumentException("release: " + release + " (expected: none, 2 or 3)");
         };
     }
 }
