@@ -16,6 +16,7 @@ public record FrontProcessSettings(
     /** @throws ConfigurationException with all faults */
     public static FrontProcessSettings load(Path directory, Path home, Map<String, String> environment) {
         Validation checked = new Validation(directory, home, environment);
+        ExampleSecrets.check(checked);
         Optional<InetAddress> unused = checked.address(ListenerKeys.BIND_ADDRESS);
         List<Listener> listeners = ListenerSettings.ofFront(checked);
         List<String> gateways = gateways(checked);

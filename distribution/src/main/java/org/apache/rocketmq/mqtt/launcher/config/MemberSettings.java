@@ -15,6 +15,7 @@ public record MemberSettings(MetaSettings member, AdminSettings admin, ListenSet
     /** The name of the member need not have an address yet; the start waits for it. */
     public static MemberSettings load(Path directory, Path home, Map<String, String> environment) {
         Validation checked = new Validation(directory, home, environment);
+        ExampleSecrets.check(checked);
         String self = checked.get(MetaKeys.SELF);
         List<String> group = checked.get(MetaKeys.GROUP);
         if (self.isEmpty()) {

@@ -189,6 +189,7 @@ public record Settings(
     /** @throws ConfigurationException with all faults */
     public static Settings load(Path directory, Path home, Map<String, String> environment) {
         Validation checked = new Validation(directory, home, environment);
+        ExampleSecrets.check(checked);
         checkWatermarks(checked);
         Optional<InetAddress> unused = checked.address(ListenerKeys.BIND_ADDRESS);
         checkGroup(checked);

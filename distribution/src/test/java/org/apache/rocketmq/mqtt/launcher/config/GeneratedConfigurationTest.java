@@ -33,6 +33,8 @@ final class GeneratedConfigurationTest {
             "20",
             RocketMqKeys.MAX_ROCKSDB_LIGHT_QUEUES,
             "1000000",
+            ClusterKeys.REFUSE_EXAMPLE_SECRETS,
+            "true",
             AclKeys.OTHER_TOPICS,
             "closedIfNew");
 
@@ -77,7 +79,8 @@ final class GeneratedConfigurationTest {
         assertThat(SHIPPED.keySet().stream()
                         .map(Key::name)
                         .filter(name -> !image.contains("-e 's/^" + name + "=/#&/'")))
-                .containsExactlyInAnyOrder("privateP2pMessages", "otherTopics", "maxNumberedTopics");
+                .containsExactlyInAnyOrder(
+                        "privateP2pMessages", "otherTopics", "maxNumberedTopics", "refuseExampleSecrets");
     }
 
     private static String contents() {
