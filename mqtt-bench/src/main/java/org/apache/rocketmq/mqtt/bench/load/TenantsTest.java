@@ -90,7 +90,10 @@ public final class TenantsTest implements Scenario {
                 LoadClients flood =
                         LoadClients.open(options, pairs, LoadClients.factory(ofLoud, options.number("inflight")))) {
             flood.createQueues(1);
-            quiet.warmUp();
+            try (Pacer load = new Pacer((double) quota * OFFERED_PER_ALLOWED, flood::send)) {
+                quiet.warmUp(); // or Java would compile the code for the flood while it is measured
+            }
+            flood.awaitDelivered(options.number("drain"), report);
             Runnable slice = () -> Pacer.sleep(options.number("slice"));
             for (int round = 0; round < options.number("rounds"); round++) {
                 alone.add(quiet.measure(slice));

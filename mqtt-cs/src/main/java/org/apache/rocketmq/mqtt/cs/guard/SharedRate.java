@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * left is divided equally. Each connection waits at most once. Safe for any thread.
  */
 public final class SharedRate {
-    /** A shorter pause would cost more timers than it is worth. */
-    private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    /** Longer pauses release the messages in bursts, which delay other tenants. All clients of a rate share one timer. */
+    private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     /** After so many rounds without a message, the share is given back. */
     private static final int IDLE_ROUNDS = 5;
