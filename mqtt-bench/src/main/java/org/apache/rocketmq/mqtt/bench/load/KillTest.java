@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.bench.load;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -12,6 +13,8 @@ import org.apache.rocketmq.mqtt.bench.mqtt.PahoClient;
 
 /** Kills one server under load, again and again, and checks that no acknowledged message is lost. */
 public final class KillTest implements Scenario {
+    private static final int LISTED_VIOLATIONS = 50;
+
     @Override
     @SuppressWarnings("try") // the load goes on until it is closed
     public void run(Options options, Report report) throws Exception {
@@ -41,11 +44,25 @@ public final class KillTest implements Scenario {
             clients.awaitDelivered(options.number("drain"), report);
             clients.reconnectSubscribers(report);
             clients.describeAfterFaults(report);
+            listViolations(clients.checker(), topology, report);
             report.put("run", "seed", seed);
             report.put("run", "kills", options.number("rounds"));
             report.put("run", "connections", clients.connections());
             figures.end(report, clients.published());
         }
+    }
+
+    /** With these times, the messages can be found in the logs of the server. */
+    private static void listViolations(DeliveryChecker checker, Topology topology, Report report) {
+        Instant now = Instant.now();
+        long nowNanos = System.nanoTime();
+        checker.violations().stream().limit(LISTED_VIOLATIONS).forEach(one -> {
+            Map<String, Object> row = Report.map("violation", one.what(), "receiver", one.receiver());
+            row.put("topic", topology.topics().get(one.flow()).name());
+            row.put("message", one.sequence());
+            row.put("published", now.minusNanos(nowNanos - one.publishedNanos()).toString());
+            report.row("violations", row);
+        });
     }
 
     private static LoadClients.Factory factory(Options options, MqttServers servers) {
