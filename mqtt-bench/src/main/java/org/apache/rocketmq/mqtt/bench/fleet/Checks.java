@@ -17,6 +17,7 @@ record Checks(
         History history,
         MessageChecker messages,
         ConnectionChecker connections,
+        Crashes crashes,
         CommandTimes times) {
     static final String DAMAGED = "messages with a wrong payload";
     static final String REFUSED = "messages or subscriptions refused";
@@ -24,12 +25,14 @@ record Checks(
 
     /** mosquitto 2.0.11 exceeds a small Receive Maximum after a reconnect, and drops the will at a takeover. */
     static Checks of(int run, History history, boolean gateway) {
+        MessageChecker messages = new MessageChecker(run, history);
         return new Checks(
                 run,
                 gateway ? 20 : 1_000,
                 history,
-                new MessageChecker(run, history),
+                messages,
                 new ConnectionChecker(run, history, gateway),
+                new Crashes(messages),
                 new CommandTimes());
     }
 
@@ -45,10 +48,16 @@ record Checks(
 
     void arrivedAtBackend(ByteBuf payload, int qos, boolean dup) {
         Stamp stamp = stampOf(MessageChecker.BACKEND, payload);
-        if (stamp != null && ConnectionChecker.isWill(stamp)) {
-            connections.willArrived(stamp);
-        } else if (stamp != null) {
+        if (stamp != null) {
+            arrivedAtBackend(stamp, qos, dup);
+        }
+    }
+
+    void arrivedAtBackend(Stamp stamp, int qos, boolean dup) {
+        if (!ConnectionChecker.isWill(stamp)) {
             messages.arrived(MessageChecker.BACKEND, stamp, qos, dup);
+        } else if (!connections.hasArrived(stamp) || !messages.takeRepeat(MessageChecker.BACKEND, stamp)) {
+            connections.willArrived(stamp);
         }
     }
 

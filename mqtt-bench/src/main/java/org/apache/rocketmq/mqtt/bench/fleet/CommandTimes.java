@@ -13,8 +13,14 @@ final class CommandTimes {
     private final Latencies during = new Latencies();
     private final Latencies outside = new Latencies();
     private Latencies interval = new Latencies();
+    private boolean isJudged = true;
     private @Nullable Long rolloutBegin;
     private @Nullable Long rolloutEnd;
+
+    /** Crashes stop commands for seconds, so their times are only reported. */
+    synchronized void allowAnyTime() {
+        isJudged = false;
+    }
 
     synchronized void rolloutBegins(long nanos) {
         rolloutBegin = nanos;
@@ -47,7 +53,9 @@ final class CommandTimes {
             report.put("fleet", "rollout_seconds", TimeUnit.NANOSECONDS.toSeconds(rolloutEnd - rolloutBegin));
         }
         long p99 = during.percentile(99) / 1_000;
-        if (during.count() == 0) {
+        if (!isJudged) {
+            report.note("the times of commands are not judged in a run with kills");
+        } else if (during.count() == 0) {
             report.fault("no command was measured during the roll-out");
         } else if (p99 >= ALLOWED_P99_MILLIS) {
             report.fault(

@@ -10,7 +10,7 @@ import org.apache.rocketmq.mqtt.bench.load.Report;
 import org.apache.rocketmq.mqtt.bench.mqtt.Stamp;
 
 /**
- * Checks that only a device ends its connection, and that each connection's will is published once and in time if its link broke,
+ * Checks that only a device or the kill of its node ends a connection, and that each connection's will is published once and in time if its link broke or its node was killed,
  * and otherwise never. Safe for any thread; it keeps an entry for each attempt to connect.
  */
 final class ConnectionChecker {
@@ -22,10 +22,17 @@ final class ConnectionChecker {
     /** For the server's timers and the way to the backend. */
     private static final int MARGIN_SECONDS = 30;
 
+    /** The default of {@code nodeLeaseMs}. */
+    private static final int LEASE_SECONDS = 10;
+
     private enum State {
         HEALTHY,
         LEAVING,
         BROKEN,
+        /** Its node was killed. */
+        CRASHED,
+        /** The node was killed or away, and may not have read the CONNECT or the DISCONNECT. */
+        UNKNOWN,
         /** The server has ended it, which is a finding with or without a will. */
         FAILED
     }
@@ -33,11 +40,15 @@ final class ConnectionChecker {
     /** One attempt to connect. */
     static final class Attempt {
         final Stamp will;
+        final Crashes.Link link;
         private final String device;
         private State state = State.HEALTHY;
+        private boolean accepted;
+        private boolean over;
         private boolean published;
 
-        private Attempt(String device, Stamp will) {
+        private Attempt(String device, Crashes.Link link, Stamp will) {
+            this.link = link;
             this.device = device;
             this.will = will;
         }
@@ -65,10 +76,14 @@ final class ConnectionChecker {
         return stamp.flow() < 0;
     }
 
-    synchronized Attempt attempt(String device) {
-        Attempt attempt = new Attempt(device, new Stamp(run, -1, attempts.size(), 0));
+    synchronized Attempt attempt(String device, Crashes.Link link) {
+        Attempt attempt = new Attempt(device, link, new Stamp(run, -1, attempts.size(), 0));
         attempts.add(attempt);
         return attempt;
+    }
+
+    synchronized void accepted(Attempt attempt) {
+        attempt.accepted = true;
     }
 
     /** The device sends DISCONNECT [MQTT-3.1.2-10]. */
@@ -79,7 +94,13 @@ final class ConnectionChecker {
     /** The link breaks, so the keep-alive will expire [MQTT-3.1.2-8, MQTT-3.1.2-24]. */
     synchronized void broken(Attempt attempt, int keepAliveSeconds, long nowNanos) {
         attempt.state = State.BROKEN;
-        deadlines.put(attempt, nowNanos + TimeUnit.SECONDS.toNanos(keepAliveSeconds * 3L / 2 + MARGIN_SECONDS));
+        expectWill(attempt, nowNanos, keepAliveSeconds * 3L / 2);
+    }
+
+    private void expectWill(Attempt attempt, long nowNanos, long seconds) {
+        if (!attempt.published) {
+            deadlines.put(attempt, nowNanos + TimeUnit.SECONDS.toNanos(seconds + MARGIN_SECONDS));
+        }
     }
 
     /** The device has a new connection in place of this broken one. */
@@ -89,7 +110,15 @@ final class ConnectionChecker {
         }
     }
 
-    synchronized void ended(Attempt attempt, String reason) {
+    synchronized void ended(Attempt attempt, String reason, long nowNanos) {
+        attempt.over = true;
+        boolean isExplained = attempt.accepted ? attempt.link.isHit() : attempt.link.mayFail();
+        if (isExplained && attempt.accepted && attempt.state == State.HEALTHY) {
+            attempt.state = State.CRASHED;
+            expectWill(attempt, nowNanos, LEASE_SECONDS);
+        } else if (isExplained && attempt.state != State.BROKEN) {
+            attempt.state = State.UNKNOWN;
+        }
         if (attempt.state == State.HEALTHY) {
             attempt.state = State.FAILED;
             history.finding(attempt.device, DISCONNECTED, attempt + ": " + reason);
@@ -98,12 +127,17 @@ final class ConnectionChecker {
         }
     }
 
+    synchronized boolean hasArrived(Stamp will) {
+        return attempts.get((int) will.sequence()).published;
+    }
+
     synchronized void willArrived(Stamp will) {
         Attempt attempt = attempts.get((int) will.sequence());
         history.event(attempt.device, "will of " + attempt);
+        boolean isCrashUnnoticed = !attempt.over && attempt.link.isHit();
         if (attempt.published) {
             history.finding(attempt.device, REPEATED_WILL, attempt.toString());
-        } else if (attempt.state == State.HEALTHY || attempt.state == State.LEAVING) {
+        } else if (!isCrashUnnoticed && (attempt.state == State.HEALTHY || attempt.state == State.LEAVING)) {
             history.finding(attempt.device, FORBIDDEN_WILL, attempt.toString());
         }
         attempt.published = true;
@@ -129,6 +163,10 @@ final class ConnectionChecker {
                 "fleet",
                 "broken_links",
                 attempts.stream().filter(one -> one.state == State.BROKEN).count());
+        report.put(
+                "fleet",
+                "ended_by_kills",
+                attempts.stream().filter(one -> one.state == State.CRASHED).count());
         report.put(
                 "fleet", "wills", attempts.stream().filter(one -> one.published).count());
     }

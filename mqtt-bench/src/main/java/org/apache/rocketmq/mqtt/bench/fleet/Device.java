@@ -28,12 +28,16 @@ final class Device implements SessionClient.Listener {
     private static final int KEEP_ALIVE_SECONDS = 60;
     private static final int WINDOW = 10;
 
+    /** The devices of a killed node return within this time. */
+    private static final int RETRY_MILLIS = 10_000;
+
     final DeviceType type;
     final String id;
 
     private final EventLoop loop;
     private final Checks checks;
     private final Rollout rollout;
+    private final MqttServers servers;
     private final MqttClient client;
     private final boolean mqtt5;
     private final int bytesPerSecond;
@@ -47,6 +51,8 @@ final class Device implements SessionClient.Listener {
     private boolean hasSession;
     private @Nullable Stamp retainedImage;
     private @Nullable Runnable afterReconnect;
+    private @Nullable MobileLink brokenLink;
+    private boolean subscribed;
 
     // valid for connection
     private ConnectionChecker.@Nullable Attempt attempt;
@@ -60,6 +66,7 @@ final class Device implements SessionClient.Listener {
     Device(int number, SplittableRandom random, MqttServers servers, Checks checks, Rollout rollout) {
         this.checks = checks;
         this.rollout = rollout;
+        this.servers = servers;
         type = DeviceType.of(number);
         id = type.clientId(number);
         loop = servers.loop(number);
@@ -70,14 +77,16 @@ final class Device implements SessionClient.Listener {
         client = new MqttClient(
                         servers, number, () -> node = random.nextInt(servers.size()), this::newConnect, WINDOW, this)
                 .over(() -> link = new MobileLink(bytesPerSecond))
+                .retryingAfter(() -> random.nextInt(RETRY_MILLIS))
                 .lettingTheServerClose();
     }
 
     private Connect newConnect() {
-        attempt = checks.connections().attempt(id);
+        attempt = checks.connections().attempt(id, checks.crashes().linkTo(node));
         Publish will = new Publish(type.topic(id, WILLS), 1, false, attempt.will, Stamp.BYTES);
-        Connect plain = new Connect(id, "", "", KEEP_ALIVE_SECONDS, type == DeviceType.PLUG, will);
-        Connect connect = mqtt5 ? plain.mqtt5(checks.receiveMaximum()) : plain;
+        Connect connect = servers.connect(id, KEEP_ALIVE_SECONDS, type == DeviceType.PLUG)
+                .withWill(will)
+                .mqtt5(mqtt5 ? checks.receiveMaximum() : 0);
         event(attempt + " to server " + (node + 1) + " with MQTT " + connect.version()
                 + (bytesPerSecond > 0 ? " at " + bytesPerSecond + " B/s" : ""));
         return connect;
@@ -100,6 +109,11 @@ final class Device implements SessionClient.Listener {
 
     boolean isHealthy() {
         return healthy;
+    }
+
+    /** A clean session has no subscriptions from the end of a connection to its next SUBACK. */
+    boolean isSubscribed() {
+        return subscribed;
     }
 
     /** Whether it is connected, and waits for no acknowledgement. */
@@ -158,15 +172,16 @@ final class Device implements SessionClient.Listener {
         } else {
             dead.loseOutput();
         }
+        brokenLink = dead;
         afterReconnect = () -> {
             checks.connections().replaced(broken);
             dead.release();
         };
     }
 
-    /** The other direction of the broken link fails too, and the device stays away. */
+    /** The other direction of the broken link fails too, and the device stays away, unless a crash has ended that link. */
     void giveUpLink() {
-        if (afterReconnect != null && link != null) {
+        if (link != null && link == brokenLink) {
             link.loseInput();
             link.loseOutput();
             client.abandon();
@@ -176,6 +191,7 @@ final class Device implements SessionClient.Listener {
     @Override
     public void connected(boolean sessionPresent) {
         event("connected");
+        checks.connections().accepted(Objects.requireNonNull(attempt));
         if (hasSession ? !sessionPresent : sessionPresent && type == DeviceType.PLUG) { // [MQTT-3.2.2-1, MQTT-3.2.2-2]
             checks.history().finding(id, WRONG_SESSION, Boolean.toString(sessionPresent));
         }
@@ -196,12 +212,16 @@ final class Device implements SessionClient.Listener {
         if (retainedImage != null && ungranted.contains(Rollout.RETAINED)) {
             checks.messages().allowRepeat(id, retainedImage); // the device subscribes again [MQTT-3.8.4-3]
         }
+        if (type == DeviceType.PLUG) {
+            subscribed = false;
+            checks.messages().sessionEnded(id, System.nanoTime());
+        }
         failed(reason);
     }
 
     @Override
     public void failed(String reason) {
-        checks.connections().ended(Objects.requireNonNull(attempt), reason);
+        checks.connections().ended(Objects.requireNonNull(attempt), reason, System.nanoTime());
     }
 
     @Override
@@ -212,6 +232,7 @@ final class Device implements SessionClient.Listener {
         }
         ungranted.remove(filter);
         if (ungranted.isEmpty()) {
+            subscribed = true;
             ready.complete(null);
         }
     }
@@ -239,6 +260,8 @@ final class Device implements SessionClient.Listener {
         boolean first = checks.messages().arrived(id, stamp, qos, dup);
         if (!healthy) {
             checks.messages().allowRepeat(id, stamp);
+        } else if (type != DeviceType.PLUG) {
+            Objects.requireNonNull(attempt).link.delivered(id, stamp, now);
         }
         if (first && type == DeviceType.CAR) {
             rollout.arrived(id, stamp, payload);

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
 import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.mqtt.bench.load.Options;
 import org.apache.rocketmq.mqtt.bench.mqtt.MqttServers;
@@ -31,14 +32,14 @@ final class Fleet implements AutoCloseable {
     private final List<Device> devices = new ArrayList<>();
     private final List<Schedule> schedules = new ArrayList<>();
 
-    Fleet(Options options, FleetServers servers, Checks checks) {
+    Fleet(Options options, FleetServers servers, Checks checks) throws SSLException {
         this.options = options;
         this.checks = checks;
         nameServer = servers.nameServer();
         List<InetSocketAddress> addresses =
                 servers.nodes().stream().map(FleetServers.Node::address).toList();
-        clients =
-                new MqttServers(addresses, MqttServers.Login.ANONYMOUS, Transport.TCP, CONNECT_TIMEOUT_MILLIS, 2, true);
+        MqttServers.Login login = new MqttServers.Login(options.get("user"), options.get("password"), "");
+        clients = new MqttServers(addresses, login, Transport.of(options.get("over")), CONNECT_TIMEOUT_MILLIS, 2, true);
         clients.observeLosses(checks.history()::event);
         mqtt = new MqttBackend(clients, checks);
         sdk = new SdkBackend(checks);

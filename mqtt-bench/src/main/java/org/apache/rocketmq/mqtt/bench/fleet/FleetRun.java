@@ -13,10 +13,13 @@ import org.apache.rocketmq.mqtt.bench.load.Pacer;
 import org.apache.rocketmq.mqtt.bench.load.Report;
 import org.apache.rocketmq.mqtt.bench.servers.FleetServers;
 
-/** The phases of one run: connect, work with a roll-out, and drain. Belongs to the thread of the scenario. */
+/** The phases of one run: connect, work with a roll-out and kills, and drain. Belongs to the thread of the scenario. */
 final class FleetRun {
     private static final String WORK = "work";
     private static final int SAMPLE_SECONDS = 10;
+
+    /** The least time of work after a node is back. */
+    private static final int SECONDS_AFTER_RETURN = 15;
 
     /** In a shorter run, the roll-out and the first messages of many devices are in the second half. */
     private static final int MINUTES_TO_JUDGE_HEAP = 15;
@@ -38,7 +41,7 @@ final class FleetRun {
         timeline = new Timeline(servers, checks.times());
     }
 
-    void run(Report report) {
+    void run(Report report) throws InterruptedException {
         boolean drained = false;
         try {
             if (!awaitZero("connect", fleet::unsubscribed)) {
@@ -54,13 +57,19 @@ final class FleetRun {
         checks.describe(report, drained);
     }
 
-    private void work(Report report) throws IOException {
+    private void work(Report report) throws IOException, InterruptedException {
         double begin = timeline.seconds();
         double length = options.number("minutes") * 60.0;
         Duration ofServers = servers.processorTime();
         Duration own = ownProcessorTime();
         runUntil(WORK, begin + length / 6);
         fleet.rollOut();
+        if (options.on("kill")) {
+            checks.times().allowAnyTime();
+            killInTurn(begin, length, report);
+            runUntil(WORK, begin + length);
+            return;
+        }
         runUntil(WORK, begin + length);
         report.put(
                 "cpu_percent_of_one_core",
@@ -70,12 +79,44 @@ final class FleetRun {
                 "cpu_percent_of_one_core",
                 "load_program",
                 ownProcessorTime().minus(own).toMillis() / length / 10);
-        if (servers.areGateways() && options.number("minutes") >= MINUTES_TO_JUDGE_HEAP) {
+        if (servers.areGateways() && servers.haveFigures() && options.number("minutes") >= MINUTES_TO_JUDGE_HEAP) {
             timeline.judgeHeap(begin + length / 2, begin + length, report);
         } else {
-            report.note(
-                    "the heap is judged only for gateways, in runs of " + MINUTES_TO_JUDGE_HEAP + " minutes or more");
+            report.note("the heap is judged only for gateways that the run starts, in runs of " + MINUTES_TO_JUDGE_HEAP
+                    + " minutes or more");
         }
+    }
+
+    /** The kills divide the work into equal parts. */
+    private void killInTurn(double begin, double length, Report report) throws IOException, InterruptedException {
+        int count = servers.nodes().size();
+        for (int node = 0; node < count; node++) {
+            runUntil(WORK, begin + length * (node + 1) / (count + 1));
+            String name = servers.nodes().get(node).name();
+            double killed = timeline.seconds();
+            announce(name, "is killed");
+            checks.crashes().killBegins(node, System.nanoTime());
+            servers.kill(node);
+            checks.crashes().died(node);
+            runUntil("down", timeline.seconds() + options.number("down"));
+            servers.restart(node);
+            checks.crashes().returned(node);
+            announce(name, "is back");
+            report.row(
+                    "kills",
+                    "killed",
+                    name,
+                    "at_s",
+                    Math.round(killed),
+                    "away_s",
+                    Math.round(timeline.seconds() - killed));
+            runUntil("return", timeline.seconds() + SECONDS_AFTER_RETURN);
+        }
+    }
+
+    private void announce(String node, String what) {
+        checks.history().event(node, what);
+        System.err.println(Math.round(timeline.seconds()) + " s " + node + " " + what);
     }
 
     private static Duration ownProcessorTime() {
@@ -96,7 +137,7 @@ final class FleetRun {
     }
 
     private void saveMetrics() throws IOException {
-        if (servers.areGateways()) {
+        if (servers.areGateways() && servers.haveFigures()) {
             for (FleetServers.Node node : servers.nodes()) {
                 List<String> lines = new ArrayList<>();
                 node.figures().page().values().forEach((name, value) -> lines.add(name + " " + value));
@@ -134,7 +175,7 @@ final class FleetRun {
             nextSample = now + SAMPLE_SECONDS;
             int findings = checks.history().findings().values().stream().reduce(0, Integer::sum);
             System.err.println(Math.round(now) + " s " + phase + " " + fleet.status() + " findings=" + findings
-                    + timeline.sample(phase.equals(WORK)));
+                    + timeline.sample(phase.equals(WORK) && !options.on("kill")));
             Files.writeString(out.resolve("fleet.svg"), timeline.svg());
         }
         Pacer.sleep(1);

@@ -8,13 +8,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.bench.load.DeliveryChecker;
 import org.apache.rocketmq.mqtt.bench.load.Report;
 import org.apache.rocketmq.mqtt.bench.mqtt.Publish;
 import org.apache.rocketmq.mqtt.bench.mqtt.Stamp;
 
 /**
- * Adds the rules for servers that never fail to a {@link DeliveryChecker}: a gap is a finding at once, and each repeat needs a lost
+ * Adds the rules of a fleet to a {@link DeliveryChecker}: a gap is a finding at once, and each repeat needs a lost
  * acknowledgement. Safe for any thread.
  */
 final class MessageChecker {
@@ -24,6 +25,9 @@ final class MessageChecker {
     static final String LOST = "messages lost";
     static final String FOREIGN = "messages at a wrong receiver";
     static final String UNACKNOWLEDGED = "messages that the server did not acknowledge";
+
+    /** An older message that has not reached a connected device is lost. */
+    private static final long ON_THEIR_WAY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private record Flow(String device, String topic, int qos) {}
 
@@ -38,6 +42,7 @@ final class MessageChecker {
     private final Map<String, DeliveryChecker.Receiver> receivers = new HashMap<>();
     private final Map<Subscription, Long> nextSequences = new HashMap<>();
     private final Map<Delivery, Integer> allowedRepeats = new HashMap<>();
+    private final Map<Stamp, Integer> resends = new HashMap<>();
     private final Set<Publish> unacknowledged = new HashSet<>();
 
     MessageChecker(int run, History history) {
@@ -82,6 +87,22 @@ final class MessageChecker {
         allowedRepeats.merge(new Delivery(receiver, message), 1, Integer::sum);
     }
 
+    /** Its publisher sends it again, so a message of QoS 1 may arrive once more at each receiver. */
+    synchronized void resent(Stamp message) {
+        resends.merge(message, 1, Integer::sum);
+    }
+
+    /** @return whether a message of QoS 1 may arrive once more. That uses the permission up */
+    synchronized boolean takeRepeat(String receiver, Stamp message) {
+        int left = allowedRepeats.merge(new Delivery(receiver, message), -1, Integer::sum);
+        return left + resends.getOrDefault(message, 0) >= 0;
+    }
+
+    /** A crash has ended a clean session, together with the messages that were on their way to it. */
+    synchronized void sessionEnded(String name, long nowNanos) {
+        Objects.requireNonNull(receivers.get(name)).excuse(nowNanos - ON_THEIR_WAY_NANOS);
+    }
+
     /** @return whether the message is new to its receiver */
     synchronized boolean arrived(String receiver, Stamp stamp, int qos, boolean dup) {
         Subscription subscription = new Subscription(receiver, stamp.flow());
@@ -93,13 +114,13 @@ final class MessageChecker {
         String device = device(receiver, stamp.flow());
         String name = name(stamp.flow(), stamp.sequence());
         history.event(device, "arrived " + name + (dup ? " with DUP" : ""));
-        if (stamp.sequence() > expected) {
+        DeliveryChecker.Receiver checked = Objects.requireNonNull(receivers.get(receiver));
+        if (stamp.sequence() > checked.nextDue(stamp.flow(), expected)) {
             history.finding(device, GAP, name + " (expected: #" + expected + ")");
         }
         nextSequences.put(subscription, Math.max(expected, stamp.sequence() + 1));
-        boolean first =
-                Objects.requireNonNull(receivers.get(receiver)).arrived(stamp.flow(), stamp.sequence(), qos, dup);
-        if (!first && (qos != 1 || allowedRepeats.merge(new Delivery(receiver, stamp), -1, Integer::sum) < 0)) {
+        boolean first = checked.arrived(stamp.flow(), stamp.sequence(), qos, dup);
+        if (!first && (qos != 1 || !takeRepeat(receiver, stamp))) {
             history.finding(device, REPEATED, name);
         }
         return first;

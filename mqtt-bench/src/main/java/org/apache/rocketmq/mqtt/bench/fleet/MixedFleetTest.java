@@ -10,7 +10,7 @@ import org.apache.rocketmq.mqtt.bench.load.Report;
 import org.apache.rocketmq.mqtt.bench.load.Scenario;
 import org.apache.rocketmq.mqtt.bench.servers.FleetServers;
 
-/** Slow devices of several types on bad links, with servers that never fail. mqtt-bench/fleet.sh runs it. */
+/** Slow devices of several types on bad links, with servers that are healthy or are killed in turn. mqtt-bench/fleet.sh runs it. */
 public final class MixedFleetTest implements Scenario {
 
     @Override

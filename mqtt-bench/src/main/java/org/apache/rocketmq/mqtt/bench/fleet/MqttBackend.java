@@ -3,7 +3,9 @@ package org.apache.rocketmq.mqtt.bench.fleet;
 
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -13,8 +15,10 @@ import org.apache.rocketmq.mqtt.bench.mqtt.MqttClient;
 import org.apache.rocketmq.mqtt.bench.mqtt.MqttServers;
 import org.apache.rocketmq.mqtt.bench.mqtt.Publish;
 import org.apache.rocketmq.mqtt.bench.mqtt.SessionClient;
+import org.apache.rocketmq.mqtt.bench.mqtt.Stamp;
+import org.jspecify.annotations.Nullable;
 
-/** A backend service that is an MQTT client. Any thread may send. */
+/** A backend service that is an MQTT client, and tries one node after another. Any thread may send. */
 final class MqttBackend implements SessionClient.Listener {
     private static final String ID = MessageChecker.BACKEND;
     private static final int WINDOW = 64;
@@ -25,9 +29,22 @@ final class MqttBackend implements SessionClient.Listener {
     private final Queue<Publish> waiting = new ConcurrentLinkedQueue<>();
     private final Set<String> ungranted = ConcurrentHashMap.newKeySet();
 
+    // owned by the event loop
+    private final Set<Stamp> inFlight = new HashSet<>();
+    private int attempts;
+    private boolean hasSession;
+    private Crashes.@Nullable Link link;
+
     MqttBackend(MqttServers servers, Checks checks) {
         this.checks = checks;
-        client = new MqttClient(servers, 0, () -> 0, () -> servers.connect(ID, 60, false), WINDOW, this);
+        client =
+                new MqttClient(servers, 0, () -> nextNode(servers), () -> servers.connect(ID, 60, false), WINDOW, this);
+    }
+
+    private int nextNode(MqttServers servers) {
+        int node = attempts++ % servers.size();
+        link = checks.crashes().linkTo(node);
+        return node;
     }
 
     /** Returns when it gets the reports and wills of these devices. */
@@ -47,11 +64,23 @@ final class MqttBackend implements SessionClient.Listener {
     }
 
     private void sendWaiting() {
-        client.publish(waiting::poll, WINDOW);
+        client.publish(this::nextWaiting, WINDOW);
+    }
+
+    private @Nullable Publish nextWaiting() {
+        Publish message = waiting.poll();
+        if (message != null) {
+            inFlight.add(message.stamp());
+        }
+        return message;
     }
 
     @Override
     public void connected(boolean sessionPresent) {
+        if (hasSession && !sessionPresent) {
+            checks.history().finding(ID, Device.WRONG_SESSION, "false");
+        }
+        hasSession = true;
         sendWaiting();
     }
 
@@ -65,24 +94,33 @@ final class MqttBackend implements SessionClient.Listener {
 
     @Override
     public void acknowledged(Publish message) {
+        inFlight.remove(message.stamp());
         checks.messages().acknowledged(message);
         sendWaiting();
     }
 
     @Override
     public void withdrawn(Publish message, String reason) {
+        inFlight.remove(message.stamp());
         checks.history().finding(ID, Checks.REFUSED, message.topic() + ": " + reason);
         sendWaiting();
     }
 
     @Override
     public void received(int packetId, int qos, boolean dup, boolean retained, ByteBuf payload) {
-        checks.arrivedAtBackend(payload, qos, dup);
+        Stamp stamp = checks.stampOf(ID, payload);
+        if (stamp != null) {
+            checks.arrivedAtBackend(stamp, qos, dup);
+            Objects.requireNonNull(link).delivered(ID, stamp, System.nanoTime());
+        }
     }
 
     @Override
     public void disconnected(String reason) {
-        checks.history().finding(ID, ConnectionChecker.DISCONNECTED, reason);
+        inFlight.forEach(checks.messages()::resent);
+        if (!Objects.requireNonNull(link).isHit()) {
+            checks.history().finding(ID, ConnectionChecker.DISCONNECTED, reason);
+        }
     }
 
     @Override

@@ -96,6 +96,9 @@ final class Schedule {
     }
 
     private void command(SplittableRandom choices) {
+        if (!device.isSubscribed()) {
+            return;
+        }
         int flow = commandFlows.get(choices.nextInt(commandFlows.size()));
         backend.accept(messages.next(flow, Device.MESSAGE_BYTES, false));
     }

@@ -54,12 +54,12 @@ final class Timeline {
             line.append(" p50_ms=").append(add(latency, "p50", interval.percentile(50) / 1e3));
             line.append(" p99_ms=").append(add(latency, "p99", interval.percentile(99) / 1e3));
         }
-        for (FleetServers.Node node : servers.nodes()) {
+        for (FleetServers.Node node : servers.haveFigures() ? servers.nodes() : List.<FleetServers.Node>of()) {
             try {
                 line.append(sample(node, collect));
             } catch (IOException e) {
                 missedSamples++;
-                line.append(" (").append(node.name()).append(": ").append(e).append(')');
+                line.append(" (").append(node.name()).append(" has no metrics)");
             }
         }
         return line.toString();

@@ -180,6 +180,20 @@ public final class DeliveryChecker {
             }
         }
 
+        /** The session has ended in a crash, so the messages that were published since this time need not arrive. */
+        public void excuse(long sinceNanos) {
+            synchronized (DeliveryChecker.this) {
+                paths.values().forEach(path -> path.excuse(sinceNanos));
+            }
+        }
+
+        /** The first message from this one on that is not excused. */
+        public long nextDue(int flow, long sequence) {
+            synchronized (DeliveryChecker.this) {
+                return Objects.requireNonNull(paths.get(flow)).excused.nextClearBit((int) sequence);
+            }
+        }
+
         /**
          * The connection of the clean session has ended. Only messages before the last one that arrived are due: a
          * later message proves that the connection still worked.
@@ -216,6 +230,7 @@ public final class DeliveryChecker {
         final Flow flow;
         final Kind kind;
         final BitSet seen = new BitSet();
+        final BitSet excused = new BitSet(0);
         final Map<String, Long> counts = new HashMap<>();
 
         /** The first message that must arrive. */
@@ -312,6 +327,14 @@ public final class DeliveryChecker {
             dueAtEnd = due;
         }
 
+        void excuse(long sinceNanos) {
+            for (int i = highest + 1; i < flow.sent; i++) {
+                if (flow.publishedNanos[i] - sinceNanos >= 0) {
+                    excused.set(i);
+                }
+            }
+        }
+
         /** Acknowledged and not delivered. */
         BitSet missing() {
             BitSet missing = (BitSet) flow.acknowledged.clone();
@@ -320,6 +343,7 @@ public final class DeliveryChecker {
             } else {
                 missing.clear(0, first);
                 missing.andNot(seen);
+                missing.andNot(excused);
             }
             return missing;
         }

@@ -5,12 +5,12 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
 /** Runs the commands with which the user lets a scenario stop and start the server. */
-final class Shell {
+public final class Shell {
 
     private Shell() {}
 
     /** @throws IOException with the output of the command, if it fails */
-    static void run(String command) throws IOException, InterruptedException {
+    public static void run(String command) throws IOException, InterruptedException {
         Process process = new ProcessBuilder("/bin/sh", "-c", command)
                 .redirectErrorStream(true)
                 .start();

@@ -31,6 +31,7 @@ public final class MqttClient implements SessionClient, Connection.Listener {
     private final SessionClient.Listener events;
     private final Session session;
     private @Nullable Supplier<MobileLink> links;
+    private IntSupplier retryMillis = () -> RETRY_MILLIS;
     private int handlingMillis;
     private int closeWaitMillis;
     private boolean wanted;
@@ -81,6 +82,12 @@ public final class MqttClient implements SessionClient, Connection.Listener {
      */
     public MqttClient lettingTheServerClose() {
         closeWaitMillis = servers.timeoutMillis();
+        return this;
+    }
+
+    /** Waits so long after each lost connection or failed attempt. Only before the first {@link #connect()}. */
+    public MqttClient retryingAfter(IntSupplier millis) {
+        retryMillis = millis;
         return this;
     }
 
@@ -280,7 +287,7 @@ public final class MqttClient implements SessionClient, Connection.Listener {
         }
         left.complete(null);
         if (wanted) {
-            var unused = loop.schedule(this::open, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+            var unused = loop.schedule(this::open, retryMillis.getAsInt(), TimeUnit.MILLISECONDS);
         }
     }
 }

@@ -17,6 +17,7 @@ import io.netty.handler.codec.http.websocketx.WebSocketClientProtocolHandler.Cli
 import io.netty.handler.codec.http.websocketx.WebSocketFrame;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +56,9 @@ public record Transport(@Nullable SslContext tls, boolean webSocket, boolean qui
                 if (tls != null && quic) {
                     QuicStreamHandler.addTo(channel, tls);
                 } else if (tls != null) {
-                    channel.pipeline().addLast(tls.newHandler(channel.alloc()));
+                    SslHandler handshake = tls.newHandler(channel.alloc());
+                    handshake.setHandshakeTimeoutMillis(0); // the time-out of the CONNECT includes the handshake
+                    channel.pipeline().addLast(handshake);
                 }
                 if (webSocket) {
                     WebSocketClientProtocolConfig config = WebSocketClientProtocolConfig.newBuilder()

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.bench.servers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -12,8 +13,11 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -29,9 +33,11 @@ final class Processes implements AutoCloseable {
 
     private static final int START_SECONDS = 120;
     private static final int STOP_SECONDS = 60;
+    private static final int CONNECT_MILLIS = 5_000;
 
     private final Path home;
     private final Deque<Process> newestFirst = new ConcurrentLinkedDeque<>();
+    private final Set<Process> ended = new HashSet<>();
     private final Thread shutdownHook = new Thread(() -> all().forEach(ProcessHandle::destroyForcibly));
 
     /** Makes a new folder in {@code work}. */
@@ -71,7 +77,10 @@ final class Processes implements AutoCloseable {
     /** Launches a process, and returns its id when it is ready. */
     long start(String name, List<String> command, Map<String, String> variables, BooleanSupplier ready)
             throws IOException {
-        Process process = launch(name, command, variables);
+        return awaitReady(name, launch(name, command, variables), ready);
+    }
+
+    private long awaitReady(String name, Process process, BooleanSupplier ready) throws IOException {
         if (!Pacer.await(START_SECONDS, () -> !process.isAlive() || ready.getAsBoolean()) || !process.isAlive()) {
             throw new IOException(name + " did not start: see " + output(name));
         }
@@ -90,17 +99,50 @@ final class Processes implements AutoCloseable {
 
     /** Starts a script of a distribution with the home folder of this name. */
     long startScript(String name, String role, Path script, Map<String, String> variables) throws IOException {
+        return launchScript(name, role, script, variables).await();
+    }
+
+    /** A process that may not be ready yet. */
+    interface Starting {
+        /** Returns its id when it is ready. */
+        long await() throws IOException;
+    }
+
+    Starting launchScript(String name, String role, Path script, Map<String, String> variables) throws IOException {
         Path own = homeOf(name);
         Path ready = own.resolve("run/" + role + ".ready");
         Files.deleteIfExists(ready);
         Map<String, String> all = new HashMap<>(variables);
         all.put("MQTT_HOME", own.toString());
         List<String> command = List.of(script.toString(), "start", "--foreground");
-        return start(newestFirst.size() + "-" + name, command, all, () -> Files.exists(ready));
+        String numbered = newestFirst.size() + "-" + name;
+        Process process = launch(numbered, command, all);
+        return () -> awaitReady(numbered, process, () -> Files.exists(ready));
+    }
+
+    /** Returns the exit code of a process whose end is no failure. */
+    int awaitEnd(Process process) {
+        ended.add(process);
+        return process.onExit().join().exitValue();
+    }
+
+    /** Sends SIGKILL to a process that was launched here, or to a child of it, and waits for the end of the former. */
+    void kill(long pid) throws IOException {
+        for (Process process : newestFirst) {
+            Optional<ProcessHandle> found = Stream.concat(Stream.of(process.toHandle()), process.descendants())
+                    .filter(one -> one.pid() == pid && one.isAlive())
+                    .findFirst();
+            if (found.isPresent()) {
+                found.orElseThrow().destroyForcibly();
+                awaitEnd(process);
+                return;
+            }
+        }
+        throw new IOException("the process " + pid + " has ended by itself: see " + logs());
     }
 
     boolean areAllAlive() {
-        return newestFirst.stream().allMatch(Process::isAlive);
+        return newestFirst.stream().allMatch(process -> process.isAlive() || ended.contains(process));
     }
 
     boolean hasPrinted(String name, String text) {
@@ -112,7 +154,12 @@ final class Processes implements AutoCloseable {
     }
 
     static boolean accepts(int port) {
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+        return accepts(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+    }
+
+    static boolean accepts(InetSocketAddress address) {
+        try (Socket socket = new Socket()) {
+            socket.connect(address, CONNECT_MILLIS);
             return socket.isConnected();
         } catch (IOException notYet) {
             return false;

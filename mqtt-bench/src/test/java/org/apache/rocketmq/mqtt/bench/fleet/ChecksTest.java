@@ -13,6 +13,8 @@ import org.apache.rocketmq.mqtt.bench.load.Report;
 import org.apache.rocketmq.mqtt.bench.mqtt.Publish;
 import org.apache.rocketmq.mqtt.bench.mqtt.Stamp;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each kind of fault fails the run, and what MQTT allows does not. */
 final class ChecksTest {
@@ -24,12 +26,28 @@ final class ChecksTest {
     private final Checks checks = Checks.of(7, history, true);
     private final MessageChecker messages = checks.messages();
     private final ConnectionChecker connections = checks.connections();
+    private final Crashes crashes = checks.crashes();
     private final Report report = new Report("test");
 
     private int flow(int qos) {
         int flow = messages.addFlow(CAR, "car/1/cmd", qos);
         messages.expect(CAR, flow);
         return flow;
+    }
+
+    private ConnectionChecker.Attempt attempt(int node) {
+        return connections.attempt(CAR, crashes.linkTo(node));
+    }
+
+    private ConnectionChecker.Attempt connected(int node) {
+        var attempt = attempt(node);
+        connections.accepted(attempt);
+        return attempt;
+    }
+
+    private void kill(int node, long nanos) {
+        crashes.killBegins(node, nanos);
+        crashes.died(node);
     }
 
     private Stamp stored(int flow) {
@@ -50,13 +68,13 @@ final class ChecksTest {
         int flow = flow(1);
         messages.arrived(CAR, stored(flow), 1, false);
         messages.arrived(CAR, stored(flow), 1, false);
-        var broken = connections.attempt(CAR);
+        var broken = attempt(0);
         connections.broken(broken, 60, 0);
-        connections.ended(broken, "left open");
+        connections.ended(broken, "left open", 0);
         connections.willArrived(broken.will);
-        var next = connections.attempt(CAR);
+        var next = attempt(0);
         connections.leaving(next);
-        connections.ended(next, "closed");
+        connections.ended(next, "closed", 0);
         connections.checkDeadlines(1_000 * SECOND);
         assertThat(messages.outstanding()).isZero();
         assertThat(faults()).isEmpty();
@@ -117,17 +135,17 @@ final class ChecksTest {
 
     @Test
     void findsDisconnectOfHealthyDevice() {
-        connections.ended(connections.attempt(CAR), "closed");
+        connections.ended(attempt(0), "closed", 0);
         assertThat(faults()).containsExactly("1 " + ConnectionChecker.DISCONNECTED);
     }
 
     @Test
     void findsForbiddenAndRepeatedWills() {
-        connections.willArrived(connections.attempt(CAR).will);
-        var left = connections.attempt(CAR);
+        connections.willArrived(attempt(0).will);
+        var left = attempt(0);
         connections.leaving(left);
         connections.willArrived(left.will);
-        var broken = connections.attempt(CAR);
+        var broken = attempt(0);
         connections.broken(broken, 60, 0);
         connections.willArrived(broken.will);
         connections.willArrived(broken.will);
@@ -137,13 +155,102 @@ final class ChecksTest {
 
     @Test
     void findsMissingWillAlsoAfterTakeover() {
-        var broken = connections.attempt(CAR);
+        var broken = attempt(0);
         connections.broken(broken, 60, 0);
         connections.replaced(broken);
         connections.checkDeadlines(120 * SECOND);
         assertThat(history.findings()).isEmpty();
         connections.checkDeadlines(121 * SECOND);
         assertThat(faults()).containsExactly("1 " + ConnectionChecker.MISSING_WILL);
+    }
+
+    @Test
+    void killExplainsOnlyTheEndsOfConnectionsOfItsProcess() {
+        var hit = connected(0);
+        var other = connected(1);
+        kill(0, 0);
+        connections.willArrived(hit.will);
+        connections.ended(hit, "reset", 0);
+        connections.ended(attempt(0), "cannot connect", 0);
+        var early = connected(0);
+        crashes.returned(0);
+        connections.checkDeadlines(1_000 * SECOND);
+        assertThat(history.findings()).isEmpty();
+
+        connections.ended(other, "closed", 0);
+        connections.ended(attempt(1), "refused", 0);
+        connections.ended(early, "closed", 0);
+        connections.ended(attempt(0), "refused", 0);
+        assertThat(faults()).containsExactly("4 " + ConnectionChecker.DISCONNECTED);
+    }
+
+    @Test
+    void killRequiresWillsOfConnectedDevicesAndForbidsThoseOfDevicesThatLeftBefore() {
+        var connected = connected(0);
+        var left = connected(0);
+        var leaving = connected(0);
+        connections.leaving(left);
+        connections.ended(left, "closed", 0);
+        connections.leaving(leaving);
+        kill(0, 0);
+        connections.ended(connected, "reset", 0);
+        connections.ended(leaving, "reset", 0);
+        connections.willArrived(left.will);
+        connections.willArrived(leaving.will);
+        connections.checkDeadlines(41 * SECOND);
+        assertThat(faults())
+                .containsExactly("1 " + ConnectionChecker.FORBIDDEN_WILL, "1 " + ConnectionChecker.MISSING_WILL);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 0, 9, true", "1, 0, 11, true", "1, 0, 8, false", "1, 1, 9, false", "2, 0, 9, false"})
+    void killAllowsRepeatsOfQos1FromTheLastSecondOfItsNode(int qos, int node, int second, boolean isAllowed) {
+        Stamp message = stored(flow(qos));
+        Crashes.Link link = crashes.linkTo(node);
+        messages.arrived(CAR, message, qos, false);
+        if (second < 10) {
+            link.delivered(CAR, message, second * SECOND);
+            kill(0, 10 * SECOND);
+        } else {
+            kill(0, 10 * SECOND);
+            link.delivered(CAR, message, second * SECOND);
+        }
+        messages.arrived(CAR, message, qos, true);
+        assertThat(history.findings().isEmpty()).isEqualTo(isAllowed);
+
+        messages.arrived(CAR, message, qos, true);
+        assertThat(history.findings()).containsOnlyKeys(MessageChecker.REPEATED);
+    }
+
+    @Test
+    void killedBackendGetsAWillAgainAndRepeatsItsCommands() {
+        var hit = connected(0);
+        Stamp command = stored(flow(1));
+        checks.arrivedAtBackend(hit.will, 1, false);
+        assertThat(history.findings()).containsOnlyKeys(ConnectionChecker.FORBIDDEN_WILL);
+        crashes.linkTo(1).delivered(MessageChecker.BACKEND, hit.will, 0);
+        kill(1, 0);
+        messages.resent(command);
+        messages.arrived(CAR, command, 1, false);
+        messages.arrived(CAR, command, 1, false);
+        checks.arrivedAtBackend(hit.will, 1, true);
+        assertThat(history.findings()).containsOnlyKeys(ConnectionChecker.FORBIDDEN_WILL);
+
+        messages.arrived(CAR, command, 1, false);
+        checks.arrivedAtBackend(hit.will, 1, true);
+        assertThat(history.findings()).containsKeys(MessageChecker.REPEATED, ConnectionChecker.REPEATED_WILL);
+    }
+
+    @Test
+    void cleanSessionLosesOnlyMessagesThatWereOnTheirWay() {
+        int flow = flow(1);
+        messages.sessionEnded(CAR, stored(flow).dueNanos());
+        messages.arrived(CAR, stored(flow), 1, false);
+        assertThat(messages.outstanding()).isZero();
+        assertThat(history.findings()).isEmpty();
+
+        messages.sessionEnded(CAR, stored(flow).dueNanos() + 11 * SECOND);
+        assertThat(faults()).contains("1 " + MessageChecker.LOST);
     }
 
     @Test

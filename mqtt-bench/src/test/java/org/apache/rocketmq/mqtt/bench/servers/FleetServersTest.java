@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.bench.servers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.apache.rocketmq.mqtt.bench.load.Options;
+import org.apache.rocketmq.mqtt.bench.load.Options.UsageException;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class FleetServersTest {
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "--kill | --kill: needs --nodes",
+                "--nodes 3 --gateways 2 | --gateways: not with --nodes",
+                "--user alice | --user and --password",
+                "--nodes 3 --kill --kill-command true | --kill-command: only with --addresses",
+                "--server mosquitto --over tls | --over: not with --server mosquitto",
+                "--addresses 127.0.0.1 | --addresses: 127.0.0.1 (expected: host:port)",
+                "--addresses 127.0.0.1:1 --nodes 3 | --nodes: not with --addresses",
+                "--addresses 127.0.0.1:1 --kill --kill-command true | --kill and --start-command"
+            })
+    void refusesOptionsThatDoNotFitBeforeItStartsAServer(String words, String error, @TempDir Path work)
+            throws UsageException {
+        Options options = Options.of("mixed-fleet").parse(List.of(words.split(" ", -1)));
+
+        assertThatThrownBy(() -> FleetServers.start(options, work))
+                .isInstanceOf(UsageException.class)
+                .hasMessageStartingWith(error);
+        assertThat(work).isEmptyDirectory();
+    }
+}
