@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 #
-# Runs load scenarios and micro-benchmarks. Builds them first if sources have changed. See docs/reference/benchmarks.md.
+# Runs load scenarios and micro-benchmarks. Builds them first if sources have changed. See docs/internals/measuring.md.
 
 case ${1:---help} in
     --help | -h)

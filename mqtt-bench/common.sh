@@ -1,7 +1,8 @@
 # shellcheck shell=sh
 # SPDX-License-Identifier: Apache-2.0
 #
-# Functions of kill.sh, faults.sh, fleet.sh, differences.sh and servers.sh, which set HERE to the absolute path of this folder.
+# Functions of kill.sh, faults.sh, fleet.sh, differences.sh, servers.sh and figures.sh,
+# which set HERE to the absolute path of this folder.
 
 ROOT=$(CDPATH='' cd -P "$HERE/.." && pwd -P) || exit 1
 DIST=$ROOT/distribution/target/rocketmq-mqtt

@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 #
-# Tests a cluster on this machine under load and faults. See docs/reference/benchmarks.md.
+# Tests a cluster on this machine under load and faults. See docs/internals/measuring.md.
 
 usage() {
     cat <<'END'
@@ -12,7 +12,7 @@ usage: mqtt-bench/faults.sh [--keep] [--seed N] [--minutes N] [--gateways N] [--
 
 Starts gateways, three metadata members, brokers and a name server in a temporary folder. Each process has its own address of
 127.0.0.0/8, which needs Linux. Proxies between the processes cut and slow their links. The faults depend only on the seed.
-RocketMQ opens its ports for replication on all addresses of the host; docs/reference/benchmarks.md shows how to hide them.
+RocketMQ opens its ports for replication on all addresses of the host; docs/internals/measuring.md shows how to hide them.
 
   --keep    keep the folder with data, logs and history.jsonl. It is always kept after a failure
   --faults  all, none, or some of kill,pause,cut,slow (the default), stop,failover,read-only,full-disk,starve,empty-disk

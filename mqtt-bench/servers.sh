@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 #
-# Compares this gateway with the RocketMQ SDK and with other MQTT servers. See docs/reference/benchmarks.md.
+# Compares this gateway with the RocketMQ SDK and with other MQTT servers. See docs/internals/measuring.md.
 
 usage() {
     cat <<'TEXT'
@@ -11,7 +11,7 @@ usage: mqtt-bench/servers.sh FOLDER [--short] [--only WORK,...] [--servers NAME,
 Lets all servers do the same work by turns, one at a time, on free ports of 127.0.0.1. Adds the measurements to those in FOLDER,
 and writes FOLDER/table.md and FOLDER/chart.svg. Maven fetches RocketMQ, HiveMQ CE and Moquette from Maven Central into
 mqtt-bench/target/servers. Nothing else uses them. mosquitto and RabbitMQ take part if their programs are in PATH.
-RocketMQ opens some ports on all addresses of the host; docs/reference/benchmarks.md shows how to hide them.
+RocketMQ opens some ports on all addresses of the host; docs/internals/measuring.md shows how to hide them.
 
   --short                five rounds in about ten minutes, without the RocketMQ SDK and Moquette
   --only WORK,...        for example commands-stored, or the groups fleet, service and suite

@@ -34,6 +34,7 @@ import org.apache.rocketmq.mqtt.bench.load.StoredTest;
 import org.apache.rocketmq.mqtt.bench.load.TenantsTest;
 import org.apache.rocketmq.mqtt.bench.load.WillsTest;
 import org.apache.rocketmq.mqtt.bench.servers.DifferencesTest;
+import org.apache.rocketmq.mqtt.bench.servers.FiguresPage;
 import org.apache.rocketmq.mqtt.bench.servers.FrontTest;
 import org.apache.rocketmq.mqtt.bench.servers.ServersTest;
 
@@ -80,6 +81,7 @@ public final class Bench {
         scenarios.put("front", new FrontTest());
         scenarios.put("mixed-fleet", new MixedFleetTest());
         scenarios.put("differences", new DifferencesTest());
+        scenarios.put("figures", new FiguresPage());
         scenarios.put("servers", new ServersTest(Map.copyOf(scenarios)));
         return scenarios;
     }

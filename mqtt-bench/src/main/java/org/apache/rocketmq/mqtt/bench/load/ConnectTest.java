@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ConnectTest(boolean hold) implements Scenario {
     private static final int PATIENCE_SECONDS = 30;
+    private static final double MEGA = 1 << 20;
 
     @Override
     public void run(Options options, Report report) throws Exception {
@@ -82,6 +83,7 @@ public record ConnectTest(boolean hold) implements Scenario {
         }
 
         void hold(ServerFigures figures, Report report) throws IOException {
+            double heapBefore = options.on("heap") ? figures.liveHeap() : 0;
             long start = System.nanoTime();
             for (Client client : all) {
                 if (!options.get("sub").isEmpty()) {
@@ -96,6 +98,9 @@ public record ConnectTest(boolean hold) implements Scenario {
             int opened = connected.get();
             Pacer.sleep(options.number("hold"));
             figures.end(report, all.size());
+            if (options.on("heap")) {
+                report.put("heap", "bytes_per_connection", (figures.liveHeap() - heapBefore) * MEGA / all.size());
+            }
             int before = subscribed.get();
             all.forEach(client -> client.mqtt.subscribe("bench/alive", 0));
             boolean answered = await(subscribed, before + all.size());

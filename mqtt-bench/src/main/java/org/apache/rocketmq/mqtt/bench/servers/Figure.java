@@ -15,6 +15,7 @@ enum Figure {
     DELIVERED("delivered", "rate", "", "received_per_second"),
     ACKNOWLEDGED("acknowledged", "rate", "", "acknowledged_per_second"),
     FETCHED("delivered", "phases", "drained", "messages_per_second"),
+    HEAP("live heap for a device", "heap", "", "bytes_per_connection"),
     OUT_OF_ORDER("out of order", "order", "", "out_of_order"),
     TOTAL_TIME("processor time for a message, with RocketMQ", "server", "", "total_cpu_per_message_us"),
     BROKER_TIME("processor time for a message, of RocketMQ", "server", "", "broker_cpu_per_message_us"),
@@ -46,7 +47,7 @@ enum Figure {
         return title;
     }
 
-    /** In microseconds, per second, per message, or a count. */
+    /** In microseconds, per second, per message, in bytes, or a count. */
     double in(Report report) {
         return report.number(table, row, column);
     }
@@ -62,13 +63,16 @@ enum Figure {
 
     /** Whether it tells the speed of all servers alike. The gateway's processor time lacks that of its broker. */
     boolean isComparable() {
-        return this != OUT_OF_ORDER && !COSTS.contains(this);
+        return this != OUT_OF_ORDER && this != HEAP && !COSTS.contains(this);
     }
 
     /** For example "1.5 ms (0.90–1.6)" or "4,200/s (4,000–4,300)". */
     String text(Spread spread) {
         if (table.equals("server")) {
             return spread.text(1, " µs");
+        }
+        if (this == HEAP) {
+            return spread.text(1000, " kB");
         }
         if (table.equals(REQUESTS) || this == OUT_OF_ORDER) {
             return spread.text(1, "");

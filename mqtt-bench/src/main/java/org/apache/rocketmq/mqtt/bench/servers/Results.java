@@ -130,6 +130,14 @@ final class Results {
                 .toList();
     }
 
+    /** The first column of this server; one without measurements if it has none. */
+    Column columnOf(Server server) {
+        return columns().stream()
+                .filter(column -> column.server() == server)
+                .findFirst()
+                .orElse(new Column(server));
+    }
+
     private Stream<Measurement> of(Row row, Column column) {
         return all.stream().filter(one -> one.row.equals(row) && one.column.equals(column));
     }

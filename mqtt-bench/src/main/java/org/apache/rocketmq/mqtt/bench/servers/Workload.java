@@ -68,6 +68,11 @@ enum Workload {
             Workload.NO_DEVICES,
             Figure.CONNACK_MEDIAN,
             Figure.CONNACK_P99),
+    HEAP(
+            "9,000 idle devices with one subscription each",
+            "connections --n 9000* --rate 1500 --hold 3 --sub devices/%d --heap",
+            Workload.NO_DEVICES,
+            Figure.HEAP),
     AMQP1("100 publishers, 1 durable AMQP queue", "amqp --queues 1", Workload.NO_AMQP, Figure.DELIVERED),
     AMQP10("100 publishers, 10 durable AMQP queues", "amqp --queues 10", Workload.NO_AMQP, Figure.DELIVERED),
 
@@ -233,6 +238,9 @@ enum Workload {
     String command(Server server) {
         if (usesAmqp() && server != Server.GATEWAY && server != Server.BASELINE && server != Server.RABBITMQ) {
             return NO_AMQP;
+        }
+        if (this == HEAP && server != Server.GATEWAY && server != Server.BASELINE) {
+            return "(is not measured)";
         }
         if (mqtt.startsWith("service") && !server.usesRocketMq()) {
             return "(runs without RocketMQ)";
