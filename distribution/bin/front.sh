@@ -13,7 +13,8 @@ A front holds the connections of MQTT clients, so that gateways can restart with
   start         starts the front, and returns when it listens; its gateways may start later
     --foreground  does not return, logs to the terminal, and ends with exit code 0 after SIGTERM or Ctrl-C
                   (for containers and service managers)
-  stop          disconnects the clients of the front, and returns when it has ended
+  stop          disconnects the clients gradually, and returns when the front has ended; the wills of clients that
+                return within drainWillDelaySeconds of the gateways are not published
   status        shows the state of the front and its gateways; exit code 0 if it runs, 3 otherwise
   ready         exit code 0 if a gateway is ready or clients may still wait for one, 1 if not, 3 if it does not run
 

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 #
-# Values for the Helm chart prometheus-adapter: the metrics of kubernetes/autoscaler.yaml. Prometheus must read each gateway
+# Values for the Helm chart prometheus-adapter: the metrics of the chart's autoscaler. Prometheus must read each gateway
 # at least every 15 seconds, with adminToken, and add the labels "namespace" and "pod".
 rules:
   custom:

@@ -30,6 +30,9 @@ tests:
     input_series:
       # the only gateway restarts
       - {series: 'mqtt_front_gateways{job="mqtt-front",instance="one"}', values: '1x10 0 1x48'}
+      # the only front restarts, and another one crashes and is back at once
+      - {series: 'mqtt_fronts_missing{job="mqtt-gateway",instance="one"}', values: '0x20 1 0x38'}
+      - {series: 'mqtt_front_up{job="mqtt-gateway",instance="one",front="a",version="2"}', values: '1x30 0 1x28'}
       # each evening, half of the clients leave within some hours
       - {series: 'mqtt_connections{job="mqtt-gateway",instance="one"}', values: '10000-50x60'}
       - {series: 'mqtt_subscriptions{job="mqtt-gateway",instance="one"}', values: '10000-50x60'}
@@ -54,6 +57,9 @@ tests:
       - {series: 'mqtt_cursors_behind{job="mqtt-gateway",instance="one"}', values: '200x30'}
       - {series: 'mqtt_connects_total{job="mqtt-gateway",instance="one",result="unavailable"}', values: '0+10x30'}
       - {series: 'mqtt_front_gateways{job="mqtt-front",instance="one"}', values: '0x30'}
+      - {series: 'mqtt_front_up{job="mqtt-gateway",instance="one",front="a",version="2"}', values: '0x30'}
+      - {series: 'mqtt_front_up{job="mqtt-gateway",instance="two",front="a",version="2"}', values: '0x30'}
+      - {series: 'mqtt_fronts_missing{job="mqtt-gateway",instance="one"}', values: '1x30'}
       - {series: 'mqtt_connects_total{job="mqtt-gateway",instance="one",result="not_authorized"}', values: '0+100x30'}
       - {series: 'mqtt_discard_total{job="mqtt-gateway",instance="one",reason="too_many_connections"}', values: '0+10x30'}
       - {series: 'mqtt_discard_total{job="mqtt-gateway",instance="one",reason="store_failed"}', values: '0x25 1x5'}
@@ -97,6 +103,8 @@ tests:
           - {labels: '{alertname="MqttConnectionsFell"}', value: 1}
           - {labels: '{alertname="MqttConnectionsUnanswered"}', value: 1}
           - {labels: '{alertname="MqttFrontWithoutGateway"}', value: 1}
+          - {labels: '{alertname="MqttFrontLost"}', value: 1}
+          - {labels: '{alertname="MqttNoFront"}', value: 1}
           - {labels: '{alertname="MqttLoginsRefused"}', value: 1}
           - {labels: '{alertname="MqttConnectionsLimited"}', value: 1}
           - {labels: '{alertname="MqttMessagesNotStored"}', value: 1}

@@ -43,6 +43,24 @@ groups:
           description: '{{ $labels.instance }} has had {{ $value }} ready gateways for a minute.'
           help: docs/operation/operation.md#alerts
 
+      - alert: MqttFrontLost
+        expr: max by (job, front) (mqtt_front_up) == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: A front has crashed or is cut off
+          description: 'Front {{ $labels.front }} has {{ $value }} links to gateways, and announced no stop. If it is gone for good, run mqttctl fronts forget.'
+          help: docs/operation/operation.md#alerts
+
+      - alert: MqttNoFront
+        expr: max by (job) (mqtt_fronts_missing) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Devices cannot connect, because no front runs
+          description: 'No front is linked, and no gateway has a port for MQTT (mqtt_fronts_missing = {{ $value }}).'
+          help: docs/operation/operation.md#alerts
+
       - alert: MqttLoginsRefused
         expr: >
           sum by (job) (increase(mqtt_connects_total{result=~"bad_credentials|not_authorized"}[10m])) > 20

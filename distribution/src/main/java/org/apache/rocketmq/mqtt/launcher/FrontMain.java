@@ -4,7 +4,9 @@ package org.apache.rocketmq.mqtt.launcher;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -33,6 +35,7 @@ public final class FrontMain implements Launch.Part {
     private final Front front;
     private final FrontReadiness readiness;
     private final List<String> urls;
+    private final String name;
     private final AdminServer admin;
     private final ThreadScheduler scheduler;
 
@@ -54,6 +57,10 @@ public final class FrontMain implements Launch.Part {
             front.close();
             throw e;
         }
+        this.name = settings.name().isEmpty()
+                ? defaultName(mqttAddress(clients.listeners().get(0).name()))
+                : settings.name();
+        front.introduce(name, Version.text());
         this.scheduler = host.newScheduler("mqtt-scheduler");
         Scheduler.RepeatingTask unused = scheduler.every(CHECK_MILLIS, readiness::check);
     }
@@ -70,6 +77,20 @@ public final class FrontMain implements Launch.Part {
         }
     }
 
+    /** It stays the same after a restart, and tells the fronts of one host apart. */
+    private static String defaultName(InetSocketAddress listener) {
+        InetAddress bound = listener.getAddress();
+        if (!bound.isAnyLocalAddress() && !bound.equals(InetAddress.getLoopbackAddress())) {
+            return Listening.text(listener);
+        }
+        try {
+            return InetAddress.getLocalHost().getHostName() + ":" + listener.getPort();
+        } catch (UnknownHostException e) {
+            // the message begins with the name that has no address
+            return String.valueOf(e.getMessage()).split(":", -1)[0] + ":" + listener.getPort();
+        }
+    }
+
     private AdminServer openPages() {
         try {
             return AdminServer.open(
@@ -82,8 +103,11 @@ public final class FrontMain implements Launch.Part {
     }
 
     private String status() {
-        List<String> lines = new ArrayList<>(
-                List.of(readiness.check().reason(), "version " + Version.text(), "mqtt " + String.join(" ", urls)));
+        List<String> lines = new ArrayList<>(List.of(
+                readiness.check().reason(),
+                "name " + name,
+                "version " + Version.text(),
+                "mqtt " + String.join(" ", urls)));
         lines.addAll(front.status());
         return String.join("\n", lines) + "\n";
     }

@@ -574,6 +574,20 @@ class GatewayBeans {
     }
 
     @Bean
+    FrontReport frontReport(
+            Api api,
+            MqttServer mqttServer,
+            GatewayState stage,
+            PrometheusMeters prometheus,
+            ThreadScheduler scheduler) {
+        api.fronts().follow(mqttServer.frontLinks());
+        FrontReport report = new FrontReport(api.fronts(), prometheus);
+        stage.knowsFronts(report::lines);
+        Scheduler.RepeatingTask unused = scheduler.every(FIGURES_MILLIS, report::update);
+        return report;
+    }
+
+    @Bean
     GatewayPages gatewayPages(
             GatewayState stage,
             AccessFeed accessFeed,

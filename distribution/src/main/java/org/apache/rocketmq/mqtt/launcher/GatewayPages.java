@@ -73,6 +73,7 @@ record GatewayPages(
                 metadata.status(),
                 known.counts().map(StatusPage::figures).orElse("figures not known: the metadata does not answer")));
         stage.frontAddress().ifPresent(address -> lines.add("fronts " + address));
+        lines.addAll(stage.fronts());
         if (!stage.amqpUrls().isEmpty()) {
             lines.add("amqp " + String.join(" ", stage.amqpUrls()));
         }

@@ -18,6 +18,7 @@ final class GatewayState {
     private volatile Urls urls = new Urls(List.of(), List.of());
     private volatile Supplier<String> guard = () -> "connections=0";
     private volatile Supplier<List<String>> groups = List::of;
+    private volatile Supplier<List<String>> fronts = List::of;
     private volatile @Nullable Served served;
     private volatile @Nullable String frontAddress;
     private volatile @Nullable AccessChanges accessChanges;
@@ -40,6 +41,15 @@ final class GatewayState {
 
     void servesFronts(String address) {
         frontAddress = address;
+    }
+
+    /** @param status returns a line for each front of the cluster, and for each problem with them */
+    void knowsFronts(Supplier<List<String>> status) {
+        fronts = status;
+    }
+
+    List<String> fronts() {
+        return fronts.get();
     }
 
     Optional<String> frontAddress() {

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import org.apache.rocketmq.mqtt.api.access.Access;
 import org.apache.rocketmq.mqtt.api.chart.ChartRecorder;
+import org.apache.rocketmq.mqtt.api.cluster.FrontWatch;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
 import org.apache.rocketmq.mqtt.api.history.TopicActivity;
 import org.apache.rocketmq.mqtt.api.http.ApiRoutes;
@@ -37,6 +38,7 @@ public final class Api implements AutoCloseable {
     private final TopicActivity topics;
     private final ChartRecorder charts;
     private final FileDifferences files;
+    private final FrontWatch fronts;
     private final List<Route> routes;
     private final HttpPipeline pipeline;
 
@@ -55,8 +57,9 @@ public final class Api implements AutoCloseable {
         charts = new ChartRecorder(
                 ports.insight().chartFolder(), new OwnMeters(ports, host)::read, calls, threads, host::millis);
         files = new FileDifferences(ports.insight().access(), access.tokens(), calls);
+        fronts = new FrontWatch(calls, ports.devices().forwards().bookmarks());
         hideFormerTenants(ports);
-        routes = new Resources(ports, calls).routes(access, people, charts, files);
+        routes = new Resources(ports, calls).routes(access, people, charts, files, fronts);
         pipeline = new HttpPipeline(new ApiRoutes(new Dispatcher(
                 routes,
                 access.tokens(),
@@ -91,6 +94,10 @@ public final class Api implements AutoCloseable {
         CompletionStage<List<String>> unused = files.find();
     }
 
+    public FrontWatch fronts() {
+        return fronts;
+    }
+
     /** Lets the API answer its requests on a connection. */
     public void addTo(ChannelPipeline connection) {
         pipeline.addTo(connection);
@@ -98,7 +105,8 @@ public final class Api implements AutoCloseable {
 
     @Override
     public void close() {
-        host.join(host.within(ANNOUNCE_LIMIT, calls.announceStop()).handle((answers, late) -> answers));
+        host.join(host.within(ANNOUNCE_LIMIT, calls.announceStop().thenCombine(fronts.finish(), (told, stored) -> true))
+                .handle((answers, late) -> answers));
         threads.shutdown();
     }
 }

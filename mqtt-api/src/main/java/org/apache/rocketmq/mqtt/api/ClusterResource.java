@@ -10,6 +10,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.api.access.Role;
+import org.apache.rocketmq.mqtt.api.cluster.FrontWatch;
+import org.apache.rocketmq.mqtt.api.cluster.Fronts;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
 import org.apache.rocketmq.mqtt.api.cluster.Operation;
 import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
@@ -25,6 +27,7 @@ final class ClusterResource {
     private final GatewayCalls calls;
     private final FileDifferences files;
     private final ForwardFailures forwards;
+    private final FrontWatch fronts;
     private final Operation<NoDetails, GatewayReport> report;
     private final Operation<Draining, GatewayReport> drain;
     private final Supplier<CompletionStage<Totals>> totals;
@@ -62,11 +65,13 @@ final class ClusterResource {
             @Nullable Long sessions,
             @Nullable Long retained,
             List<GatewayReport> gateways,
+            List<Fronts.Front> fronts,
             List<Unreached> unreached) {}
 
     private record Reports(List<GatewayReport> all, List<Unreached> unreached) {}
 
-    ClusterResource(ApiPorts ports, GatewayCalls calls, FileDifferences files) {
+    ClusterResource(ApiPorts ports, GatewayCalls calls, FileDifferences files, FrontWatch fronts) {
+        this.fronts = fronts;
         this.files = files;
         this.forwards = new ForwardFailures(ports.devices(), calls);
         this.calls = calls;
@@ -142,8 +147,11 @@ final class ClusterResource {
                                 .exceptionally(fault -> List.of()), // the counts report a failure of the metadata
                         ClusterResource::warnings);
         return reports()
-                .thenCompose(
-                        reports -> counts.thenCombine(warnings, (known, found) -> overview(reports, known, found)));
+                .thenCombine(
+                        fronts.check(),
+                        (reports, ofFronts) -> counts.thenCombine(
+                                warnings, (known, found) -> overview(reports, ofFronts, known, found)))
+                .thenCompose(overview -> overview);
     }
 
     /** The cluster serves its clients without a forward, so a failed one is no error. */
@@ -154,8 +162,9 @@ final class ClusterResource {
                 .toList();
     }
 
-    private Overview overview(Reports reports, Optional<Totals> counts, List<Trouble> warnings) {
+    private Overview overview(Reports reports, Fronts ofFronts, Optional<Totals> counts, List<Trouble> warnings) {
         List<Trouble> problems = new ArrayList<>(warnings);
+        ofFronts.problems().forEach(each -> problems.add(new Trouble(each.severity(), each.kind(), each.text(), null)));
         if (counts.isEmpty()) {
             problems.add(new Trouble("error", "metadata", "the metadata does not answer", null));
         }
@@ -183,6 +192,7 @@ final class ClusterResource {
                 counts.map(Totals::sessions).orElse(null),
                 counts.map(Totals::retained).orElse(null),
                 reports.all,
+                ofFronts.items(),
                 reports.unreached);
     }
 

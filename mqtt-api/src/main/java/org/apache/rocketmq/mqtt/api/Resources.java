@@ -7,6 +7,7 @@ import org.apache.rocketmq.mqtt.api.access.Access;
 import org.apache.rocketmq.mqtt.api.access.AuditLog;
 import org.apache.rocketmq.mqtt.api.chart.ChartRecorder;
 import org.apache.rocketmq.mqtt.api.cluster.AccessBarrier;
+import org.apache.rocketmq.mqtt.api.cluster.FrontWatch;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
 import org.apache.rocketmq.mqtt.api.diagnosis.Diagnosis;
 import org.apache.rocketmq.mqtt.api.diagnosis.EvidenceFinder;
@@ -32,6 +33,7 @@ import org.apache.rocketmq.mqtt.api.resource.DelayedResource;
 import org.apache.rocketmq.mqtt.api.resource.DeliveryResource;
 import org.apache.rocketmq.mqtt.api.resource.DiagnosisResource;
 import org.apache.rocketmq.mqtt.api.resource.ForwardResource;
+import org.apache.rocketmq.mqtt.api.resource.FrontResource;
 import org.apache.rocketmq.mqtt.api.resource.GroupResource;
 import org.apache.rocketmq.mqtt.api.resource.Groups;
 import org.apache.rocketmq.mqtt.api.resource.HistoryResource;
@@ -114,8 +116,9 @@ final class Resources {
     }
 
     /** To be called once. */
-    List<Route> routes(Access access, @Nullable People people, ChartRecorder charts, FileDifferences files) {
-        addCluster(charts, files);
+    List<Route> routes(
+            Access access, @Nullable People people, ChartRecorder charts, FileDifferences files, FrontWatch fronts) {
+        addCluster(charts, files, fronts);
         addClients();
         addMessages(ports.messages());
         addDevices(ports.devices());
@@ -127,8 +130,9 @@ final class Resources {
         return Contract.withParameters(routes);
     }
 
-    private void addCluster(ChartRecorder charts, FileDifferences files) {
-        routes.addAll(new ClusterResource(ports, calls, files).routes());
+    private void addCluster(ChartRecorder charts, FileDifferences files, FrontWatch fronts) {
+        routes.addAll(new ClusterResource(ports, calls, files, fronts).routes());
+        routes.addAll(new FrontResource(fronts).routes());
         routes.addAll(new SystemResource(ports.insight().system(), charts, calls).routes());
         routes.addAll(new ChartResource(charts, calls).routes());
         routes.addAll(new BrokerResource(ports.forgetBroker(), calls).routes());

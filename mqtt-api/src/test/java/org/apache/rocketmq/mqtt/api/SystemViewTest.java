@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.Map;
+import org.apache.rocketmq.mqtt.api.cluster.FakeFrontLinks;
+import org.apache.rocketmq.mqtt.common.internal.FrontLinks.Run;
 import org.apache.rocketmq.mqtt.common.internal.LocalSubscriptions.Group;
 import org.apache.rocketmq.mqtt.common.internal.RefusalReason;
 import org.apache.rocketmq.mqtt.common.internal.RefusedConnection;
@@ -36,6 +38,27 @@ final class SystemViewTest extends TwoGateways {
                 .contains("\"state\":\"error\"");
         assertThat(cluster.getAsJsonObject("webhook").get("accepted").getAsInt())
                 .isEqualTo(6);
+    }
+
+    @Test
+    void aLostFrontIsAProblemUntilItIsForgotten() throws Exception {
+        FakeFrontLinks links = new FakeFrontLinks();
+        two.api.fronts().follow(links);
+        Run lost = new Run("host:1883", "2.0", 1_000);
+        links.link(lost, 5);
+        assertThat(one.get("/fronts", "FrontPage").toString()).contains("\"connections\":5", "[\"two\"]");
+        assertThat(one.send("DELETE", "/fronts/host:1883", "").statusCode()).isEqualTo(409);
+
+        links.unlink(lost);
+        JsonObject overview = one.get("/overview", "Overview");
+        assertThat(overview.get("verdict").getAsString()).isEqualTo("error");
+        assertThat(overview.get("problems").toString()).contains("noFront", "mqttctl fronts forget host:1883");
+
+        links.link(new Run("other", "2.0", 2_000), 0);
+        assertThat(one.send("DELETE", "/fronts/host%3A1883", "").statusCode()).isEqualTo(200);
+        assertThat(one.send("DELETE", "/fronts/host:1883", "").statusCode()).isEqualTo(404);
+        assertThat(one.get("/overview", "Overview").get("verdict").getAsString())
+                .isEqualTo("ok");
     }
 
     @Test

@@ -20,6 +20,8 @@ final class FrontKeys {
     static final Key<List<String>> GATEWAYS = FRONTS.key("frontGateways", "", Syntax.addressesOrNone())
             .describe(
                     "Gateways of the front, with their `frontLinkPort`; each address of a name counts. A gateway that reads this key leaves the ports for MQTT to the front.");
+    static final Key<String> NAME = FRONTS.key("frontName", "", Syntax.nodeName())
+            .describe("Unique name of this front in the status and in alerts; empty: its host and its first port.");
     static final Key<Integer> EXPORTER_PORT = FRONTS.key("frontExporterPort", "9092", Syntax.number(0, 65_535))
             .describe("HTTP port for the monitoring pages of the front, on `exporterAddress`; 0: any free port.");
     static final Key<Boolean> TLS = FRONTS.key("frontTls", "false", Syntax.flag())

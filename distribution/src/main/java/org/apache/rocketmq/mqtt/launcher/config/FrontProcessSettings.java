@@ -10,9 +10,13 @@ import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.front.FrontSettings;
 import org.apache.rocketmq.mqtt.cs.link.LinkSecurity;
 
-/** Settings of a front and its monitoring pages, with warnings to log at start. */
+/**
+ * Settings of a front and its monitoring pages, with warnings to log at start.
+ *
+ * @param name empty if the front chooses one
+ */
 public record FrontProcessSettings(
-        FrontSettings front, AdminSettings admin, ListenSettings listen, List<String> warnings) {
+        String name, FrontSettings front, AdminSettings admin, ListenSettings listen, List<String> warnings) {
     /** @throws ConfigurationException with all faults */
     public static FrontProcessSettings load(Path directory, Path home, Map<String, String> environment) {
         Validation checked = new Validation(directory, home, environment);
@@ -23,10 +27,12 @@ public record FrontProcessSettings(
         Optional<LinkSecurity> security = LinkSettings.security(checked);
         AdminSettings admin = AdminSettings.of(checked, AdminKeys.ADDRESS, FrontKeys.EXPORTER_PORT);
         SecretFiles.check(checked, Settings.privateKeys(listeners));
+        String name = checked.get(FrontKeys.NAME);
         checked.finish();
         warnOfPlainLinks(checked, listeners, gateways);
         Settings.hostWarnings(checked, environment).forEach(checked::warn);
         return new FrontProcessSettings(
+                name,
                 new FrontSettings(Settings.connect(checked, listeners), gateways, security.orElseThrow()),
                 admin,
                 ListenSettings.ofFront(checked, listeners, admin),

@@ -114,6 +114,11 @@ public final class PrometheusMeters implements Meters, AutoCloseable {
                 .register(registry);
     }
 
+    /** Removes the meters that have these tags. */
+    public void removeAll(String... tags) {
+        Search.in(registry).tags(tags).meters().forEach(registry::remove);
+    }
+
     /** The value of a counter or gauge, added up over its labels; 0 if there is none. */
     public long sum(String name) {
         return sum(registry.find(name));

@@ -35,6 +35,8 @@ final class GeneratedConfigurationTest {
             "1000000",
             ClusterKeys.REFUSE_EXAMPLE_SECRETS,
             "true",
+            ListenerKeys.DRAIN_WILL_DELAY,
+            "60",
             AclKeys.OTHER_TOPICS,
             "closedIfNew");
 
@@ -80,7 +82,7 @@ final class GeneratedConfigurationTest {
                         .map(Key::name)
                         .filter(name -> !image.contains("-e 's/^" + name + "=/#&/'")))
                 .containsExactlyInAnyOrder(
-                        "privateP2pMessages", "otherTopics", "maxNumberedTopics", "refuseExampleSecrets");
+                        "privateP2pMessages", "otherTopics", "maxNumberedTopics", "refuseExampleSecrets", "drainWillDelaySeconds");
     }
 
     private static String contents() {

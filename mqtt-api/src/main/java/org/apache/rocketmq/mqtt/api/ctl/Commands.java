@@ -60,6 +60,20 @@ final class Commands {
                     .confirmed("Disconnect all clients of NAME?"),
             Command.show("gateways resume", List.of("NAME"), "/gateways/{name}/draining", List.of(), "ends that")
                     .with("DELETE"),
+            Command.list(
+                    "fronts",
+                    List.of(),
+                    "/fronts",
+                    List.of(),
+                    List.of("name", "state", "version", "address", "connections", "links", "gateways", "lostAt"),
+                    "the fronts, including those that were lost"),
+            Command.show(
+                            "fronts forget",
+                            List.of("NAME"),
+                            "/fronts/{name}",
+                            List.of("reason"),
+                            "tells the gateways that a lost front is gone for good")
+                    .with("DELETE"),
             Command.show(
                             "brokers forget",
                             List.of("NAME"),

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.common.internal.FrontLinks.Run;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.internal.TrafficObserver;
@@ -135,6 +136,15 @@ public final class Front implements AutoCloseable {
         };
         // as a task of its own, an exception is logged and does not cancel the timer
         executor.scheduleWithFixedDelay(() -> executor.execute(tick), 0, Router.TICK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /**
+     * Tells the gateways who this front is; from then on they miss it if it is lost. To be called when its whole start
+     * has succeeded, so that a failed start does not count as the return and planned stop of a lost front.
+     */
+    public void introduce(String name, String version) {
+        Run run = new Run(name, version, host.millis());
+        routers.forEach((loop, router) -> host.join(CompletableFuture.runAsync(() -> router.introduce(run), loop)));
     }
 
     /** Address and port of each listener by name, in the order of the settings. */

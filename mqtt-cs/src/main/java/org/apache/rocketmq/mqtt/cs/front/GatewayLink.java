@@ -102,6 +102,9 @@ final class GatewayLink extends LinkHandler {
             client.left(left, isTicketDeclined || !hasSession);
             remove(stream);
         } else if (frame == LinkFrame.Signal.RESUMED && arriving.remove(stream)) {
+            if (frontStops) {
+                candidates.add(stream);
+            }
             router.moved(client);
         } else if (frame == LinkFrame.Signal.STAYS) {
             router.pings.moveEnds(client, router.loop.now());
@@ -152,12 +155,19 @@ final class GatewayLink extends LinkHandler {
         proceed();
     }
 
-    /** The front stops, so the link gets no further streams and closes after the last. Returns the end of the link. */
+    /** The front stops, so the link gets only sessions that are moving already. Returns the end of the link. */
     ChannelFuture stop() {
         frontStops = true;
         chooseCandidates();
+        candidates.removeAll(arriving); // they are asked when their sessions run
         proceed();
         return channel.closeFuture();
+    }
+
+    void end() {
+        if (channel.isOpen()) {
+            close();
+        }
     }
 
     /** The gateway closes these clients as if it stopped itself, with the delay of their wills. Returns their number. */
@@ -166,7 +176,7 @@ final class GatewayLink extends LinkHandler {
     }
 
     private void proceed() {
-        if ((frontStops || availability.isStopping()) && streams.isEmpty()) {
+        if (availability.isStopping() && streams.isEmpty()) {
             close(); // the gateway waits for this
         }
         router.proceed();
@@ -224,7 +234,7 @@ final class GatewayLink extends LinkHandler {
 
     /** A silent gateway may be dead, and the clients that it gets would be closed with its link. */
     Availability availability() {
-        return !frontStops && channel.isActive() && silentSeconds() < SUSPICIOUS_SILENT_SECONDS
+        return channel.isActive() && silentSeconds() < SUSPICIOUS_SILENT_SECONDS
                 ? availability
                 : Availability.NOT_READY;
     }

@@ -8,8 +8,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.FrontLinks.Run;
 import org.apache.rocketmq.mqtt.cs.DrainPace;
 import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.link.LinkFrame;
+import org.apache.rocketmq.mqtt.cs.link.LinkOutput;
 import org.jspecify.annotations.Nullable;
 
 /** Gives the waiting clients of one event loop to gateways. Owns the queues of these clients. Event loop only. */
@@ -28,6 +31,9 @@ final class Router {
     /** These clients pause before their next attempt. */
     private final Set<ClientHandler> declined = new LinkedHashSet<>();
 
+    /** Null until the front has started. */
+    private @Nullable Run run;
+
     private long ticks;
     private boolean scheduled;
 
@@ -41,8 +47,20 @@ final class Router {
 
     void linked(GatewayLink link) {
         balancer.add(link);
+        describeTo(link);
         if (isStopping()) {
             ChannelFuture unused = link.stop();
+        }
+    }
+
+    void introduce(Run own) {
+        run = own;
+        balancer.links().forEach(this::describeTo);
+    }
+
+    private void describeTo(GatewayLink link) {
+        if (run != null) {
+            link.output().send(LinkOutput.NO_STREAM, new LinkFrame.About(run, isStopping()));
         }
     }
 
@@ -115,10 +133,23 @@ final class Router {
     private void route() {
         scheduled = false;
         open(withTicket);
+        if (isStopping()) {
+            closeIdleLinks();
+            return;
+        }
         if (withTicket.isEmpty()) {
             open(withoutTicket);
         }
         balancer.drain(withTicket.size() + declined.size());
+    }
+
+    /** A session that is moving must arrive first, because only a gateway can delay its will. */
+    private void closeIdleLinks() {
+        boolean isMoving = declined.stream().anyMatch(ClientHandler::hasTicket) && balancer.choose(true) != null;
+        List<GatewayLink> links = balancer.links();
+        if (!isMoving && links.stream().allMatch(link -> link.size() == 0)) {
+            links.forEach(GatewayLink::end);
+        }
     }
 
     private void open(Set<ClientHandler> queue) {
@@ -159,7 +190,9 @@ final class Router {
     /** Begins to close the clients. Returns the ends of the links. */
     List<ChannelFuture> stop(int perSecond, Duration timeout) {
         List<GatewayLink> links = balancer.links();
-        stopBatch = DrainPace.batch(links.stream().mapToInt(GatewayLink::size).sum(), perSecond, timeout);
+        int clients = links.stream().mapToInt(GatewayLink::size).sum() + withTicket.size() + declined.size();
+        stopBatch = DrainPace.batch(clients, perSecond, timeout);
+        links.forEach(this::describeTo);
         List<ChannelFuture> ends = links.stream().map(GatewayLink::stop).toList();
         stopSome();
         return ends;

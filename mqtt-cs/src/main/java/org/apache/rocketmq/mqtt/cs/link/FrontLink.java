@@ -3,11 +3,14 @@ package org.apache.rocketmq.mqtt.cs.link;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import java.net.InetSocketAddress;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,10 +25,21 @@ final class FrontLink extends LinkHandler {
     private final BufferLimit budget;
     private final Runnable onAuthenticated;
     private final Map<Integer, StreamChannel> streams = new HashMap<>();
+    private final LinkedFronts fronts;
     private Availability announced = Availability.NOT_READY;
 
-    FrontLink(LinkSide side, Channel channel, StreamAcceptor gateway, BufferLimit budget, Runnable onAuthenticated) {
+    /** Null until the link is authenticated. */
+    private LinkedFronts.@Nullable Entry status;
+
+    FrontLink(
+            LinkSide side,
+            Channel channel,
+            StreamAcceptor gateway,
+            BufferLimit budget,
+            LinkedFronts fronts,
+            Runnable onAuthenticated) {
         super(side, channel);
+        this.fronts = fronts;
         this.gateway = gateway;
         this.budget = budget;
         this.onAuthenticated = onAuthenticated;
@@ -34,6 +48,10 @@ final class FrontLink extends LinkHandler {
     @Override
     protected void authenticated() {
         LOG.debug("front={} linked", channel.remoteAddress());
+        status = fronts.add(
+                channel.remoteAddress() instanceof InetSocketAddress remote
+                        ? remote.getHostString()
+                        : String.valueOf(channel.remoteAddress()));
         onAuthenticated.run();
         output().send(LinkFrame.Signal.KNOWS_TENANTS);
         announce();
@@ -56,13 +74,20 @@ final class FrontLink extends LinkHandler {
             stream.receive(frame);
         } else if (frame instanceof LinkFrame.Open open) {
             open(id, open);
+        } else if (frame instanceof LinkFrame.About about) {
+            status().identify(about.run(), about.isStopping());
         }
+    }
+
+    private LinkedFronts.Entry status() {
+        return Objects.requireNonNull(status);
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // on the event loop, a channel registers at once
     private void open(int id, LinkFrame.Open open) {
         StreamChannel stream = new StreamChannel(this, id, open, budget, channel.alloc());
         streams.put(id, stream);
+        status().streams = streams.size();
         channel.eventLoop().register(stream);
         try {
             open.source().origin().put(stream);
@@ -81,6 +106,7 @@ final class FrontLink extends LinkHandler {
 
     void end(int id, LinkFrame last) {
         streams.remove(id);
+        status().streams = streams.size();
         output().send(id, last);
     }
 
@@ -90,5 +116,6 @@ final class FrontLink extends LinkHandler {
             LOG.warn("front={} link lost, closing {} connections", channel.remoteAddress(), streams.size());
         }
         List.copyOf(streams.values()).forEach(StreamChannel::linkLost);
+        status().remove();
     }
 }

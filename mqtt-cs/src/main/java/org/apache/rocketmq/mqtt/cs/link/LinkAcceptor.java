@@ -32,6 +32,7 @@ public final class LinkAcceptor extends ChannelInboundHandlerAdapter {
 
     private final LinkSide side;
     private final StreamAcceptor gateway;
+    private final LinkedFronts fronts;
     private final List<EventLoop> loops = new ArrayList<>();
     private final BufferLimit budget = new BufferLimit(Runtime.getRuntime().maxMemory() / 8);
     private final PendingPeers pending;
@@ -45,6 +46,7 @@ public final class LinkAcceptor extends ChannelInboundHandlerAdapter {
             Network network,
             LinkSecurity security,
             StreamAcceptor gateway,
+            LinkedFronts fronts,
             EventLoopGroup workers,
             Meters meters) {
         this.host = host;
@@ -52,6 +54,7 @@ public final class LinkAcceptor extends ChannelInboundHandlerAdapter {
         this.listening = new ServerSockets(host, network);
         this.side = LinkSide.ofGateway(host, security, meters);
         this.gateway = gateway;
+        this.fronts = fronts;
         this.pending = new PendingPeers(address -> side.failed(LinkFailure.CROWDED, address, "link closed"));
         workers.forEach(loop -> loops.add((EventLoop) loop));
     }
@@ -63,10 +66,14 @@ public final class LinkAcceptor extends ChannelInboundHandlerAdapter {
                 .handler(this)
                 .childHandler(
                         new ChannelInboundHandlerAdapter()); // Netty requires one, but channelRead passes nothing on
-        return listening.bind(Listener.tcp("fronts", address.getHostString(), address.getPort()), bootstrap);
+        InetSocketAddress bound =
+                listening.bind(Listener.tcp("fronts", address.getHostString(), address.getPort()), bootstrap);
+        fronts.setAccepting(true);
+        return bound;
     }
 
     public void stopListening() {
+        fronts.setAccepting(false);
         listening.close();
     }
 
@@ -76,7 +83,7 @@ public final class LinkAcceptor extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext ctx, Object accepted) {
         Channel link = (Channel) accepted;
         Runnable endPending = () -> PortCall.execute(ctx.executor(), () -> pending.remove(link));
-        side.setUp(link, new FrontLink(side, link, gateway, budget, () -> {
+        side.setUp(link, new FrontLink(side, link, gateway, budget, fronts, () -> {
             authenticated.add(link);
             endPending.run();
         }));

@@ -13,6 +13,8 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.apache.rocketmq.mqtt.common.internal.FrontLinks.Run;
+import org.apache.rocketmq.mqtt.common.internal.PlainText;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
@@ -43,6 +45,7 @@ public sealed interface LinkFrame {
             case Data.TYPE -> new Data(in);
             case Credit.TYPE -> new Credit(in.readInt());
             case Left.TYPE -> new Left(readHandover(in), readBytes(in));
+            case About.TYPE -> new About(new Run(readName(in), readName(in), in.readLong()), in.readBoolean());
             default -> Signal.BY_TYPE.get(type);
         };
     }
@@ -135,6 +138,19 @@ public sealed interface LinkFrame {
         public void write(ByteBuf out) {
             writeHandover(out.writeByte(TYPE), handover);
             writeBytes(out, unread);
+        }
+    }
+
+    /** A front tells who it is, and again when it begins a planned stop. */
+    record About(Run run, boolean isStopping) implements LinkFrame {
+        static final int TYPE = 21;
+        static final int MAX_NAME = 300;
+
+        @Override
+        public void write(ByteBuf out) {
+            writePayload(out.writeByte(TYPE), Payload.ofUtf8(run.name()));
+            writePayload(out, Payload.ofUtf8(run.version()));
+            out.writeLong(run.startedMillis()).writeBoolean(isStopping);
         }
     }
 
@@ -244,6 +260,12 @@ public sealed interface LinkFrame {
                 writePayload(out, Payload.ofUtf8(tenant.name()));
             }
         }
+    }
+
+    /** Gateways store and show this text. */
+    private static String readName(ByteBuf in) {
+        String text = readPayload(in).utf8();
+        return PlainText.of(text.substring(0, Math.min(text.length(), About.MAX_NAME)), '?');
     }
 
     private static Handover readHandover(ByteBuf in) {

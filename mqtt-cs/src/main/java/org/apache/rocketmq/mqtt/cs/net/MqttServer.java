@@ -27,6 +27,7 @@ import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
 import org.apache.rocketmq.mqtt.common.internal.Forward;
 import org.apache.rocketmq.mqtt.common.internal.ForwardTarget;
 import org.apache.rocketmq.mqtt.common.internal.Forwarding;
+import org.apache.rocketmq.mqtt.common.internal.FrontLinks;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.LocalSubscriptions;
 import org.apache.rocketmq.mqtt.common.internal.NamedQueues;
@@ -61,6 +62,7 @@ import org.apache.rocketmq.mqtt.cs.group.QueueOperations;
 import org.apache.rocketmq.mqtt.cs.group.QueueProtocol;
 import org.apache.rocketmq.mqtt.cs.link.LinkAcceptor;
 import org.apache.rocketmq.mqtt.cs.link.LinkSecurity;
+import org.apache.rocketmq.mqtt.cs.link.LinkedFronts;
 import org.apache.rocketmq.mqtt.cs.session.Arrival;
 import org.apache.rocketmq.mqtt.cs.session.EventLoopServices;
 import org.apache.rocketmq.mqtt.cs.session.LeaseWatch;
@@ -100,6 +102,7 @@ public final class MqttServer implements AutoCloseable {
     private final Map<Listener, Protocol> protocols = new LinkedHashMap<>();
 
     private final ServerSockets listening;
+    private final LinkedFronts linkedFronts;
     private final ConnectMeters connectMeters;
 
     private @Nullable Resources resources;
@@ -131,6 +134,7 @@ public final class MqttServer implements AutoCloseable {
         this.host = sharedLoops == null ? Host.system() : sharedLoops.host();
         this.network = sharedLoops == null ? Network.system() : sharedLoops.network();
         this.listening = new ServerSockets(host, network);
+        this.linkedFronts = new LinkedFronts(host, !settings.listeners().isEmpty());
         this.sharedLoops = sharedLoops;
         this.settings = settings;
         this.ports = ports;
@@ -199,7 +203,8 @@ public final class MqttServer implements AutoCloseable {
         try {
             Arrival.prepare(host);
             fronts = new Fronts(
-                    new LinkAcceptor(host, network, security, streams, started.workers.group(), ports.meters()),
+                    new LinkAcceptor(
+                            host, network, security, streams, linkedFronts, started.workers.group(), ports.meters()),
                     streams);
             return fronts.links.bind(address, started.acceptor);
         } catch (GatewayException e) {
@@ -241,6 +246,11 @@ public final class MqttServer implements AutoCloseable {
     /** The connected clients, for operators. To be called after {@link #start}. */
     public ConnectedClients clients() {
         return new LocalClients(node, loops.keySet().iterator().next());
+    }
+
+    /** The fronts of this gateway, for operators. */
+    public FrontLinks frontLinks() {
+        return linkedFronts;
     }
 
     public AccessChanges accessChanges() {

@@ -31,6 +31,7 @@ import org.apache.rocketmq.mqtt.cs.Network;
 import org.apache.rocketmq.mqtt.cs.link.Availability;
 import org.apache.rocketmq.mqtt.cs.link.LinkAcceptor;
 import org.apache.rocketmq.mqtt.cs.link.LinkSecurity;
+import org.apache.rocketmq.mqtt.cs.link.LinkedFronts;
 import org.apache.rocketmq.mqtt.cs.link.StreamAcceptor;
 
 /** The gateway side of links, with sessions that return their bytes. */
@@ -44,6 +45,7 @@ final class EchoGateway implements StreamAcceptor, Closeable {
     final AtomicInteger inputEnds = new AtomicInteger();
     final List<LinkActivity> activities = new CopyOnWriteArrayList<>();
     final AtomicLong bytesRead = new AtomicLong();
+    final LinkedFronts fronts = new LinkedFronts(Host.system(), false);
     final InetSocketAddress address;
 
     volatile Availability availability = Availability.READY;
@@ -61,7 +63,7 @@ final class EchoGateway implements StreamAcceptor, Closeable {
     private final LinkAcceptor links;
 
     EchoGateway(LinkSecurity security, int port) {
-        links = new LinkAcceptor(Host.system(), Network.system(), security, this, loop, meters);
+        links = new LinkAcceptor(Host.system(), Network.system(), security, this, fronts, loop, meters);
         address = links.bind(new InetSocketAddress("127.0.0.1", port), loop);
     }
 

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.FrontLinks.Run;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
@@ -60,6 +61,9 @@ final class LinkFormatTest {
                         "04 0000075b 000000033a3a31 00000000 0000000154 000000000000ea60 00000001 01 0000000110 00000000 000000016e 0000000174"),
                 Arguments.of(new LinkFrame.Credit(258), "06 00000102"),
                 Arguments.of(new LinkFrame.Left(TICKET, bytes("c000")), "07 0000000154 000000000000ea60 00000002c000"),
+                Arguments.of(
+                        new LinkFrame.About(new Run("n", "2", 258), true),
+                        "15 000000016e 0000000132 0000000000000102 01"),
                 Arguments.of(LinkFrame.Signal.HEARTBEAT, "08"),
                 Arguments.of(LinkFrame.Signal.INPUT_ENDED, "09"),
                 Arguments.of(LinkFrame.Signal.MOVE_IF_EASY, "0a"),
@@ -79,6 +83,12 @@ final class LinkFormatTest {
         assertThat(encoded(frame)).isEqualTo(bytes(recorded));
         assertThat(encoded(Objects.requireNonNull(LinkFrame.read(bytes(recorded + "ffff")))))
                 .isEqualTo(bytes(recorded));
+    }
+
+    @Test
+    void theNameOfAFrontIsPlainText() {
+        assertThat(LinkFrame.read(bytes("15 000000026e0a 00000000 0000000000000001 00")))
+                .isEqualTo(new LinkFrame.About(new Run("n?", "", 1), false));
     }
 
     @Test

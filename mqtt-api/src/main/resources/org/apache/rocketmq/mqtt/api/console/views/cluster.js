@@ -5,6 +5,7 @@ import { call } from '../core/api.js';
 import { duration, number, visible } from '../core/format.js';
 import { t, word } from '../core/texts.js';
 import { brokerTable } from '../parts/brokers.js';
+import { frontTable } from '../parts/fronts.js';
 import { gatewayTable } from '../parts/gateways.js';
 import { findingsOf, isHeard } from '../parts/problems.js';
 import { table } from '../parts/table.js';
@@ -23,6 +24,7 @@ export const cluster = {
   render: ({ state, system }) => html`
     ${state.problems.length ? verdict(findingsOf(state.problems)) : nothing}
     ${gatewayTable(state.gateways.map((gateway) => ({ ...gateway, usage: system.gateways.find(({ name }) => name === gateway.name) })))}
+    ${frontTable(state.fronts)}
     ${system.store ? storeBox(system.store) : html`${brokerTable(system.brokers, state.problems)} ${findingTable(system.findings)}`}
     <div class="columns">
       <section>${memberTable(system.members)}</section>

@@ -55,13 +55,14 @@ function findings({ verdict: judgement, problems }, lists) {
   return [hasTrouble ? { severity: 'warning', text: t('overview.clients') } : { severity: judgement, text: t(`overview.${judgement}`) }];
 }
 
-function parts({ gateways, sessions, retained }, { brokers, members, store }) {
+function parts({ gateways, fronts = [], sessions, retained }, { brokers, members, store }) {
   const count = (label, all, isWell) => {
     const well = all?.filter(isWell).length;
     return { label, href: link('cluster'), value: all ? `${well} / ${all.length}` : '–', severity: all && well === all.length ? 'ok' : well ? 'warning' : 'error' };
   };
   return [
     count(t('overview.gateways'), gateways, ({ state }) => state === 'ready'),
+    ...(fronts.length ? [count(t('fronts'), fronts, ({ state }) => state === 'running')] : []),
     store ? count(t('store'), [store], ({ problem }) => !problem) : count(t('brokers'), brokers, ({ state }) => state === 'ok'),
     count(t('members'), members, isHeard),
     { label: t('figure.sessions'), href: link('clients'), value: number(sessions) },

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.api.cluster;
+
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.rocketmq.mqtt.common.internal.FrontLinks;
+
+/** The links of a gateway without MQTT ports that has run for a while. It reports no changes by itself. */
+public final class FakeFrontLinks implements FrontLinks {
+    private final List<Linked> linked = new CopyOnWriteArrayList<>();
+    private final List<Run> stopped = new CopyOnWriteArrayList<>();
+    volatile boolean hasListeners;
+    volatile long acceptingMillis = FrontCensus.TIME_TO_LINK.toMillis();
+
+    public void link(Run run, int connections) {
+        linked.add(new Linked(run, "192.0.2.5", 2, connections));
+    }
+
+    public void unlink(Run run) {
+        linked.removeIf(each -> each.run().equals(run));
+    }
+
+    void announceStop(Run run) {
+        stopped.add(run);
+    }
+
+    @Override
+    public Survey survey() {
+        return new Survey(hasListeners, acceptingMillis, List.copyOf(linked), List.copyOf(stopped));
+    }
+
+    @Override
+    public void onChange(Runnable listener) {}
+}
