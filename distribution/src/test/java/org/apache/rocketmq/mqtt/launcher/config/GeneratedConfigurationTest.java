@@ -82,7 +82,11 @@ final class GeneratedConfigurationTest {
                         .map(Key::name)
                         .filter(name -> !image.contains("-e 's/^" + name + "=/#&/'")))
                 .containsExactlyInAnyOrder(
-                        "privateP2pMessages", "otherTopics", "maxNumberedTopics", "refuseExampleSecrets", "drainWillDelaySeconds");
+                        "privateP2pMessages",
+                        "otherTopics",
+                        "maxNumberedTopics",
+                        "refuseExampleSecrets",
+                        "drainWillDelaySeconds");
     }
 
     private static String contents() {
