@@ -531,13 +531,30 @@ run_command() {
     case $COMMAND in start | restart | stop) require_seconds MQTT_STOP_TIMEOUT "${MQTT_STOP_TIMEOUT:-}" ;; esac
     EMBEDDED=''
     FOREGROUND=''
-    for option in "$@"; do
+    NODES=''
+    while [ $# -gt 0 ]; do
+        option=$1
+        shift
         case $MAIN-$COMMAND$option in
+            gateway-start--nodes | gateway-restart--nodes)
+                [ -n "${1:-}" ] || die "--nodes: no number (expected: 3 or 5)" 64
+                NODES=$1
+                shift
+                ;;
             gateway-start--embedded | gateway-restart--embedded) EMBEDDED=yes ;;
             *-start--foreground) FOREGROUND=yes ;;
             *) complain "$COMMAND: $option is not an option"; usage >&2; exit 64 ;;
         esac
     done
+    case $MAIN-$COMMAND in
+        gateway-start | gateway-restart | gateway-stop | gateway-status | gateway-ready)
+            if [ -n "$NODES" ] || [ -s "$RUN/nodes" ]; then
+                # shellcheck source=SCRIPTDIR/nodes.sh
+                . "$INSTALL/bin/nodes.sh"
+                run_for_nodes "$COMMAND"
+            fi
+            ;;
+    esac
     case $COMMAND in
         start | stop | status | ready | archive) "$COMMAND" ;;
         restart)

@@ -16,7 +16,7 @@ usage: meta.sh start [--foreground]
   stop          stops the member, and returns when it has ended
   status        shows the state of the member; exit code 0 if it runs, 3 otherwise
   ready         exit code 0 if the member has the metadata and knows a leader, 1 if not, 3 if it does not run
-  members       shows the members of the group; works on the host of each member
+  members       shows the members of the group; works on the host of each member, node and gateway
     add ADDRESS       adds a running member that has an empty data folder
     remove ADDRESS    removes a member, which may be stopped
     replace OLD NEW   replaces a member by a running one that has an empty data folder
@@ -27,7 +27,8 @@ usage: meta.sh start [--foreground]
   restore       restores a backup while the member is stopped, and keeps what it replaces under another name
     --metadata-only  restores only the metadata, for example from the backup of another member
 
-Set selfAddress and membersAddress in conf/meta.conf before the first start.
+Set selfAddress and membersAddress in conf/meta.conf before the first start. A node of clusterNodes contains its
+member: start it with mqtt.sh, and use this script only for members, backup and restore.
 
 environment:
   MQTT_HOME             folder of conf/, logs/, data/ and run/ (default: the installation folder);

@@ -6,22 +6,26 @@
 usage() {
     cat <<'EOF'
 usage: mqtt.sh check
-       mqtt.sh start [--embedded] [--foreground]
+       mqtt.sh start [--embedded [--nodes 3]] [--foreground]
        mqtt.sh stop | status | ready | restart [--embedded] | archive | help | --version
        mqtt.sh passwd [-f FILE] [-d] [--stdin] [--scram] USER
        mqtt.sh backup FILE | restore [--metadata-only] FILE
 
   check         checks whether the RocketMQ cluster in conf/ is ready for a gateway, and prints the commands for
                 necessary changes; exit code 0 if no change is necessary, 1 otherwise
-  start         starts the gateway, and returns when clients can connect
+  start         starts the gateway, and returns when clients can connect; with clusterNodes, it also returns when the
+                process has to wait for other nodes or RocketMQ, and prints for what
     --embedded    also starts a RocketMQ name server and broker on 127.0.0.1, for trials; opens AMQP on port 5672
                   if that is free and amqpPort is not set
+    --nodes 3     with --embedded: starts a cluster of three nodes on this machine, with the MQTT ports 1883 to 1885;
+                  stop, restart, status and ready then apply to all of them
     --foreground  does not return, logs to the terminal, and ends with exit code 0 after SIGTERM or Ctrl-C
                   (for containers and service managers)
   stop          stops the gateway, and returns when it has ended
   restart       stops and starts it, unless the configuration has a mistake
   status        shows the state of the gateway and its cluster; exit code 0 if the gateway runs, 3 otherwise
-  ready         exit code 0 if clients can use the gateway, 1 if not, 3 if it does not run
+  ready         exit code 0 if clients can use the gateway, 1 if not, 3 if it does not run; a node is ready only
+                after its member has got its vote
   archive       writes an archive of the loaded classes, with which the gateway starts faster (Java 25 and later: an AOT
                 cache); for container images, since the first start does the same in the background
   passwd        adds a user for auth=file, or changes a password; a running gateway reads the change within seconds
@@ -65,6 +69,8 @@ ROLES="gateway gateway-trial embedded-trial embedded"
 # shellcheck source=SCRIPTDIR/common.sh
 . "$INSTALL/bin/common.sh"
 
+EMBEDDED_DATA=$DATA/rocketmq
+
 launch_main() {
     launch_part gateway "$INSTALL/lib/*:$HOME_DIR/ext/*" "${MQTT_JAVA_OPTS:--Xms256m -Xmx1g}" Gateway "$1"
 }
@@ -100,7 +106,7 @@ start_embedded() {
             "$(newer_java_options) $(common_options embedded) ${MQTT_EMBEDDED_JAVA_OPTS:--Xms512m -Xmx512m}" \
             -Dlogback.configurationFile="$(conf_file logback-embedded.xml)" \
             org.apache.rocketmq.mqtt.embedded.EmbeddedRocketMqMain \
-            --data "$DATA/rocketmq" \
+            --data "$EMBEDDED_DATA" \
             --set "combineCQUseRocksdbForLmq=$(light_queues_in_rocksdb)" \
             --namesrv-port "$port" \
             --broker-port "${MQTT_EMBEDDED_BROKER_PORT:-10911}" \

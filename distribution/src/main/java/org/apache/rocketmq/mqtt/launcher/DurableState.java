@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
@@ -15,6 +16,8 @@ import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
+import org.apache.rocketmq.mqtt.launcher.config.Settings;
 import org.apache.rocketmq.mqtt.launcher.config.Settings.MetadataChoice;
 import org.apache.rocketmq.mqtt.meta.client.Metadata;
 import org.apache.rocketmq.mqtt.meta.client.RatisNetwork;
@@ -27,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * other process uses them. The launcher opens and closes it.
  */
 record DurableState(
-        String nodeName, DataFolder nodeFolder, @Nullable DataFolder memberFolder, Metadata metadata, Host host)
+        String nodeName, DataFolder nodeFolder, @Nullable LocalMember member, Metadata metadata, Host host)
         implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(DurableState.class);
@@ -37,23 +40,33 @@ record DurableState(
     /**
      * Returns when the metadata is ready.
      *
+     * @param node empty without {@code clusterNodes}
      * @param bind starts to listen for other gateways; returns the address for them, or an empty text without a cluster
      * @throws StartException if a folder cannot be used, or if the metadata does not answer in time
      */
     static DurableState open(
-            MetadataChoice choice, UnaryOperator<String> bind, Meters meters, Scheduler scheduler, Host host) {
+            Settings settings,
+            Optional<ClusterNode> node,
+            UnaryOperator<String> bind,
+            Meters meters,
+            Scheduler scheduler,
+            Host host) {
+        MetadataChoice choice = settings.metadata();
         DataFolder nodeFolder = DataFolder.open(choice.nodeDirectory());
-        DataFolder memberFolder = null;
+        LocalMember member = null;
         Metadata metadata = null;
         try {
             String name = choice.nodeName().isEmpty() ? keptName(nodeFolder, host) : choice.nodeName();
             String peerAddress = bind.apply(name);
             if (choice.isInside()) {
-                memberFolder = DataFolder.open(choice.own().directory());
-                metadata = Metadata.embedded(choice.own(), name, peerAddress, meters, scheduler, host);
+                Launch.step(where(choice));
+                member = LocalMember.start(choice.own(), settings.listen(), host);
+                metadata = Metadata.embedded(
+                        member.member(), choice.own().timing(), name, peerAddress, meters, scheduler, host);
             } else {
+                TlsFiles tls = node.map(ClusterNode::tls).or(choice::tls).orElse(null);
                 metadata = Metadata.remote(
-                        () -> new RatisNetwork(choice.tls().orElse(null), scheduler, host),
+                        () -> new RatisNetwork(tls, scheduler, host),
                         choice.groups(),
                         name,
                         peerAddress,
@@ -62,11 +75,14 @@ record DurableState(
                         scheduler,
                         host);
             }
+            if (node.isPresent()) {
+                node.get().prepare(metadata, meters);
+            }
             start(metadata, choice);
             LOG.info("node={} {}", name, metadata.status());
-            return new DurableState(name, nodeFolder, memberFolder, metadata, host);
+            return new DurableState(name, nodeFolder, member, metadata, host);
         } catch (IOException | InterruptedException | RuntimeException e) {
-            release(metadata, memberFolder, nodeFolder);
+            release(metadata, member, nodeFolder);
             throw failure(e, choice, metadata != null);
         }
     }
@@ -74,7 +90,9 @@ record DurableState(
     static void start(Metadata metadata, MetadataChoice choice) throws IOException, InterruptedException {
         metadata.stayCompatibleWith(choice.compatibleWith());
         metadata.onFailure(Launch::broken);
-        Launch.step(where(choice));
+        if (!choice.isInside()) {
+            Launch.step(where(choice));
+        }
         metadata.start(choice.patience());
     }
 
@@ -118,7 +136,7 @@ record DurableState(
     /** Tells the metadata that this gateway stops. Otherwise the others would wait until its lease expires. */
     static void leave(Metadata metadata, Host host) {
         try {
-            host.await(metadata.nodes().leave(), LEAVE_LIMIT);
+            host.await(metadata.whenClosed().acceptEither(metadata.nodes().leave(), left -> {}), LEAVE_LIMIT);
         } catch (ExecutionException | TimeoutException e) {
             LOG.warn(
                     "node={} could not sign off from the metadata: the others wait until its lease expires",
@@ -129,22 +147,32 @@ record DurableState(
         }
     }
 
+    /** Fails all requests to the metadata at once, so that a stop does not wait for answers that cannot come. */
+    void giveUp() {
+        LOG.warn("most members have stopped, so this gateway stores nothing more; wills are published after a restart");
+        close(metadata);
+    }
+
     @Override
     public void close() {
         leave(metadata, host);
-        release(metadata, memberFolder, nodeFolder);
+        release(metadata, member, nodeFolder);
     }
 
-    private static void release(@Nullable Metadata metadata, @Nullable DataFolder memberFolder, DataFolder nodeFolder) {
+    private static void close(Metadata metadata) {
         try {
-            if (metadata != null) {
-                metadata.close();
-            }
+            metadata.close();
         } catch (IOException e) {
             LOG.error("the metadata was not closed correctly", e);
         }
-        if (memberFolder != null) {
-            memberFolder.close();
+    }
+
+    private static void release(@Nullable Metadata metadata, @Nullable LocalMember member, DataFolder nodeFolder) {
+        if (metadata != null) {
+            close(metadata);
+        }
+        if (member != null) {
+            member.close();
         }
         nodeFolder.close();
     }

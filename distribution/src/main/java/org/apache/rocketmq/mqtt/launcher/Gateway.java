@@ -7,14 +7,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.net.MqttServer;
 import org.apache.rocketmq.mqtt.launcher.admin.AdminServer;
 import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
+import org.apache.rocketmq.mqtt.launcher.config.NodeList;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
 import org.apache.rocketmq.mqtt.launcher.warmup.WarmUp;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
@@ -33,29 +36,59 @@ public final class Gateway implements Launch.Part {
     private final AnnotationConfigApplicationContext context;
     private final Settings settings;
 
-    private Gateway(AnnotationConfigApplicationContext context, Settings settings) {
+    /** Null without {@code clusterNodes}. */
+    private final @Nullable ClusterNode node;
+
+    private Gateway(AnnotationConfigApplicationContext context, Settings settings, @Nullable ClusterNode node) {
         this.context = context;
         this.settings = settings;
+        this.node = node;
     }
 
-    /** Returns when clients can connect. @throws StartException with the reason and the exit code of the process */
+    /**
+     * Returns when clients can connect. With {@code clusterNodes}, it waits without a time limit for the other nodes and
+     * for RocketMQ.
+     *
+     * @throws StartException with the reason and the exit code of the process
+     */
     public static Gateway start(Settings settings) {
         return start(settings, WarmUp.none());
     }
 
     static Gateway start(Settings settings, WarmUp warmUp) {
+        allWarnings(settings).forEach(LOG::warn);
+        Optional<NodeList> nodes = settings.metadata().nodes();
+        if (nodes.isEmpty()) {
+            return start(settings, warmUp, null);
+        }
+        ClusterNode node = new ClusterNode(settings, nodes.get(), Host.system());
+        Launch.closeAtEnd(node::close);
+        try {
+            return node.start(() -> start(settings, warmUp, node));
+        } catch (RuntimeException e) {
+            node.close();
+            throw StartException.of(e);
+        } catch (Error e) {
+            node.close();
+            throw e;
+        }
+    }
+
+    private static Gateway start(Settings settings, WarmUp warmUp, @Nullable ClusterNode node) {
         DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
         beans.setAllowBeanDefinitionOverriding(true); // beans of the user replace ours
         AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext(beans);
         context.registerBean(Settings.class, () -> settings);
         context.registerBean(WarmUp.class, () -> warmUp);
+        if (node != null) {
+            beans.registerSingleton("clusterNode", node); // Spring does not close it
+        }
         context.register(GatewayBeans.class);
         context.addBeanFactoryPostProcessor(new FormerBeans());
-        allWarnings(settings).forEach(LOG::warn);
         try {
             settings.extension().ifPresent(name -> context.register(extension(name)));
             context.refresh();
-            Gateway gateway = new Gateway(context, settings);
+            Gateway gateway = new Gateway(context, settings, node);
             gateway.startWarnings().forEach(LOG::warn);
             GatewayState state = context.getBean(GatewayState.class);
             MqttServer server = context.getBean(MqttServer.class);
@@ -118,11 +151,18 @@ public final class Gateway implements Launch.Part {
         return context.getBean(AdminServer.class).address();
     }
 
-    /** Disconnects the clients first. The monitoring pages stay open until all clients are disconnected. */
+    /** Disconnects the clients first, and stops the member of a node last. The monitoring pages stay open until all clients are disconnected. */
     @Override
     public void close() {
         context.getBean(GatewayState.class).drain();
-        context.close();
+        if (node == null) {
+            context.close();
+            return;
+        }
+        try (node) {
+            node.whenMajorityIsGone(context.getBean(DurableState.class)::giveUp);
+            context.close();
+        }
     }
 
     @Override
@@ -139,6 +179,9 @@ public final class Gateway implements Launch.Part {
     @Override
     public List<String> details() {
         List<String> lines = new ArrayList<>(List.of("version " + Version.text(), apiAccess()));
+        if (node != null) {
+            lines.add(node.role());
+        }
         lines.addAll(context.getBean(Storage.class).health().details());
         allWarnings(settings).forEach(warning -> lines.add("WARN " + warning));
         startWarnings().forEach(warning -> lines.add("WARN " + warning));

@@ -135,8 +135,14 @@ class GatewayBeans {
     }
 
     @Bean(destroyMethod = "close")
-    DurableState durableState(Settings settings, Peering peering, Meters meters, ThreadScheduler scheduler, Host host) {
-        return DurableState.open(settings.metadata(), peering::bind, meters, scheduler, host);
+    DurableState durableState(
+            Settings settings,
+            Optional<ClusterNode> node,
+            Peering peering,
+            Meters meters,
+            ThreadScheduler scheduler,
+            Host host) {
+        return DurableState.open(settings, node, peering::bind, meters, scheduler, host);
     }
 
     @Bean(destroyMethod = "")
@@ -432,8 +438,10 @@ class GatewayBeans {
     }
 
     @Bean(destroyMethod = "close")
-    AdminServer adminServer(Settings settings, PrometheusMeters prometheus, GatewayPages pages, Api api)
+    AdminServer adminServer(
+            Settings settings, Optional<ClusterNode> node, PrometheusMeters prometheus, GatewayPages pages, Api api)
             throws IOException {
+        node.ifPresent(ClusterNode::releasePages);
         try {
             return AdminServer.open(
                     settings.admin(),

@@ -30,6 +30,8 @@ final class Launch {
     private static final Logger LOG = LoggerFactory.getLogger(Launch.class);
 
     private static volatile boolean ownsProcess;
+    private static volatile @Nullable Path readyFile;
+    private static volatile @Nullable Runnable closing;
     private static volatile Consumer<Throwable> brokenListener =
             fault -> LOG.error("the process has to end; start it again", fault);
 
@@ -77,8 +79,10 @@ final class Launch {
         CountDownLatch stopped = new CountDownLatch(1);
         try {
             Arguments line = Arguments.parse(args);
+            readyFile = line.readyFile;
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(stopped), name + "-stop"));
             Part part = start.apply(line.folders);
-            Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(part, stopped), name + "-stop"));
+            closeAtEnd(part::close);
             List<String> lines = readyLines(part, begin);
             LOG.info(lines.get(0));
             lines.forEach(System.out::println);
@@ -109,6 +113,24 @@ final class Launch {
         Path unfinished = file.resolveSibling(file.getFileName() + ".part");
         Files.write(unfinished, lines);
         Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    /** Sets what SIGTERM closes. A start that may take long calls this for the parts that already run. */
+    static void closeAtEnd(Runnable close) {
+        closing = close;
+    }
+
+    /** Lets the start script print these lines and return, although the start goes on. */
+    static void waiting(List<String> lines) {
+        LOG.warn(lines.get(0));
+        Path file = readyFile;
+        try {
+            if (file != null) {
+                writeReadyFile(file, lines);
+            }
+        } catch (IOException e) {
+            LOG.error("{}: cannot be written", file, e);
+        }
     }
 
     /** Blocks the start before it tries something again. */
@@ -144,10 +166,13 @@ final class Launch {
         brokenListener = listener;
     }
 
-    private static void stop(Part part, CountDownLatch stopped) {
-        LOG.info("stopping");
-        part.close();
-        LOG.info("stopped");
+    private static void stop(CountDownLatch stopped) {
+        Runnable close = closing;
+        if (close != null) {
+            LOG.info("stopping");
+            close.run();
+            LOG.info("stopped");
+        }
         stopped.countDown();
     }
 

@@ -10,9 +10,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.net.MqttServer;
+import org.apache.rocketmq.mqtt.launcher.admin.AdminServer;
+import org.apache.rocketmq.mqtt.launcher.config.AdminSettings;
 import org.apache.rocketmq.mqtt.launcher.config.AmqpChoice;
 import org.apache.rocketmq.mqtt.launcher.config.LinkSettings;
 import org.apache.rocketmq.mqtt.launcher.config.ListenSettings;
@@ -22,6 +25,15 @@ import org.apache.rocketmq.mqtt.launcher.config.Settings;
 final class Listening {
 
     private Listening() {}
+
+    /** Opens the monitoring pages without the REST API. @throws StartException with the setting to change */
+    static AdminServer openPages(AdminSettings admin, ListenSettings listen, AdminServer.Pages pages, Meters meters) {
+        try {
+            return AdminServer.open(admin, pages, meters);
+        } catch (IOException e) {
+            throw StartException.unbound(listen, admin.address(), e);
+        }
+    }
 
     /** The listeners for AMQP to open. To be called just before {@link #start}, so that a free port is still free. */
     static List<Listener> forAmqp(AmqpChoice amqp) {

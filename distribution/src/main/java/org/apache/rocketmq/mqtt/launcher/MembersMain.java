@@ -2,15 +2,24 @@
 package org.apache.rocketmq.mqtt.launcher;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
+import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
 import org.apache.rocketmq.mqtt.launcher.config.GroupSettings;
 import org.apache.rocketmq.mqtt.launcher.config.MemberSettings;
+import org.apache.rocketmq.mqtt.launcher.config.NodeList;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
 import org.apache.rocketmq.mqtt.meta.member.MembershipAdmin;
+import org.apache.rocketmq.mqtt.meta.member.SecretCertificate;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.FileSystemUtils;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
@@ -40,14 +49,14 @@ final class MembersMain implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws InterruptedException {
+    public Integer call() throws IOException, InterruptedException {
         System.out.print(table(admin().view()));
         return 0;
     }
 
     @Command(name = "add")
     void add(@Parameters(paramLabel = "ADDRESS", converter = Address.class) String address)
-            throws InterruptedException {
+            throws IOException, InterruptedException {
         MembershipAdmin admin = admin();
         MembershipAdmin.View view = admin.add(address);
         admin.awaitGateways();
@@ -72,7 +81,7 @@ final class MembersMain implements Callable<Integer> {
     }
 
     @Command(name = "remove")
-    void remove(@Parameters(paramLabel = "ADDRESS") String address) throws InterruptedException {
+    void remove(@Parameters(paramLabel = "ADDRESS") String address) throws IOException, InterruptedException {
         System.out.print(changed(admin().remove(address)));
     }
 
@@ -80,14 +89,27 @@ final class MembersMain implements Callable<Integer> {
     void replace(
             @Parameters(paramLabel = "OLD") String old,
             @Parameters(paramLabel = "NEW", converter = Address.class) String address)
-            throws InterruptedException {
+            throws IOException, InterruptedException {
         System.out.print(changed(admin().replace(old, address)));
     }
 
     @Command(name = "reset")
     void reset() throws IOException {
-        System.out.print(startAlone(MemberSettings.load(folders.configuration, folders.home, System.getenv())
-                .member()));
+        Optional<NodeList> nodes = group().nodes();
+        System.out.print(
+                nodes.isPresent()
+                        ? startAlone(ownMember(nodes.get()))
+                        : startAlone(MemberSettings.load(folders.configuration, folders.home, System.getenv())
+                                .member()));
+    }
+
+    private static MetaSettings ownMember(NodeList nodes) {
+        NodeSearch.Role role = new NodeSearch(nodes).run();
+        if (role instanceof NodeSearch.Node node) {
+            return new MetaSettings(
+                    node.self(), nodes.addresses(), nodes.directory(), MetaSettings.Timing.DEFAULT, null, "", true);
+        }
+        throw new ConfigurationException(role.text());
     }
 
     /** Refuses anything but {@code host:port}. */
@@ -103,18 +125,38 @@ final class MembersMain implements Callable<Integer> {
         }
     }
 
-    private MembershipAdmin admin() {
-        GroupSettings group = GroupSettings.load(folders.configuration, folders.home, System.getenv());
-        return new MembershipAdmin(group.members(), group.tls().orElse(null), PATIENCE, CATCH_UP, Host.system());
+    private GroupSettings group() {
+        return GroupSettings.load(folders.configuration, folders.home, System.getenv());
+    }
+
+    private MembershipAdmin admin() throws IOException {
+        GroupSettings group = group();
+        if (group.tls().isPresent() || group.nodes().isEmpty()) {
+            return admin(group, group.tls().orElse(null));
+        }
+        Path folder = Files.createTempDirectory("members"); // the user of this command may not own the node's folders
+        try {
+            return admin(
+                    group, SecretCertificate.write(folder, group.nodes().get().secret(), group.members()));
+        } finally {
+            FileSystemUtils.deleteRecursively(folder);
+        }
+    }
+
+    private static MembershipAdmin admin(GroupSettings group, @Nullable TlsFiles tls) {
+        return new MembershipAdmin(group.members(), tls, PATIENCE, CATCH_UP, Host.system());
     }
 
     private static String startAlone(MetaSettings member) throws IOException {
         try (DataFolder folder = DataFolder.open(member.directory())) {
             MembershipAdmin.reset(member);
             return folder.path() + " has a group of its own, with " + member.self()
-                    + " as the only member and everything that it had stored.\nSet membersAddress=" + member.self()
-                    + " and start it; restart the gateways with metaAddr=" + member.self()
-                    + "; then add members with empty folders.\n";
+                    + " as the only member and everything that it had stored.\n"
+                    + (member.isOfNode()
+                            ? "Start this node, and the others with an empty data/meta; restart further gateways.\n"
+                            : "Set membersAddress=" + member.self()
+                                    + " and start it; restart the gateways with metaAddr=" + member.self()
+                                    + "; then add members with empty folders.\n");
         }
     }
 
@@ -130,9 +172,13 @@ final class MembersMain implements Callable<Integer> {
         return text.toString();
     }
 
-    private static String changed(MembershipAdmin.View view) {
+    private String changed(MembershipAdmin.View view) {
         String members = String.join(",", view.members());
-        return "the members are " + members + "\nSet membersAddress=" + members + " for all members and metaAddr="
-                + members + " for all gateways; those that run need no restart.\n";
+        return "the members are " + members + "\nSet "
+                + (group().nodes().isPresent()
+                        ? "clusterNodes=" + members + " for all nodes and gateways"
+                        : "membersAddress=" + members + " for all members and metaAddr=" + members
+                                + " for all gateways")
+                + "; those that run need no restart.\n";
     }
 }

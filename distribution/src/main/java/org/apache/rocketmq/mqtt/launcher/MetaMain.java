@@ -1,25 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
-import java.io.IOException;
-import java.net.BindException;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
-import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.internal.Host;
-import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.launcher.admin.AdminServer;
-import org.apache.rocketmq.mqtt.launcher.admin.Readiness;
-import org.apache.rocketmq.mqtt.launcher.admin.StatusPage;
 import org.apache.rocketmq.mqtt.launcher.config.MemberSettings;
 import org.apache.rocketmq.mqtt.launcher.meters.PrometheusMeters;
-import org.apache.rocketmq.mqtt.meta.MetaSettings;
-import org.apache.rocketmq.mqtt.meta.command.Answer;
-import org.apache.rocketmq.mqtt.meta.command.Query;
-import org.apache.rocketmq.mqtt.meta.member.MetaMember;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,29 +24,21 @@ public final class MetaMain implements Launch.Part {
     private static final Logger LOG = LoggerFactory.getLogger(MetaMain.class);
 
     private final MemberSettings settings;
-    private final DataFolder folder;
     private final PrometheusMeters meters;
-    private final MetaMember member;
+    private final LocalMember member;
     private final AdminServer admin;
 
-    private MetaMain(MemberSettings settings, DataFolder folder, PrometheusMeters meters) throws IOException {
+    private MetaMain(MemberSettings settings, LocalMember member, PrometheusMeters meters) {
         this.settings = settings;
-        this.folder = folder;
         this.meters = meters;
-        this.member = member(settings);
-        member.measure(meters);
-        try {
-            this.admin = AdminServer.open(
-                    settings.admin(),
-                    new AdminServer.Pages(meters::scrape, () -> readiness(member), () -> status(member)),
-                    meters);
-        } catch (BindException e) {
-            close(member);
-            throw StartException.unbound(settings.listen(), settings.admin().address(), e);
-        } catch (IOException | RuntimeException e) {
-            close(member);
-            throw e;
-        }
+        this.member = member;
+        member.member().measure(meters);
+        this.admin = Listening.openPages(
+                settings.admin(),
+                settings.listen(),
+                new AdminServer.Pages(
+                        meters::scrape, member::readiness, () -> "version " + Version.text() + "\n" + member.status()),
+                meters);
     }
 
     /**
@@ -69,64 +49,14 @@ public final class MetaMain implements Launch.Part {
     public static MetaMain start(MemberSettings settings) {
         settings.warnings().forEach(LOG::warn);
         new OwnName(settings.member().self()).await(Host.system());
-        DataFolder folder = DataFolder.open(settings.member().directory());
+        LocalMember member = LocalMember.start(settings.member(), settings.listen(), Host.system());
         PrometheusMeters meters = new PrometheusMeters();
         try {
-            return new MetaMain(settings, folder, meters);
-        } catch (IOException | RuntimeException e) {
+            return new MetaMain(settings, member, meters);
+        } catch (RuntimeException e) {
             meters.close();
-            folder.close();
-            throw e instanceof IOException fault
-                    ? StartException.metadata(settings.member().directory(), fault)
-                    : StartException.of((RuntimeException) e);
-        }
-    }
-
-    private static MetaMember member(MemberSettings settings) throws IOException {
-        checkPort(settings);
-        MetaMember member = new MetaMember(settings.member(), Host.system());
-        member.onFailure(Launch::broken);
-        try {
-            member.begin();
-            return member;
-        } catch (IOException | RuntimeException e) {
-            close(member);
-            throw e;
-        }
-    }
-
-    /** If the port is in use, the Raft library would end the process with an exit code that scripts do not know. */
-    private static void checkPort(MemberSettings settings) throws IOException {
-        String self = settings.member().self();
-        InetSocketAddress address = new InetSocketAddress(MetaSettings.host(self), MetaSettings.port(self));
-        try (ServerSocket socket = new ServerSocket()) {
-            socket.bind(address);
-        } catch (SocketException e) {
-            throw StartException.unbound(settings.listen(), address, e);
-        }
-    }
-
-    private static Readiness readiness(MetaMember member) {
-        String problems = String.join("; ", member.problems());
-        return member.obstacle()
-                .map(Readiness::notYet)
-                .orElse(problems.isEmpty() ? Readiness.READY : new Readiness(true, "ready, but " + problems));
-    }
-
-    private static String status(MetaMember member) {
-        return "version " + Version.text() + "\n" + member.status()
-                + member.obstacle().map(why -> "\nnot ready: " + why).orElse("")
-                + member.problems().stream().map(text -> "\nERROR " + text).collect(Collectors.joining())
-                + "\n" + counts(member) + "\n";
-    }
-
-    private static String counts(MetaMember member) {
-        try {
-            return member.ask(new Query.Status()) instanceof Answer.StatusCounts known
-                    ? StatusPage.figures(known)
-                    : "figures not known";
-        } catch (GatewayException e) {
-            return "figures not known: " + e.getMessage();
+            member.close();
+            throw StartException.of(e);
         }
     }
 
@@ -152,17 +82,8 @@ public final class MetaMain implements Launch.Part {
     @Override
     public void close() {
         admin.close();
-        close(member);
+        member.close();
         meters.close();
-        folder.close();
-    }
-
-    private static void close(MetaMember member) {
-        try {
-            member.close();
-        } catch (IOException e) {
-            LOG.error("the member was not closed correctly", e);
-        }
     }
 
     public static void main(String[] args) throws InterruptedException {

@@ -15,8 +15,9 @@ public final class StorePlugin {
     public static Store create(Settings settings) {
         Store store = Plugin.load(settings.ownStore().orElseThrow(), Store.class);
         if (!settings.metadata().isInside() && !store.isShared()) {
-            throw new ConfigurationException("storeClass: " + store.getClass().getName()
-                    + " serves only one gateway (expected: no metaAddr, or a store that gateways share)");
+            throw new ConfigurationException(
+                    "storeClass: " + store.getClass().getName()
+                            + " serves only one gateway (expected: no metaAddr or clusterNodes, or a store that gateways share)");
         }
         return store;
     }

@@ -17,13 +17,17 @@ import org.jspecify.annotations.Nullable;
  * @param directory folder for the Raft log, the state and snapshots of this member only
  * @param timing lease, expiry and snapshot intervals
  * @param tls certificate of this member and the trusted authorities; null for connections without TLS or authentication
+ * @param listenHost host on which the member listens; empty for that of {@code self}
+ * @param isOfNode whether {@code members} are the nodes of a cluster, which complete their group without an operator
  */
 public record MetaSettings(
         String self,
         List<String> members,
         Path directory,
         Timing timing,
-        @Nullable TlsFiles tls) {
+        @Nullable TlsFiles tls,
+        String listenHost,
+        boolean isOfNode) {
 
     public MetaSettings {
         members = List.copyOf(members);
@@ -37,6 +41,11 @@ public record MetaSettings(
         }
     }
 
+    /** Creates settings for a separate member. */
+    public MetaSettings(String self, List<String> members, Path directory, Timing timing, @Nullable TlsFiles tls) {
+        this(self, members, directory, timing, tls, "", false);
+    }
+
     /** Creates settings for a single member inside a gateway, without a port. */
     public static MetaSettings alone(Path directory) {
         return new MetaSettings("", List.of(), directory, Timing.DEFAULT, null);
@@ -44,7 +53,17 @@ public record MetaSettings(
 
     /** A copy with other intervals. */
     public MetaSettings with(Timing changed) {
-        return new MetaSettings(self, members, directory, changed, tls);
+        return new MetaSettings(self, members, directory, changed, tls, listenHost, isOfNode);
+    }
+
+    /** The host on which the member listens. Not for a member that is alone. */
+    public String boundHost() {
+        return listenHost.isEmpty() ? host(self) : listenHost;
+    }
+
+    /** The configuration key that lists the members, for messages. */
+    public String listKey() {
+        return isOfNode ? "clusterNodes" : "membersAddress";
     }
 
     /** Whether this is a single member that only its own process uses. */
@@ -67,6 +86,11 @@ public record MetaSettings(
             throw new IllegalArgumentException("member address: \"" + address + "\" (expected: host:port)");
         }
         return address.substring(0, colon);
+    }
+
+    /** Whether a host is given by its name, and not by an IP address. */
+    public static boolean isName(String host) {
+        return !host.startsWith("[") && !host.matches("[0-9]+(\\.[0-9]+){3}");
     }
 
     /** @throws IllegalArgumentException if the address is not {@code host:port} */
@@ -151,6 +175,6 @@ public record MetaSettings(
     /** @deprecated use the constructor */
     @Deprecated
     public MetaSettings with(TlsFiles files) {
-        return new MetaSettings(self, members, directory, timing, files);
+        return new MetaSettings(self, members, directory, timing, files, listenHost, isOfNode);
     }
 }

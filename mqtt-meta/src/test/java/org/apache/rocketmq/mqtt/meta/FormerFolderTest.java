@@ -21,6 +21,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Opens folders of an earlier version, in which all groups had the same id and there was no group file. Each contains
@@ -54,12 +56,14 @@ final class FormerFolderTest {
         }
     }
 
-    @Test
-    void metadataOfAGatewayBecomesAGroup() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void metadataOfAGatewayBecomesAGroup(boolean isOfNode) throws Exception {
         FormerFolder.unpack("/alone-of-format-1.zip", directory);
-        String address = Cluster.freeAddresses(1).get(0);
-        try (MetaMember member =
-                new MetaMember(new MetaSettings(address, List.of(address), directory, TIMING, null), Host.system())) {
+        List<String> members = Cluster.freeAddresses(isOfNode ? 3 : 1);
+        String address = members.get(0);
+        try (MetaMember member = new MetaMember(
+                new MetaSettings(address, members, directory, TIMING, null, "", isOfNode), Host.system())) {
             member.begin();
             try (Metadata node =
                     Metadata.remote(List.of(address), null, "node-1", "", TIMING, new CountingMeters(), scheduler)) {

@@ -21,13 +21,17 @@ import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
+import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.meta.client.Metadata;
 import org.apache.rocketmq.mqtt.meta.command.Answer.StatusCounts;
 import org.apache.rocketmq.mqtt.meta.command.Query;
+import org.apache.rocketmq.mqtt.meta.member.GroupSurvey;
 import org.apache.rocketmq.mqtt.meta.member.MembershipAdmin;
 import org.apache.rocketmq.mqtt.meta.member.MetaMember;
+import org.apache.rocketmq.mqtt.meta.member.SecretCertificate;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -202,6 +206,63 @@ final class MembershipAdminTest {
                 .hasMessageContaining("metaAddr: not set");
     }
 
+    /** The empty nodes start first, and no operator adds them. */
+    @Test
+    void singleGatewayGrowsIntoThreeNodes() throws Exception {
+        storeInSingleGateway("c", 10);
+        storeInSingleGateway("other", 1);
+        TlsFiles tls = SecretCertificate.write(directory.resolve("tls"), "the secret", List.of(a, b, c));
+        startNode("a", a, tls);
+        startNode("b", b, tls);
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(30))
+                .until(() -> member(a).obstacle().orElse("").contains("no answer from " + c + " "));
+
+        startNode("c", c, tls);
+
+        awaitStored(10, a, b, c);
+        GroupSurvey survey = new GroupSurvey(List.of(a, b, c), tls, Host.system());
+        assertThat(survey.commonFeatures(survey.run())).containsExactly(Feature.values());
+        TlsFiles wrong = SecretCertificate.write(directory.resolve("wrong"), "another secret", List.of(a));
+        assertThat(new GroupSurvey(List.of(a), wrong, Host.system()).run().silent())
+                .containsExactly(a);
+        assertThat(new GroupSurvey(List.of(a), null, Host.system()).run().silent())
+                .containsExactly(a);
+
+        stop(c);
+        assertThat(survey.run().lacksMajority()).isFalse();
+        assertThatThrownBy(() -> startNode("other", c, tls)).hasMessageContaining("has other metadata than");
+        try (Metadata refused = singleGateway("other")) {
+            assertThat(done(refused.counts()).retained()).isEqualTo(1);
+        }
+        assertThatThrownBy(() -> singleGateway("c")).hasMessageContaining("not set, nor clusterNodes");
+        stop(b);
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(30))
+                .until(() -> survey.run().lacksMajority());
+    }
+
+    private void storeInSingleGateway(String folder, int count) throws Exception {
+        try (Metadata inside = singleGateway(folder)) {
+            store(inside, 0, count);
+        }
+    }
+
+    private Metadata singleGateway(String folder) throws IOException, InterruptedException {
+        Metadata inside = Metadata.embedded(
+                MetaSettings.alone(directory.resolve(folder)).with(TIMING),
+                "node-1",
+                "",
+                new CountingMeters(),
+                scheduler);
+        inside.start(Duration.ofSeconds(30));
+        return inside;
+    }
+
+    private void startNode(String folder, String self, TlsFiles tls) throws IOException {
+        start(new MetaSettings(self, List.of(a, b, c), directory.resolve(folder), TIMING, tls, "", true));
+    }
+
     @Test
     void refusesMembersOfTwoGroups() throws Exception {
         start(a, a);
@@ -237,9 +298,12 @@ final class MembershipAdminTest {
     }
 
     private void startIn(String folder, String self, String... all) throws IOException {
-        MetaMember member = new MetaMember(
-                new MetaSettings(self, List.of(all), directory.resolve(folder), TIMING, null), Host.system());
-        members.put(self, member);
+        start(new MetaSettings(self, List.of(all), directory.resolve(folder), TIMING, null));
+    }
+
+    private void start(MetaSettings settings) throws IOException {
+        MetaMember member = new MetaMember(settings, Host.system());
+        members.put(settings.self(), member);
         member.begin();
     }
 

@@ -10,6 +10,7 @@ import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.cs.access.RuleAuthorizer;
 import org.apache.rocketmq.mqtt.ds.check.ClusterCheck;
 import org.apache.rocketmq.mqtt.ds.internal.Network;
+import org.apache.rocketmq.mqtt.launcher.NodeSearch;
 import org.apache.rocketmq.mqtt.launcher.StorePlugin;
 import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
 import org.apache.rocketmq.mqtt.launcher.config.EffectiveSettings;
@@ -53,6 +54,9 @@ public final class CheckMain {
         try {
             settings = Settings.load(configuration, home, environment);
             StartFiles.check(settings);
+            settings.metadata()
+                    .nodes()
+                    .ifPresent(nodes -> out.println(new NodeSearch(nodes).run().text()));
         } catch (ConfigurationException e) {
             e.faults().forEach(out::println);
             return CONFIGURATION;

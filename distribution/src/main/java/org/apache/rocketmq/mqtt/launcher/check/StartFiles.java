@@ -20,6 +20,7 @@ import org.apache.rocketmq.mqtt.cs.auth.AuthFiles;
 import org.apache.rocketmq.mqtt.cs.peer.PeerSettings;
 import org.apache.rocketmq.mqtt.cs.transport.Transports;
 import org.apache.rocketmq.mqtt.ds.broker.trial.ClusterInspection;
+import org.apache.rocketmq.mqtt.launcher.NodeSearch;
 import org.apache.rocketmq.mqtt.launcher.Plugin;
 import org.apache.rocketmq.mqtt.launcher.config.AccessSettings;
 import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
@@ -53,6 +54,7 @@ final class StartFiles {
         files.listeners(gateway.listeners());
         gateway.admin().tls().ifPresent(files::identity);
         gateway.metadata().tls().filter(tls -> !gateway.metadata().isInside()).ifPresent(files::identity);
+        gateway.metadata().nodes().ifPresent(nodes -> files.read(new NodeSearch(nodes)::run));
         gateway.peers().map(PeerSettings::tls).ifPresent(files::identity);
         gateway.fronts().map(link -> link.security().tls()).ifPresent(files::identity);
         files.finish();

@@ -12,14 +12,18 @@ final class ClusterKeys {
     private ClusterKeys() {}
 
     static final KeyGroup GATEWAYS = new KeyGroup(SERVICE, "Cluster of gateways");
+    static final Key<List<String>> NODES = GATEWAYS.key("clusterNodes", "", Syntax.hostsOrNone(8081))
+            .describe(
+                    "The three nodes that contain the metadata, with port 8081 by default; the same on each host, also on further gateways; see docs/operation/cluster.md.");
     static final Key<List<String>> META_MEMBERS = GATEWAYS.key("metaAddr", "", Syntax.addressesOrNone())
-            .describe("`selfAddress` of each metadata member; empty: a single gateway that stores its own metadata.");
+            .describe(
+                    "`selfAddress` of each separate metadata member, in place of `clusterNodes`; without both, the gateway is alone.");
     static final Key<List<List<String>>> META_GROUPS = GATEWAYS.key(
                     "metaGroups", "", Syntax.groupsOrNone(Homes.MOST_GROUPS - 1))
             .describe(
                     "Members of further metadata groups, which share the sessions and retained messages; groups can be appended, but never removed; see docs/operation/metadata-groups.md.");
     static final Key<String> SECRET = GATEWAYS.secret("clusterSecret", Syntax.longTextOrNone(16))
-            .describe("Secret that all gateways of the cluster share; needed if `metaAddr` is set.");
+            .describe("Secret that all gateways of the cluster share; needed with `clusterNodes` or `metaAddr`.");
     static final Key<String> NODE_NAME = GATEWAYS.key("nodeName", "", Syntax.nodeName())
             .describe("Unique name of this gateway; empty: generated at the first start and kept in `nodeDirectory`.");
     static final Key<HostAndPort> PEER_ADDRESS = GATEWAYS.key("peerAddress", "", Syntax.hostAndPortOrNone())

@@ -15,16 +15,11 @@ final class ClusterSettings {
     /** Empty if this gateway is alone. */
     static Optional<PeerSettings> of(Validation checked) {
         Optional<TlsFiles> tls = ClusterTls.ofPeers(checked);
-        List<String> members = checked.get(ClusterKeys.META_MEMBERS);
+        List<String> members = members(checked);
         if (members.isEmpty()) {
             return Optional.empty();
         }
-        String secret = checked.get(ClusterKeys.SECRET);
-        if (secret.isEmpty()) {
-            checked.missing(
-                    ClusterKeys.SECRET,
-                    ClusterKeys.SECRET.syntax().expectation() + ", the same for all gateways, because metaAddr is set");
-        }
+        String secret = secret(checked);
         Optional<String> advertised = advertised(checked, members);
         return secret.isEmpty() || advertised.isEmpty()
                 ? Optional.empty()
@@ -35,6 +30,27 @@ final class ClusterSettings {
                                 secret,
                                 tls.orElse(null))
                         .withLease(checked.get(MetaKeys.NODE_LEASE)));
+    }
+
+    /** The addresses of the metadata members; empty if this gateway is alone. */
+    static List<String> members(Validation checked) {
+        return checked.get(membersKey(checked));
+    }
+
+    private static Key<List<String>> membersKey(Validation checked) {
+        return checked.get(ClusterKeys.NODES).isEmpty() ? ClusterKeys.META_MEMBERS : ClusterKeys.NODES;
+    }
+
+    /** It is a fault if it is empty. */
+    static String secret(Validation checked) {
+        String secret = checked.get(ClusterKeys.SECRET);
+        if (secret.isEmpty()) {
+            checked.missing(
+                    ClusterKeys.SECRET,
+                    ClusterKeys.SECRET.syntax().expectation() + ", the same for all gateways, because "
+                            + membersKey(checked).name() + " is set");
+        }
+        return secret;
     }
 
     /** Where others reach this gateway: {@code host:port}, or {@code host} for the port on which it listens. */

@@ -13,22 +13,24 @@ import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
  * How to reach the metadata group from a member or a gateway.
  *
  * @param members addresses of some of them
- * @param tls empty: no TLS
+ * @param tls empty: no TLS, or that of {@code clusterSecret} if there are nodes
+ * @param nodes empty for separate members
  */
-public record GroupSettings(List<String> members, Optional<TlsFiles> tls) {
+public record GroupSettings(List<String> members, Optional<TlsFiles> tls, Optional<NodeList> nodes) {
 
     /** @throws ConfigurationException with all faults */
     public static GroupSettings load(Path directory, Path home, Map<String, String> environment) {
         Validation checked = new Validation(directory, home, environment);
         Optional<TlsFiles> tls = ClusterTls.ofMetadata(checked);
         Set<String> members = new LinkedHashSet<>();
-        checked.find(MetaKeys.SELF).ifPresent(members::add);
+        Optional<NodeList> nodes = NodeList.of(checked);
+        checked.find(MetaKeys.SELF).filter(self -> nodes.isEmpty()).ifPresent(members::add);
         members.addAll(checked.get(MetaKeys.GROUP));
-        members.addAll(checked.get(ClusterKeys.META_MEMBERS));
+        members.addAll(ClusterSettings.members(checked));
         if (members.isEmpty()) {
             checked.missing(MetaKeys.SELF, "host:port of a member");
         }
         checked.finish();
-        return new GroupSettings(List.copyOf(members), tls);
+        return new GroupSettings(List.copyOf(members), tls, nodes);
     }
 }

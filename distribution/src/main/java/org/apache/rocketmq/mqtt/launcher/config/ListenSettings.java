@@ -68,6 +68,11 @@ public record ListenSettings(List<Entry> entries) {
         return new ListenSettings(entries);
     }
 
+    /** The member of a node, which learns its address only at the start. */
+    public static ListenSettings ofNode(InetSocketAddress address, NodeList nodes) {
+        return new ListenSettings(List.of(new Entry(address, nodes.setting(), nodes.setting())));
+    }
+
     private static List<Entry> entries(Validation checked, List<Listener> listeners) {
         List<Entry> entries = new ArrayList<>();
         for (Listener each : listeners) {

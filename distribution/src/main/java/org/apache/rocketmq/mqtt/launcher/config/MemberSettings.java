@@ -18,7 +18,12 @@ public record MemberSettings(MetaSettings member, AdminSettings admin, ListenSet
         ExampleSecrets.check(checked);
         String self = checked.get(MetaKeys.SELF);
         List<String> group = checked.get(MetaKeys.GROUP);
-        if (self.isEmpty()) {
+        if (!checked.get(ClusterKeys.NODES).isEmpty()) {
+            checked.fault(
+                    ClusterKeys.NODES,
+                    String.join(",", checked.get(ClusterKeys.NODES)),
+                    "not set for a separate member; mqtt.sh starts a node together with its member");
+        } else if (self.isEmpty()) {
             checked.missing(MetaKeys.SELF, "host:port, as the other members and the gateways reach this one");
         } else if (!group.isEmpty() && !group.contains(self)) {
             checked.fault(MetaKeys.SELF, self, "one of membersAddress, " + String.join(",", group));

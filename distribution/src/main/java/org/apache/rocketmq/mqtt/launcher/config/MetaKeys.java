@@ -29,7 +29,8 @@ final class MetaKeys {
 
     static final KeyGroup MEMBER = new KeyGroup(META, "Separate metadata member (`bin/meta.sh`)");
     static final Key<String> SELF = MEMBER.key("selfAddress", "", Syntax.addressOrNone())
-            .describe("Address on which this member listens, and where members and gateways reach it.");
+            .describe(
+                    "Address on which this member listens, and where members and gateways reach it; on a node, its entry of `clusterNodes`, if it cannot find that by its addresses.");
     static final Key<List<String>> GROUP = MEMBER.key("membersAddress", "", Syntax.addressesOrNone())
             .describe("`selfAddress` of all members of a new group; `bin/meta.sh members` changes an existing group.");
     static final Key<Integer> EXPORTER_PORT = MEMBER.key("metaExporterPort", "9091", Syntax.number(0, 65_535))

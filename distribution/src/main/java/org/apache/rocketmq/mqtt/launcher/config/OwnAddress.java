@@ -28,10 +28,16 @@ final class OwnAddress {
         if (!bound.isAnyLocalAddress()) {
             return Optional.of(text(bound));
         }
-        return members.stream()
-                .flatMap(OwnAddress::facing)
+        List<InetAddress> routes = members.stream().flatMap(OwnAddress::facing).toList();
+        // Debian maps the name of this host to 127.0.1.1, which says nothing about members whose names have no address.
+        boolean isComplete = routes.size() == members.size()
+                || !members.stream().map(MetaSettings::host).allMatch(MetaSettings::isName);
+        return routes.stream()
+                .filter(address -> !address.isLoopbackAddress())
                 .findFirst()
+                .or(() -> routes.stream().findFirst().filter(loopback -> isComplete))
                 .or(OwnAddress::firstOfAll)
+                .or(() -> routes.stream().findFirst())
                 .map(OwnAddress::text);
     }
 

@@ -125,6 +125,7 @@ public record Settings(
      * @param nodeName of this gateway; empty: the gateway generates a name and keeps it in {@code nodeDirectory}
      * @param nodeDirectory folder of this gateway only
      * @param compatibleWith the earlier release whose formats are used, or {@code none}
+     * @param nodes empty unless the members run inside gateways of the cluster
      */
     public record MetadataChoice(
             List<String> members,
@@ -134,7 +135,8 @@ public record Settings(
             String nodeName,
             Path nodeDirectory,
             String compatibleWith,
-            List<List<String>> furtherGroups) {
+            List<List<String>> furtherGroups,
+            Optional<NodeList> nodes) {
 
         /** With one group. */
         public MetadataChoice(
@@ -145,7 +147,7 @@ public record Settings(
                 String nodeName,
                 Path nodeDirectory,
                 String compatibleWith) {
-            this(members, own, tls, patience, nodeName, nodeDirectory, compatibleWith, List.of());
+            this(members, own, tls, patience, nodeName, nodeDirectory, compatibleWith, List.of(), Optional.empty());
         }
 
         /** @param holdsFeatures whether only formats of release d44a9946 are used */
@@ -192,6 +194,7 @@ public record Settings(
         ExampleSecrets.check(checked);
         checkWatermarks(checked);
         Optional<InetAddress> unused = checked.address(ListenerKeys.BIND_ADDRESS);
+        Optional<NodeList> nodes = NodeList.of(checked);
         checkGroup(checked);
         checkFurtherGroups(checked);
         checkQueueChoice(checked);
@@ -222,7 +225,7 @@ public record Settings(
                 checked.get(RocketMqKeys.NAME_SERVER_TIMEOUT),
                 Optional.ofNullable(environment.get(ConfigurationReader.EMBEDDED_READY_FILE))
                         .map(Path::of),
-                metadata(checked, metaTls),
+                metadata(checked, metaTls, nodes),
                 ListenSettings.ofGateway(checked, listeners.all(), admin, peers, fronts),
                 peers,
                 connect(checked, listeners.mqtt()),
@@ -278,7 +281,7 @@ public record Settings(
     /** Without {@code metaAddr}, a gateway would ignore a configured metadata group and start with empty metadata. */
     private static void checkGroup(Validation checked) {
         for (Key<?> key : List.of(MetaKeys.SELF, MetaKeys.GROUP)) {
-            if (checked.isSet(key) && checked.get(ClusterKeys.META_MEMBERS).isEmpty()) {
+            if (checked.isSet(key) && ClusterSettings.members(checked).isEmpty()) {
                 checked.missing(ClusterKeys.META_MEMBERS, "the members, because of " + checked.setting(key));
                 return;
             }
@@ -289,7 +292,7 @@ public record Settings(
         if (checked.get(ClusterKeys.META_GROUPS).isEmpty()) {
             return;
         }
-        if (checked.get(ClusterKeys.META_MEMBERS).isEmpty()) {
+        if (ClusterSettings.members(checked).isEmpty()) {
             checked.missing(
                     ClusterKeys.META_MEMBERS, "the members, because of " + checked.setting(ClusterKeys.META_GROUPS));
         }
@@ -299,9 +302,9 @@ public record Settings(
         }
     }
 
-    private static MetadataChoice metadata(Validation checked, Optional<TlsFiles> tls) {
+    private static MetadataChoice metadata(Validation checked, Optional<TlsFiles> tls, Optional<NodeList> nodes) {
         return new MetadataChoice(
-                checked.get(ClusterKeys.META_MEMBERS),
+                ClusterSettings.members(checked),
                 MetaSettings.alone(checked.resolve(checked.get(MetaKeys.DIRECTORY)))
                         .with(MemberSettings.timing(checked)),
                 tls,
@@ -309,7 +312,8 @@ public record Settings(
                 checked.get(ClusterKeys.NODE_NAME),
                 checked.resolve(checked.get(ClusterKeys.NODE_DIRECTORY)),
                 checked.get(ClusterKeys.COMPATIBLE_WITH),
-                checked.get(ClusterKeys.META_GROUPS));
+                checked.get(ClusterKeys.META_GROUPS),
+                nodes);
     }
 
     private static EventPublisher.Settings events(Validation checked) {

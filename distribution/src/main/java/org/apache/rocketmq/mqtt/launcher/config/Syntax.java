@@ -231,6 +231,20 @@ record Syntax<T>(String expectation, Function<String, Optional<T>> parser) {
                                 && list.stream().distinct().count() == list.size()));
     }
 
+    /** Reads each entry as {@code host:port}, in lower case. */
+    static Syntax<List<String>> hostsOrNone(int defaultPort) {
+        return new Syntax<>("host or host:port, more of them separated by commas, each once; or empty", text -> {
+            List<String> entries = split(text.replace(';', ',').toLowerCase(Locale.ROOT), ",");
+            List<String> addresses = entries.stream()
+                    .flatMap(entry -> HostAndPort.parse(entry).stream())
+                    .filter(entry -> !entry.host().isEmpty())
+                    .map(entry -> entry.host() + ":" + (entry.port() > 0 ? entry.port() : defaultPort))
+                    .distinct()
+                    .toList();
+            return Optional.of(addresses).filter(all -> all.size() == entries.size());
+        });
+    }
+
     static Syntax<List<List<String>>> groupsOrNone(int most) {
         return new Syntax<>(
                 "at most " + most

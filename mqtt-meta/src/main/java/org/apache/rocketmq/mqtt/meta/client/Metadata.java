@@ -4,6 +4,9 @@ package org.apache.rocketmq.mqtt.meta.client;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -11,6 +14,7 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.FilterLimits;
 import org.apache.rocketmq.mqtt.common.internal.Host;
@@ -74,7 +78,9 @@ public final class Metadata implements AutoCloseable {
     private final MetaDuties duties;
     private final MetaNodes nodes;
     private final Scheduler scheduler;
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private volatile Consumer<Throwable> failure = fault -> {};
+    private volatile Supplier<Optional<MetaMember>> memberOfNode = Optional::empty;
 
     Metadata(
             @Nullable MetaMember member,
@@ -185,10 +191,21 @@ public final class Metadata implements AutoCloseable {
     public static Metadata embedded(
             MetaSettings settings, String node, String peerAddress, Meters meters, Scheduler scheduler, Host host)
             throws IOException {
-        MetaMember member = new MetaMember(settings, host);
+        return embedded(new MetaMember(settings, host), settings.timing(), node, peerAddress, meters, scheduler, host);
+    }
+
+    /** The same with a given member, which may have begun. */
+    public static Metadata embedded(
+            MetaMember member,
+            MetaSettings.Timing timing,
+            String node,
+            String peerAddress,
+            Meters meters,
+            Scheduler scheduler,
+            Host host) {
         member.measure(meters);
-        Metadata metadata = new Metadata(
-                member, new LocalTransport(member), node, peerAddress, settings.timing(), meters, scheduler, host);
+        Metadata metadata =
+                new Metadata(member, new LocalTransport(member), node, peerAddress, timing, meters, scheduler, host);
         metadata.lease.keptBy(member);
         return metadata;
     }
@@ -285,6 +302,16 @@ public final class Metadata implements AutoCloseable {
         lease.offerOnly(Feature.compatibleWith(release));
     }
 
+    /** Keeps this node and its cluster from using formats that a member cannot apply. Call this before the start. */
+    public void offerOnly(Set<Feature> ofMembers) {
+        lease.offerOnly(ofMembers);
+    }
+
+    /** Adds a member of the group that runs in this process to {@link #status} and {@link #problems}. */
+    public void reportOn(Supplier<Optional<MetaMember>> own) {
+        memberOfNode = own;
+    }
+
     /** For tests: how many routes of a group this node holds before it asks for a summary. Call this before the start. */
     public void limitRoutes(int most) {
         groups.all().forEach(group -> group.replica().limit(most));
@@ -345,7 +372,8 @@ public final class Metadata implements AutoCloseable {
                                 .map(group ->
                                         prefixOf(group) + group.transport().status())
                                 .collect(Collectors.joining("; "))
-                        : "embedded " + member.status());
+                        : "embedded " + member.status())
+                + memberOfNode.get().map(own -> "; own " + own.status()).orElse("");
     }
 
     /** What is wrong with the members, for operators. Each text has the cause and the remedy. */
@@ -353,8 +381,13 @@ public final class Metadata implements AutoCloseable {
         if (member != null) {
             return member.problems();
         }
-        return groups.all().stream()
-                .flatMap(group -> problemsOf(group).stream().map(text -> prefixOf(group) + text))
+        return Stream.concat(
+                        groups.all().stream()
+                                .flatMap(group -> problemsOf(group).stream().map(text -> prefixOf(group) + text)),
+                        memberOfNode.get().stream()
+                                .flatMap(own -> Stream.concat(
+                                        own.obstacle().map(why -> "the member of this node: " + why).stream(),
+                                        own.problems().stream())))
                 .toList();
     }
 
@@ -452,9 +485,17 @@ public final class Metadata implements AutoCloseable {
         return routes;
     }
 
-    /** Stops without a change of the state. Calls that were not acknowledged may have taken effect. */
+    /** Completes when {@link #close} is called. */
+    public CompletionStage<Void> whenClosed() {
+        return closed;
+    }
+
+    /** Stops without a change of the state, and fails all open calls, which may have taken effect. Any thread. */
     @Override
     public void close() throws IOException {
+        if (!closed.complete(null)) {
+            return;
+        }
         duties.close();
         lease.close();
         if (sweep != null) {

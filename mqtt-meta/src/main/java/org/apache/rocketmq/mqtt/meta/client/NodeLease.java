@@ -184,9 +184,9 @@ final class NodeLease implements AutoCloseable {
         return groups[number];
     }
 
-    /** Joins like a node of an earlier release, unless the cluster already uses other features. */
+    /** Joins like a node of an earlier release, unless the cluster already uses other features. All calls apply. */
     void offerOnly(Set<Feature> offered) {
-        features = namesOf(offered);
+        features = namesOf(offered).stream().filter(features::contains).collect(Collectors.toUnmodifiableSet());
     }
 
     private static Set<String> namesOf(Set<Feature> features) {

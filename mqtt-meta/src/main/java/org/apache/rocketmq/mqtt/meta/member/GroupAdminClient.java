@@ -41,7 +41,9 @@ import org.apache.ratis.util.IOUtils;
 import org.apache.ratis.util.TimeDuration;
 import org.apache.ratis.util.function.CheckedFunction;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.MetaCodec;
+import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -200,10 +202,14 @@ public final class GroupAdminClient {
 
     /** Asks a member for its latest checksums, by log index. A member of an earlier release has none. */
     NavigableMap<Long, Long> checksums(String address, RaftGroupId group) throws IOException {
-        byte[] query = MemberRequest.CODEC.encode(new MemberRequest.RunQuery(StateChecksums.QUERY));
-        RaftClientReply reply = send(address, group, RaftClientRequest.staleReadRequestType(0), query);
-        return StateChecksums.of(
-                MetaCodec.ANSWER.decode(reply.getMessage().getContent().asReadOnlyByteBuffer()));
+        return StateChecksums.of(query(address, group, StateChecksums.QUERY));
+    }
+
+    /** Lets a member answer from what it has, also if it does not lead. */
+    Answer query(String address, RaftGroupId group, Query query) throws IOException {
+        byte[] request = MemberRequest.CODEC.encode(new MemberRequest.RunQuery(query));
+        RaftClientReply reply = send(address, group, RaftClientRequest.staleReadRequestType(0), request);
+        return MetaCodec.ANSWER.decode(reply.getMessage().getContent().asReadOnlyByteBuffer());
     }
 
     /** Makes all members take a checksum, and returns its log index. */

@@ -102,7 +102,8 @@ final class GroupFinder {
         Optional<JoinFile> join = JoinFile.load(directory);
         if (join.isPresent()) {
             if (settings.isAlone()) {
-                throw refused("metaAddr: not set, but " + directory + " belongs to a member that joins the group "
+                throw refused("metaAddr: not set, nor clusterNodes, but " + directory
+                        + " belongs to a member that joins the group "
                         + String.join(",", join.get().members()) + " (expected: another metaDirectory)");
             }
             Optional<RaftConfiguration> latest =
@@ -118,9 +119,11 @@ final class GroupFinder {
         RaftGroupId id = log.get().id();
         List<String> first = kept.map(GroupFile::first).orElse(configured);
         List<String> stored = log.get().members().orElse(first);
-        if (stored.equals(List.of(RaftMembers.ALONE)) && configured.size() == 1 && !settings.isAlone()) {
+        if (stored.equals(List.of(RaftMembers.ALONE))
+                && (settings.isOfNode() || (configured.size() == 1 && !settings.isAlone()))) {
+            refuseOtherGroups(id);
             LOG.info("the metadata of a gateway becomes a group of its own member={} directory={}", self, directory);
-            return Optional.of(new GroupFile(log.get().moveToNewGroup(self).id(), configured, configured));
+            return Optional.of(new GroupFile(log.get().moveToNewGroup(self).id(), List.of(self), configured));
         }
         check(id, kept.map(GroupFile::configured).orElse(List.of()), stored);
         return Optional.of(new GroupFile(id, first, configured));
@@ -143,9 +146,9 @@ final class GroupFinder {
             return;
         }
         if (settings.isAlone()) {
-            throw refused("metaAddr: not set, but " + directory + " has the metadata of the member "
+            throw refused("metaAddr: not set, nor clusterNodes, but " + directory + " has the metadata of the member "
                     + String.join(",", stored)
-                    + " (expected: metaAddr with the members of that group, or another metaDirectory)");
+                    + " (expected: one of the two keys with the members of that group, or another metaDirectory)");
         }
         if (stored.equals(List.of(RaftMembers.ALONE))) {
             throw refused("membersAddress: " + String.join(",", configured) + ", but " + directory
@@ -156,9 +159,16 @@ final class GroupFinder {
         if (!isMember && configured.stream().anyMatch(address -> !address.equals(self))) {
             return; // this member was added later or removed, so the others decide
         }
+        if (isMember && settings.isOfNode() && now.containsAll(stored)) { // the further nodes add themselves
+            if (2 * stored.size() <= configured.size()) {
+                refuseOtherGroups(id);
+            }
+            return;
+        }
         if (isMember && now.equals(Set.copyOf(before))) {
             LOG.warn(
-                    "membersAddress: {}, but the members are {}: change the list in the configuration",
+                    "{}: {}, but the members are {}: change the list in the configuration",
+                    settings.listKey(),
                     String.join(",", configured),
                     String.join(",", stored));
             return;
@@ -167,10 +177,24 @@ final class GroupFinder {
             return;
         }
         throw refused(
-                "membersAddress: " + String.join(",", configured) + ", but " + directory
+                settings.listKey() + ": " + String.join(",", configured) + ", but " + directory
                         + " has the metadata of the group " + String.join(",", stored)
                         + " (expected: " + String.join(",", stored)
                         + "; the list does not change a group: start with the old one, then run: meta.sh members add|replace|remove)");
+    }
+
+    /** The metadata of two groups cannot be merged, so an operator must choose one. */
+    private void refuseOtherGroups(RaftGroupId own) {
+        List<String> strangers = groupAdmin.askAll(others()).entrySet().stream()
+                .filter(answer -> !answer.getValue().id().equals(own))
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
+        if (!strangers.isEmpty()) {
+            throw refused(directory + " has other metadata than " + String.join(",", strangers) + ", and the two "
+                    + "cannot be merged (expected: move this folder away; or, to keep it, stop those nodes and move "
+                    + "theirs away)");
+        }
     }
 
     /** Whether other members confirm the new address list. The group may have changed while this member was down. */
@@ -208,7 +232,7 @@ final class GroupFinder {
         Map<String, Optional<GroupInfo>> answers = groupAdmin.askAll(others(), ALL_PATIENCE);
         Map<String, GroupInfo> groups = GroupAdminClient.present(answers);
         if (groups.values().stream().map(GroupInfo::id).distinct().count() > 1) {
-            return wait("membersAddress names members of different groups: " + groups);
+            return wait(settings.listKey() + " names members of different groups: " + groups);
         }
         Optional<GroupInfo> running =
                 groups.values().stream().filter(GroupInfo::hasLog).findFirst();
@@ -224,8 +248,10 @@ final class GroupFinder {
         if (answers.size() < configured.size() - 1) {
             Set<String> silent = new TreeSet<>(others());
             silent.removeAll(answers.keySet());
-            return wait(
-                    "a new group begins when all of membersAddress run; no answer from " + String.join(",", silent));
+            return wait("a new group begins when all of " + settings.listKey() + " run; "
+                    + (settings.isOfNode()
+                            ? GroupSurvey.noAnswerFrom(silent)
+                            : "no answer from " + String.join(",", silent)));
         }
         sawAllEmpty = true;
         return begin(groups);
@@ -237,7 +263,7 @@ final class GroupFinder {
             List<String> theirs = other.get().getValue().members();
             return Set.copyOf(theirs).equals(Set.copyOf(configured))
                     ? Optional.of(new GroupFile(other.get().getValue().id(), configured, configured))
-                    : wait("membersAddress: " + String.join(",", configured) + ", but "
+                    : wait(settings.listKey() + ": " + String.join(",", configured) + ", but "
                             + other.get().getKey() + " begins a group of " + String.join(",", theirs)
                             + " (expected: the same list for all)");
         }

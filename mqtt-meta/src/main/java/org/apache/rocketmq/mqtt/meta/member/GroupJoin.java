@@ -29,7 +29,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>If the group still lists the address, the member has lost votes and entries that the others count on. So it has
  * the leader remove it, which needs a majority of the others. Only then does it receive entries, as a new member
- * without a vote, and has the leader add it. An operator adds a member that was not listed.
+ * without a vote, and has the leader add it. An operator adds a member that was not listed, unless it belongs to a
+ * node whose {@code clusterNodes} name all present members.
  */
 final class GroupJoin implements Runnable {
 
@@ -41,6 +42,7 @@ final class GroupJoin implements Runnable {
     private static final Duration CHANGE_PATIENCE = Duration.ofSeconds(10);
 
     private final Host host;
+    private final MetaSettings settings;
     private final Path directory;
     private final String self;
     private final GroupFinder finder;
@@ -65,6 +67,7 @@ final class GroupJoin implements Runnable {
             Consumer<Throwable> failure,
             Host host) {
         this.host = host;
+        this.settings = settings;
         this.directory = settings.directory();
         this.self = settings.self();
         this.finder = finder;
@@ -145,7 +148,9 @@ final class GroupJoin implements Runnable {
         }
         GroupInfo group = found.get();
         boolean isListed = group.members().contains(self);
-        boolean wasMember = isListed || (file != null && file.wasMember());
+        boolean addsItself = isListed
+                || (file != null && file.addsItself())
+                || (settings.isOfNode() && settings.members().containsAll(group.members()));
         if (isListed) {
             LOG.warn("member={} has no metadata: it leaves the group, and joins as a new member", self);
             save(new JoinFile(group.members(), true, JoinFile.NEVER));
@@ -165,7 +170,7 @@ final class GroupJoin implements Runnable {
                     + ", most of which must run: " + GatewayException.plainText(e);
             return false;
         }
-        save(new JoinFile(others, wasMember, lastIndex));
+        save(new JoinFile(others, addsItself, lastIndex));
         return true;
     }
 
@@ -184,7 +189,7 @@ final class GroupJoin implements Runnable {
         if (joining.isAddedBy(configuration, self)) {
             return division.getInfo().getLastAppliedIndex() >= configuration.getLogEntryIndex();
         }
-        if (joining.wasMember()) {
+        if (joining.addsItself()) {
             leader(division.getGroup().getGroupId())
                     .filter(group -> !closed && !group.members().contains(self))
                     .ifPresent(this::add);
@@ -222,7 +227,7 @@ final class GroupJoin implements Runnable {
                     + " of at least " + joining.afterIndex() + ". Keep all other members running";
         }
         return "not a member yet: the leader has not sent anything"
-                + (joining.wasMember()
+                + (joining.addsItself()
                         ? ". The other members must run, and reach " + self
                         : ". Run meta.sh members add " + self);
     }

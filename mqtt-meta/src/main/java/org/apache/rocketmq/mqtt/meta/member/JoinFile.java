@@ -17,10 +17,10 @@ import org.apache.rocketmq.mqtt.common.file.AtomicFile;
  * join, and never votes with a part of the log.
  *
  * @param members addresses at which the group was last known
- * @param wasMember whether the group has listed this member, which then adds itself without an operator
+ * @param addsItself whether this member needs no operator to be added; stored as {@code wasMember}
  * @param afterIndex a log index at which the group did not list this member; {@link #NEVER} if none is known
  */
-record JoinFile(List<String> members, boolean wasMember, long afterIndex) {
+record JoinFile(List<String> members, boolean addsItself, long afterIndex) {
 
     static final String FILE = "joining";
     static final long NEVER = Long.MAX_VALUE;
@@ -46,7 +46,7 @@ record JoinFile(List<String> members, boolean wasMember, long afterIndex) {
     }
 
     void save(Path directory) throws IOException {
-        String content = "members=" + String.join(",", members) + "\nwasMember=" + wasMember + "\nafterIndex="
+        String content = "members=" + String.join(",", members) + "\nwasMember=" + addsItself + "\nafterIndex="
                 + afterIndex + "\n";
         AtomicFile.write(directory.resolve(FILE), content.getBytes(StandardCharsets.UTF_8));
     }

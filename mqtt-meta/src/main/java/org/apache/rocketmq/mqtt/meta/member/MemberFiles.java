@@ -111,6 +111,13 @@ public final class MemberFiles implements AutoCloseable {
                 && !name.matches(".*(/in_use\\.lock|\\.tmp|\\.unfinished.*|/tmp/.*)");
     }
 
+    /** Whether a folder has metadata, or belongs to a member that receives it. */
+    public static boolean hasMetadata(Path directory) {
+        return Stream.of(GroupFile.FILE, JoinFile.FILE, "state")
+                .map(directory::resolve)
+                .anyMatch(Files::exists);
+    }
+
     /** Whether a member has written this entry of its folder. The folder may also contain files of others. */
     public static boolean isOwn(Path entry) {
         String name = String.valueOf(entry.getFileName());

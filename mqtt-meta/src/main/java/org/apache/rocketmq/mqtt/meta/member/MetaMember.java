@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -16,10 +17,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
@@ -90,6 +94,8 @@ public final class MetaMember implements AutoCloseable {
     private final ClientId callerId = ClientId.randomId();
 
     private final AtomicLong calls = new AtomicLong();
+    private final AtomicBoolean hasBegun = new AtomicBoolean();
+    private final AtomicBoolean isClosed = new AtomicBoolean();
 
     /** Creates the directory, but opens no port. Fails with category FATAL if the settings do not match the data. */
     public MetaMember(MetaSettings settings, Host host) throws IOException {
@@ -118,10 +124,14 @@ public final class MetaMember implements AutoCloseable {
         this.join = record.isPresent()
                 ? null
                 : new GroupJoin(settings, finder, groupAdmin, this::open, fault -> failureListener.accept(fault), host);
+        RaftProperties properties = RaftSetup.of(settings);
+        if (!settings.listenHost().isEmpty()) {
+            GrpcConfigKeys.Server.setHost(properties, settings.listenHost());
+        }
         RaftServer.Builder builder = RaftServer.newBuilder()
                 .setServerId(id)
                 .setOption(RaftStorage.StartupOption.RECOVER)
-                .setProperties(RaftSetup.of(settings))
+                .setProperties(properties)
                 .setParameters(commitReports.addTo(RaftSetup.tls(identity)))
                 .setStateMachine(machine);
         if (record.isPresent()) {
@@ -157,8 +167,11 @@ public final class MetaMember implements AutoCloseable {
         awaitLeader(patience);
     }
 
-    /** Starts the member without waiting for a leader. */
+    /** Starts the member without waiting for a leader. Later calls do nothing. */
     public void begin() throws IOException {
+        if (hasBegun.getAndSet(true)) {
+            return;
+        }
         if (join == null) {
             watch(division());
         }
@@ -260,8 +273,32 @@ public final class MetaMember implements AutoCloseable {
 
     /** What an operator must deal with, even if this member is ready. Each text has the cause and the remedy. */
     public List<String> problems() {
-        return Stream.concat(audit.comparisons.problem().stream(), audit.damages().stream())
+        return Stream.of(audit.comparisons.problem().stream(), audit.damages().stream(), missingNodes().stream())
+                .flatMap(texts -> texts)
                 .toList();
+    }
+
+    /** A cluster that is growing works, but does not survive the loss of a node yet. */
+    private Optional<String> missingNodes() {
+        if (!settings.isOfNode() || !isReady()) {
+            return Optional.empty();
+        }
+        List<String> missing = new ArrayList<>(settings.members());
+        try {
+            missing.removeAll(RaftMembers.everyName(division().getRaftConf()));
+        } catch (IOException e) {
+            LOG.debug("no members", e);
+            return Optional.empty();
+        }
+        return missing.isEmpty()
+                ? Optional.empty()
+                : Optional.of("clusterNodes lists " + String.join(",", missing) + " without a vote in the metadata: "
+                        + "start each with an empty data/meta, or correct the list");
+    }
+
+    /** False while a member without data looks for its group. */
+    public boolean hasGroup() {
+        return group != null;
     }
 
     public boolean isLeader() {
@@ -407,6 +444,9 @@ public final class MetaMember implements AutoCloseable {
     /** Stops the member. A leader first transfers its leadership, because an election takes a second or more. */
     @Override
     public void close() throws IOException {
+        if (isClosed.getAndSet(true)) {
+            return;
+        }
         if (join != null) {
             join.close();
         }

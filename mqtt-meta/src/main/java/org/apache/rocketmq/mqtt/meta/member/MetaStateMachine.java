@@ -319,6 +319,9 @@ final class MetaStateMachine extends BaseStateMachine implements Replica.Owner {
         if (query.equals(StateChecksums.QUERY)) {
             return checksums.answer();
         }
+        if (query.equals(MemberFeatures.QUERY)) {
+            return MemberFeatures.answer();
+        }
         return ofState instanceof Answer.ClusterView view
                 ? new Answer.ClusterView(members.get(), view.nodes(), view.duties())
                 : times.in(ofState);

@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.launcher;
+
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
+import org.apache.rocketmq.mqtt.launcher.config.NodeList;
+import org.apache.rocketmq.mqtt.meta.MetaSettings;
+import org.apache.rocketmq.mqtt.meta.member.MemberFiles;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds out whether this host is one of {@code clusterNodes}. Each search looks the names up again, and blocks.
+ *
+ * @param lookup the addresses of a name; empty if it has none yet
+ */
+public record NodeSearch(NodeList nodes, Function<String, List<InetAddress>> lookup, Predicate<InetAddress> isLocal) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeSearch.class);
+
+    private static final String ALL_ADDRESSES = "0.0.0.0";
+
+    public NodeSearch(NodeList nodes) {
+        this(nodes, NodeSearch::addressesOf, NodeSearch::isOfThisHost);
+    }
+
+    /** What this process is. */
+    public sealed interface Role {
+        /** For operators. */
+        String text();
+    }
+
+    /** It contains the member {@code self}. */
+    record Node(String self, String listenHost) implements Role {
+        @Override
+        public String text() {
+            return "this is the node " + self + " of clusterNodes";
+        }
+    }
+
+    /** It is a gateway without a member, until a later search finds it in the list. */
+    record PlainGateway(String text) implements Role {}
+
+    /** It must be a node, so it does not start before a search finds it. */
+    record Unknown(String text) implements Role {}
+
+    /** @throws ConfigurationException if waiting would not help */
+    public Role run() {
+        return nodes.self().map(this::byEntry).orElseGet(this::byAddresses);
+    }
+
+    private Role byEntry(String self) {
+        if (!nodes.addresses().contains(self)) {
+            String text = "selfAddress " + self + " is none of clusterNodes";
+            if (MemberFiles.hasMetadata(nodes.directory())) {
+                throw new ConfigurationException(despiteMetadata(text));
+            }
+            return new PlainGateway(text + ", so this is a gateway without a member");
+        }
+        String host = MetaSettings.host(self);
+        List<InetAddress> found = lookup.apply(host);
+        if (found.stream().anyMatch(isLocal)) {
+            return node(self, found);
+        }
+        if (!MetaSettings.isName(host)) {
+            throw new ConfigurationException("selfAddress: " + self + " (expected: an address of this host)");
+        }
+        return new Unknown("the name " + host + " of this node "
+                + (found.isEmpty()
+                        ? "has no address"
+                        : "leads to " + found.get(0).getHostAddress())
+                + " (expected: an address of this host)");
+    }
+
+    private Role byAddresses() {
+        Map<String, List<InetAddress>> own = new TreeMap<>();
+        List<String> unresolved = new ArrayList<>();
+        for (String entry : nodes.addresses()) {
+            List<InetAddress> found = lookup.apply(MetaSettings.host(entry));
+            if (found.isEmpty()) {
+                unresolved.add(MetaSettings.host(entry));
+            } else if (found.stream().anyMatch(isLocal)) {
+                own.put(entry, found);
+            }
+        }
+        if (own.size() > 1) {
+            throw new ConfigurationException(
+                    "clusterNodes: " + String.join(" and ", own.keySet())
+                            + " lead to this host (expected: one entry for each host; or selfAddress with the entry of this node)");
+        }
+        String text = "none of clusterNodes leads to this host"
+                + (unresolved.isEmpty() ? "" : " (no address yet: " + String.join(", ", unresolved) + ")");
+        return own.entrySet().stream()
+                .findFirst()
+                .map(entry -> node(entry.getKey(), entry.getValue()))
+                .orElseGet(() -> MemberFiles.hasMetadata(nodes.directory())
+                        ? new Unknown(despiteMetadata(text))
+                        : new PlainGateway(text + ", so this is a gateway without a member"));
+    }
+
+    private String despiteMetadata(String text) {
+        return text + ", but " + nodes.directory()
+                + " has metadata (expected: this host in the list; or, for a gateway "
+                + "without a member, move that folder away)";
+    }
+
+    /** Debian maps the name of a host to 127.0.1.1, while the other hosts reach it at an address that it cannot know. */
+    private Role node(String self, List<InetAddress> found) {
+        String host = MetaSettings.host(self);
+        InetAddress address = found.stream().filter(isLocal).findFirst().orElseThrow();
+        boolean isHidden = address.isLoopbackAddress()
+                && MetaSettings.isName(host)
+                && !host.equals("localhost")
+                && nodes.addresses().stream()
+                        .filter(entry -> !entry.equals(self))
+                        .flatMap(entry -> lookup.apply(MetaSettings.host(entry)).stream())
+                        .noneMatch(InetAddress::isLoopbackAddress);
+        return new Node(self, isHidden ? ALL_ADDRESSES : address.getHostAddress());
+    }
+
+    private static List<InetAddress> addressesOf(String host) {
+        try {
+            return List.of(InetAddress.getAllByName(host));
+        } catch (UnknownHostException e) {
+            LOG.debug("no address for host={}", host, e);
+            return List.of();
+        }
+    }
+
+    /** To bind the address would prove nothing: hosts with a floating address may bind every address. */
+    private static boolean isOfThisHost(InetAddress address) {
+        try {
+            return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
+        } catch (SocketException e) {
+            throw new ConfigurationException("the addresses of this host cannot be read: " + e);
+        }
+    }
+}

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.launcher.config;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * The nodes of a cluster, each of which is a gateway that contains a metadata member.
+ *
+ * @param addresses {@code host:port} of each member
+ * @param self the entry that this process is, if the list has it; empty: the process looks for its own addresses
+ * @param directory folder for the metadata, if this process is a node
+ * @param setting what to change for other addresses, for messages
+ */
+public record NodeList(List<String> addresses, Optional<String> self, String secret, Path directory, String setting) {
+
+    /** Empty without {@code clusterNodes}. */
+    static Optional<NodeList> of(Validation checked) {
+        List<String> addresses = checked.get(ClusterKeys.NODES);
+        if (addresses.isEmpty()) {
+            return Optional.empty();
+        }
+        for (Key<List<String>> other : List.of(ClusterKeys.META_MEMBERS, MetaKeys.GROUP)) {
+            if (!checked.get(other).isEmpty()) {
+                checked.fault(
+                        other,
+                        String.join(",", checked.get(other)),
+                        "only one of the two: " + other.name() + " is for separate members, and nodes have "
+                                + checked.setting(ClusterKeys.NODES));
+            }
+        }
+        if (!checked.get(ClusterKeys.META_GROUPS).isEmpty() && !checked.get(MetaKeys.TLS)) {
+            checked.fault(MetaKeys.TLS, "false", "true, because clusterNodes and metaGroups are set");
+        }
+        return Optional.of(new NodeList(
+                addresses,
+                checked.find(MetaKeys.SELF).map(address -> address.toLowerCase(Locale.ROOT)),
+                ClusterSettings.secret(checked),
+                checked.resolve(checked.get(MetaKeys.DIRECTORY)),
+                checked.setting(ClusterKeys.NODES)));
+    }
+
+    /** Without the secret. */
+    @Override
+    public String toString() {
+        return "NodeList" + addresses;
+    }
+}

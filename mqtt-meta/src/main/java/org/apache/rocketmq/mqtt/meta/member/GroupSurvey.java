@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.meta.member;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
+import org.apache.rocketmq.mqtt.common.tls.TlsIdentity;
+import org.apache.rocketmq.mqtt.meta.member.GroupAdminClient.GroupInfo;
+import org.jspecify.annotations.Nullable;
+
+/** Asks all members of a group how they are, for a node that starts or stops. Blocks for seconds; safe for any thread. */
+public final class GroupSurvey {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration REST_PATIENCE = Duration.ofSeconds(2);
+
+    private final List<String> addresses;
+    private final GroupAdminClient groupAdmin;
+
+    /** @param tls null for connections without TLS */
+    public GroupSurvey(List<String> addresses, @Nullable TlsFiles tls, Host host) {
+        this.addresses = List.copyOf(addresses);
+        this.groupAdmin = new GroupAdminClient(RaftSetup.tls(tls == null ? null : TlsIdentity.of(tls)), PATIENCE, host);
+    }
+
+    /**
+     * @param silent the addresses without an answer
+     * @param groups the answers of the members that belong to a group, by their address
+     */
+    public record Result(List<String> silent, Map<String, GroupInfo> groups) {
+
+        /** Whether a member leads, or knows one that does. */
+        public boolean hasLeader() {
+            return groups.values().stream().anyMatch(group -> !group.leader().isEmpty());
+        }
+
+        /** Whether no change can be stored until a further member starts. */
+        public boolean lacksMajority() {
+            return !hasLeader()
+                    && groups.values().stream()
+                            .map(GroupInfo::members)
+                            .allMatch(members -> 2
+                                            * members.stream()
+                                                    .filter(member -> !silent.contains(member))
+                                                    .count()
+                                    <= members.size());
+        }
+
+        /** The addresses that answer, by their group. More than one group is a mistake of an operator. */
+        public Collection<List<String>> byGroup() {
+            return groups.keySet().stream()
+                    .sorted()
+                    .collect(Collectors.groupingBy(address ->
+                            Objects.requireNonNull(groups.get(address)).id()))
+                    .values();
+        }
+    }
+
+    /** For operators. A node with other keys looks the same as one that does not run. */
+    public static String noAnswerFrom(Collection<String> nodes) {
+        return "no answer from " + String.join(",", nodes)
+                + " (expected: running, with the same clusterSecret and metaTls)";
+    }
+
+    public Result run() {
+        Map<String, Optional<GroupInfo>> answers = groupAdmin.askAll(addresses, REST_PATIENCE);
+        return new Result(
+                addresses.stream()
+                        .filter(address -> !answers.containsKey(address))
+                        .toList(),
+                GroupAdminClient.present(answers));
+    }
+
+    /** The features that all voting members of a result can apply. @throws IOException if one does not answer */
+    public Set<Feature> commonFeatures(Result result) throws IOException {
+        Set<Feature> common = EnumSet.allOf(Feature.class);
+        for (Map.Entry<String, GroupInfo> each : result.groups().entrySet()) {
+            if (each.getValue().members().contains(each.getKey())) {
+                common.retainAll(MemberFeatures.of(
+                        groupAdmin.query(each.getKey(), each.getValue().id(), MemberFeatures.QUERY)));
+            }
+        }
+        return common;
+    }
+}
