@@ -603,7 +603,7 @@ public final class DataServer implements AutoCloseable {
         Set<String> own = cluster.calls().owners().ownTopics();
         own.stream()
                 .filter(Namespaces::isOfTenant)
-                .forEach(topic -> tenants.reserve(Namespaces.tenantOf(topic), topic));
+                .forEach(topic -> tenants.namespaces().reserve(Namespaces.tenantOf(topic), topic));
         cluster.calls().useOwners(new NamespaceOwners(own, tenants));
         tenants.listen(backend::onTenantsChanged);
     }

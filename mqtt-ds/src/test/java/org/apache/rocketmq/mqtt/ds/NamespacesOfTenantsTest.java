@@ -394,8 +394,30 @@ final class NamespacesOfTenantsTest {
     }
 
     @Test
+    void aServiceOfAnUnknownTenantDoesNotReachTheDefaultTenant() throws Exception {
+        Subscriber subscriber = subscribe(Tenant.DEFAULT, level + "/room/1");
+        Subscriber device = kept(GATEWAY.connect(level));
+        DefaultMQProducer service = service(createdElsewhere());
+
+        send(service, level, "queue", Map.of(QUEUES, "%LMQ%" + level + "%room%1%"));
+        send(service, level, "direct", Map.of(QUEUES, "%LMQ%%p2p%" + level + "%"));
+        publish(Tenant.DEFAULT, level + "/room/1", "last");
+        publish(Tenant.DEFAULT, level + "/p2p/" + level, "last");
+
+        expect(subscriber, List.of("last"));
+        expect(device, List.of("last"));
+    }
+
+    private static Tenant createdElsewhere() throws Exception {
+        Tenant tenant = new Tenant(unique());
+        assertThat(done(GATEWAYS.tenantsElsewhere().replace(tenant, null, entryOf(tenant, 0))))
+                .isTrue();
+        return tenant;
+    }
+
+    @Test
     void theMessagesOfAnUnknownTenantsClientsStayItsOwn() throws Exception {
-        Tenant unknown = new Tenant(unique());
+        Tenant unknown = createdElsewhere();
         Subscriber own = subscribe(unknown, level);
         Subscriber ofDefault = subscribe(Tenant.DEFAULT, level);
         List<String> texts = IntStream.range(0, 20).mapToObj(Integer::toString).toList();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds;
 
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -9,6 +10,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import org.apache.rocketmq.mqtt.common.internal.AccessFeed;
+import org.apache.rocketmq.mqtt.common.internal.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.MemoryAccessStore;
 import org.apache.rocketmq.mqtt.common.internal.Tenants;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -27,7 +30,8 @@ import org.apache.rocketmq.mqtt.embedded.SharedRocketMq;
  */
 final class TestGateways implements AutoCloseable {
 
-    final Tenants tenants = Tenants.of(new MemoryAccessStore().newFeed());
+    private final MemoryAccessStore access = new MemoryAccessStore();
+    final Tenants tenants = Tenants.of(new AccessFeed(withoutNotices(access), Runnable::run, () -> 0));
 
     private final InMemoryCluster cluster = new InMemoryCluster();
     private final InMemoryMetadata metadata = new InMemoryMetadata(new InMemoryRoutes());
@@ -109,6 +113,18 @@ final class TestGateways implements AutoCloseable {
 
     TestGateways(UnaryOperator<TestSettings> changes) {
         this.changes = changes;
+    }
+
+    /** The list of another gateway. These gateways learn of its changes only when they ask. */
+    Tenants tenantsElsewhere() {
+        return Tenants.of(access.newFeed());
+    }
+
+    private static AccessStore withoutNotices(AccessStore store) {
+        return (AccessStore) Proxy.newProxyInstance(
+                AccessStore.class.getClassLoader(),
+                new Class<?>[] {AccessStore.class},
+                (proxy, method, args) -> method.getName().equals("listen") ? null : method.invoke(store, args));
     }
 
     Gateway start(String name) {

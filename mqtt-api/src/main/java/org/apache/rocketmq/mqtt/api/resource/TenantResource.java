@@ -143,7 +143,7 @@ public record TenantResource(
                         .thenApply(page -> Shown.of(entry, null)
                                 .with(
                                         page.uses().stream().map(Use::of).toList(),
-                                        isAdmin ? tenants.assignedTo(tenant) : null)));
+                                        isAdmin ? tenants.assignments().assignedTo(tenant) : null)));
     }
 
     private CompletionStage<TenantEntry> find(Tenant tenant) {
@@ -167,14 +167,14 @@ public record TenantResource(
         }
         Tenant next = isAdded ? tenant : Tenant.DEFAULT;
         return feed.catchUp().thenCompose(current -> {
-            Tenant present = tenants.tenantOfUser(user); // null if its tenant was deleted
+            Tenant present = tenants.assignments().tenantOfUser(user); // null if its tenant was deleted
             if (isAdded) {
                 TenantEntry unused = kept(existing(tenant, tenants.find(tenant)));
             } else if (present != null && !present.equals(tenant)) {
                 throw new ApiException(
                         Code.NOT_FOUND, "user: " + user + " (expected: one that is assigned to " + tenant + ")");
             }
-            return barrier.after(tenants.assign(user, next))
+            return barrier.after(tenants.assignments().assign(user, next))
                     .thenApply(unreached -> new Assignment(user, next.toString(), unreached));
         });
     }

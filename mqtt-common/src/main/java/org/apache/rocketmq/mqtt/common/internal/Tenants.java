@@ -12,9 +12,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore.Edit;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore.Row;
@@ -28,27 +26,21 @@ public final class Tenants {
     /** In the {@link AccessStore}. */
     public static final String KIND = "tenant";
 
-    /** The kind of the rows that assign users of the common list to tenants. */
-    private static final String ASSIGNMENTS = "user-tenant";
-
-    /** The kind of the rows with the names of deleted tenants, whose messages stay in RocketMQ. */
-    private static final String DELETED = "deleted-tenant";
-
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
-    /** Names that no tenant can have, each with a topic of the gateway in that namespace. */
-    private final Map<Tenant, String> reserved = new ConcurrentHashMap<>();
-
     private final List<Consumer<Tenant>> removalListeners = new CopyOnWriteArrayList<>();
     private volatile Known known = new Known(Map.of(), Map.of());
     private final @Nullable AccessFeed feed;
-    private volatile @Nullable AccessCopy copy;
-    private volatile @Nullable AccessCopy assignments;
-    private volatile @Nullable AccessCopy deleted;
+    private final TenantNamespaces namespaces;
+    private final @Nullable AccessCopy copy;
+    private final UserAssignments assignments;
 
     private record Known(Map<Tenant, TenantEntry> entries, Map<String, Tenant> byServerName) {}
 
     private Tenants(@Nullable AccessFeed feed) {
         this.feed = feed;
+        this.namespaces = new TenantNamespaces(feed);
+        this.copy = feed == null ? null : AccessCopy.of(feed, KIND, this::use);
+        this.assignments = new UserAssignments(this, feed);
     }
 
     /** A list that stays empty. */
@@ -57,11 +49,15 @@ public final class Tenants {
     }
 
     public static Tenants of(AccessFeed feed) {
-        Tenants tenants = new Tenants(feed);
-        tenants.deleted = AccessCopy.of(feed, DELETED, rows -> {}); // first, so that a reload forgets no name
-        tenants.copy = AccessCopy.of(feed, KIND, tenants::use);
-        tenants.assignments = AccessCopy.of(feed, ASSIGNMENTS, rows -> {});
-        return tenants;
+        return new Tenants(feed);
+    }
+
+    public TenantNamespaces namespaces() {
+        return namespaces;
+    }
+
+    public UserAssignments assignments() {
+        return assignments;
     }
 
     private void use(SortedMap<String, Row> rows) {
@@ -71,6 +67,7 @@ public final class Tenants {
         for (Row row : rows.values()) {
             TenantEntry entry = TenantEntry.of(row);
             entries.put(entry.tenant(), entry);
+            namespaces.add(entry.tenant());
             for (String name : entry.serverNames()) {
                 // Of two simultaneous claims, the later one is about to be taken back.
                 if (claimedAt.merge(name, row.revision(), Math::min) == row.revision()) {
@@ -109,13 +106,6 @@ public final class Tenants {
         return entry != null && atMillis < entry.createdAtMillis();
     }
 
-    /** The follower learns of changed {@linkplain #assign assignments} when they are in force. */
-    public void followAssignments(AccessFeed.Follower follower) {
-        if (feed != null) {
-            feed.follow(ASSIGNMENTS, follower);
-        }
-    }
-
     /** By name. */
     public Collection<TenantEntry> all() {
         return known.entries.values();
@@ -137,12 +127,6 @@ public final class Tenants {
         return tenant.isDefault() || (entry != null && entry.state() != TenantEntry.State.DELETING);
     }
 
-    /** Whether a namespace of RocketMQ is or was that of a tenant. */
-    public boolean hasEverExisted(Tenant tenant) {
-        AccessCopy names = deleted;
-        return find(tenant) != null || (names != null && names.rows().containsKey(tenant.name()));
-    }
-
     /** Like {@link #exists}, but asks the metadata before it denies: the tenant may be newer than this copy. */
     public CompletionStage<Boolean> confirmExists(Tenant tenant) {
         boolean isKnown = exists(tenant);
@@ -157,56 +141,8 @@ public final class Tenants {
         return Tenant.fault(prefix) == null && find(new Tenant(prefix)) != null ? new Tenant(prefix) : null;
     }
 
-    /** The tenant of a user of the common list; null if it was assigned to one that has been deleted since. */
-    public @Nullable Tenant tenantOfUser(String user) {
-        AccessCopy assigned = assignments;
-        Row row = assigned == null ? null : assigned.rows().get(user);
-        if (row == null) {
-            return Tenant.DEFAULT;
-        }
-        TenantEntry entry = find(new Tenant(row.value().substring(0, row.value().indexOf(' '))));
-        return entry != null && row.value().equals(assignmentTo(entry)) ? entry.tenant() : null;
-    }
-
-    /** The users of the common list that belong to a tenant, by name. */
-    public List<String> assignedTo(Tenant tenant) {
-        AccessCopy assigned = assignments;
-        TenantEntry entry = find(tenant);
-        if (assigned == null || entry == null) {
-            return List.of();
-        }
-        String value = assignmentTo(entry);
-        return assigned.rows().values().stream()
-                .filter(row -> row.value().equals(value))
-                .map(Row::name)
-                .toList();
-    }
-
-    /** Makes a user of the common list log in to a tenant, or to the default one again. The user need not exist yet. */
-    public CompletionStage<Void> assign(String user, Tenant tenant) {
-        AccessCopy assigned = assignments;
-        TenantEntry entry = find(tenant);
-        String fault = Tenant.faultOfLocal(user);
-        if (assigned == null || !exists(tenant) || fault != null) {
-            return CompletableFuture.failedStage(new GatewayException(
-                    Category.REFUSED, fault == null ? "tenant " + tenant + " does not exist" : "user: " + fault));
-        }
-        return assigned.write(List.of(new Edit(user, entry == null ? null : assignmentTo(entry))))
-                .thenAccept(isDone -> {});
-    }
-
-    /** The time of creation keeps the user out of a later tenant with the same name. */
-    private static String assignmentTo(TenantEntry entry) {
-        return entry.tenant().name() + " " + entry.createdAtMillis();
-    }
-
     public @Nullable Tenant ofServerName(String name) {
         return known.byServerName.get(name.toLowerCase(Locale.ROOT));
-    }
-
-    /** Refuses to create a tenant whose namespace has a topic of the gateway. */
-    public void reserve(Tenant tenant, String topic) {
-        reserved.merge(tenant, topic, BinaryOperator.minBy(String::compareTo));
     }
 
     /**
@@ -222,12 +158,10 @@ public final class Tenants {
             return CompletableFuture.failedStage(
                     new GatewayException(Category.REFUSED, "tenant " + tenant + " cannot be changed"));
         }
-        String topic = expected == null ? reserved.get(tenant) : null;
-        if (topic != null) {
-            return CompletableFuture.failedStage(new GatewayException(
-                    Category.REFUSED,
-                    "tenant " + tenant + ": its namespace has the gateway's topic " + topic
-                            + " (expected: another name)"));
+        String fault = expected == null ? namespaces.faultOf(tenant) : null;
+        if (fault != null) {
+            return CompletableFuture.failedStage(
+                    new GatewayException(Category.REFUSED, "tenant " + tenant + ": " + fault));
         }
         Row row = rows.rows().get(tenant.name());
         if (!Objects.equals(expected, row == null ? null : TenantEntry.of(row))) {
@@ -235,9 +169,8 @@ public final class Tenants {
         }
         List<Edit> edit = List.of(
                 new Edit(tenant.name(), next == null ? null : next.text(), row == null ? Edit.ABSENT : row.revision()));
-        AccessCopy names = deleted;
-        return next == null && row != null && names != null
-                ? names.write(List.of(new Edit(tenant.name(), row.value()))).thenCompose(done -> rows.write(edit))
+        return next == null && row != null
+                ? namespaces.keep(row).thenCompose(done -> rows.write(edit))
                 : rows.write(edit);
     }
 }

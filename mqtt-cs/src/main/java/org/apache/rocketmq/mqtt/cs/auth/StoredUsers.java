@@ -55,7 +55,7 @@ public final class StoredUsers implements AccessFeed.Follower {
     public static StoredUsers of(AccessFeed feed, Tenants tenants, Consumer<Predicate<String>> onChange) {
         StoredUsers users = new StoredUsers(feed, tenants, onChange);
         feed.follow(AccessStore.USERS, users);
-        tenants.followAssignments(users);
+        tenants.assignments().follow(users);
         return users;
     }
 

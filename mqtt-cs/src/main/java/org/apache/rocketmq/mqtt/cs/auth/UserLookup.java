@@ -85,7 +85,7 @@ final class UserLookup {
 
     private CompletionStage<Optional<Found>> ofCommonList(String name) {
         return row(name).thenApply(row -> {
-            Tenant tenant = tenants.tenantOfUser(name);
+            Tenant tenant = tenants.assignments().tenantOfUser(name);
             return tenant == null ? Optional.empty() : common(name, row).map(entry -> new Found(tenant, name, entry));
         });
     }
@@ -119,7 +119,7 @@ final class UserLookup {
         Tenant tenant = person.tenant();
         String name = person.local().user();
         CompletionStage<Standing> inCommonList = stored.find(name).thenApply(row -> {
-            if (!tenant.equals(tenants.tenantOfUser(name))) {
+            if (!tenant.equals(tenants.assignments().tenantOfUser(name))) {
                 return Standing.REMOVED;
             }
             // A file ends no login: that of the gateway which accepted the client may differ from this one.

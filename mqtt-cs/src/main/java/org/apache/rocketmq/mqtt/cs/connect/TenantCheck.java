@@ -58,7 +58,7 @@ final class TenantCheck {
         if (user == null || !entrance.isDefault()) {
             return entrance;
         }
-        Tenant assigned = Objects.requireNonNullElse(tenants.tenantOfUser(user), entrance);
+        Tenant assigned = Objects.requireNonNullElse(tenants.assignments().tenantOfUser(user), entrance);
         return assigned.isDefault() ? Objects.requireNonNullElse(tenants.ofPrefix(user), entrance) : assigned;
     }
 

@@ -223,11 +223,11 @@ final class TenantLoginTest {
     void anAssignedUserIsInItsTenantAtEveryEntranceButNotInALaterOneOfThatName() {
         Person before = person(Tenant.DEFAULT, "legacy", "common");
         changes.clear();
-        assertThat(tenants.assign("legacy", ACME)).isCompleted();
+        assertThat(tenants.assignments().assign("legacy", ACME)).isCompleted();
         Person assigned = person(Tenant.DEFAULT, "legacy", "common");
 
         assertThat(changes).singleElement().matches(names -> names.test(before.user()) && names.test(assigned.user()));
-        assertThat(tenants.assignedTo(ACME)).containsExactly("legacy");
+        assertThat(tenants.assignments().assignedTo(ACME)).containsExactly("legacy");
         assertThat(login("", "legacy", "common")).isEqualTo("$tenant:acme/c $tenant:acme/legacy");
         assertThat(login("acme", "legacy", "common")).isEqualTo("$tenant:acme/c $tenant:acme/legacy");
         assertThat(login("", "legacy", "wrong")).isEqualTo("wrong_password $tenant:acme/c");
@@ -237,9 +237,9 @@ final class TenantLoginTest {
 
         set(ACME, State.ACTIVE, 2);
         assertThat(login("", "legacy", "common")).isEqualTo("unknown_user c");
-        assertThat(tenants.assign("legacy", Tenant.DEFAULT)).isCompleted();
+        assertThat(tenants.assignments().assign("legacy", Tenant.DEFAULT)).isCompleted();
         assertThat(login("", "legacy", "common")).isEqualTo("c legacy");
-        assertThat(tenants.assign("legacy", new Tenant("gone"))).isCompletedExceptionally();
+        assertThat(tenants.assignments().assign("legacy", new Tenant("gone"))).isCompletedExceptionally();
     }
 
     @Test

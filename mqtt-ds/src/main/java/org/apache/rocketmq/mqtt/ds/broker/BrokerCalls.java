@@ -189,7 +189,7 @@ public final class BrokerCalls {
                 .join(
                         new SharedPulls.Pull(server, broker.logGeneration(), queue, supported, offset, max),
                         () -> request(server, queue, supported, offset, max, holdMillis))
-                .thenCompose(response -> checked(queue.broker(), server, pulled(queue, server, offset, response)));
+                .thenCompose(response -> checked(queue, server, pulled(queue, server, offset, response)));
     }
 
     /** Reads a queue from the master, or from one slave while the master is down. */
@@ -213,7 +213,7 @@ public final class BrokerCalls {
             Replica server, QueueAddress queue, PullFilter filter, long offset, int max, long holdMillis) {
 
         return request(server, queue, supported(filter, queue.broker(), server), offset, max, holdMillis)
-                .thenCompose(response -> checked(queue.broker(), server, pulled(queue, server, offset, response)));
+                .thenCompose(response -> checked(queue, server, pulled(queue, server, offset, response)));
     }
 
     private static PullFilter supported(PullFilter filter, Broker broker, Replica server) {
@@ -233,7 +233,21 @@ public final class BrokerCalls {
                 holdMillis > 0 ? holdMillis + HELD_PULL_GRACE_MILLIS : AsyncRemotingClient.TIMEOUT_MILLIS);
     }
 
-    private CompletionStage<PullResponse> checked(Broker broker, Replica server, PullResponse response) {
+    private CompletionStage<PullResponse> checked(QueueAddress queue, Replica server, PullResponse response) {
+        return MixAll.isLmq(queue.topic()) && hasOwnerInDoubt(response.messages())
+                ? owners.tenants()
+                        .namespaces()
+                        .catchUp()
+                        .thenCompose(known -> inKnownLog(queue.broker(), server, response))
+                : inKnownLog(queue.broker(), server, response);
+    }
+
+    /** A message gets its owner when it is decoded. A light queue can have one of a tenant that this gateway does not know yet. */
+    private boolean hasOwnerInDoubt(List<MessageExt> messages) {
+        return messages instanceof EncodedMessages encoded && encoded.anyTopicWithPercent(owners::isInDoubt);
+    }
+
+    private CompletionStage<PullResponse> inKnownLog(Broker broker, Replica server, PullResponse response) {
         List<MessageExt> messages = response.messages();
         return messages.isEmpty() || !mayShowOtherLog(broker, server)
                 ? CompletableFuture.completedStage(response)
@@ -432,6 +446,10 @@ public final class BrokerCalls {
         Replica server = broker.reachable();
         return connections
                 .read(server, broker, RequestCode.VIEW_MESSAGE_BY_ID, header)
+                .thenCompose(response ->
+                        AsyncRemotingClient.isSuccess(response) && hasOwnerInDoubt(messagesIn(response, broker, false))
+                                ? owners.tenants().namespaces().catchUp().thenApply(known -> response)
+                                : CompletableFuture.completedStage(response))
                 .thenApply(response -> switch (response.getCode()) {
                     case ResponseCode.SUCCESS ->
                         messagesIn(response, broker, false).stream()

@@ -1,27 +1,32 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.event;
 
-import java.util.ArrayList;
+import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.ClientEvents;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 
 /**
- * Collects events for a sink, and passes them on in batches. Drops and counts events while too many wait, so that a
- * sink without a connection neither delays clients nor fills the memory.
+ * Collects events for a sink, and passes them on in batches. Each tenant has its own batches, so its unwritable topic delays no
+ * other tenant. Drops and counts events while too many wait, so that a sink without a connection neither delays clients nor fills
+ * the memory. Safe for any thread.
  */
 final class EventBuffer implements ClientEvents {
 
-    /** A gateway with 100,000 clients can lose all of them at once. They take some 30 MB then. */
+    /** Of one tenant. A gateway with 100,000 clients can lose all of them at once. They take some 30 MB then. */
     static final int MAX_WAITING = 200_000;
+
+    /** For all tenants. Each takes at most as much as remains free, so a stalled one leaves room for the others. */
+    private static final int ROOM = 2 * MAX_WAITING;
 
     static final int MAX_BATCH = 2_000;
 
@@ -31,11 +36,14 @@ final class EventBuffer implements ClientEvents {
     private final EventSink sink;
     private final Scheduler scheduler;
     private final Meters.Counter dropped;
-    private final Queue<ClientEvent> waiting = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger size = new AtomicInteger();
-    private final AtomicBoolean isPublishing = new AtomicBoolean();
     private final CompletableFuture<Void> emptyAfterClose = new CompletableFuture<>();
-    private volatile boolean closed;
+
+    // guarded by this
+    /** The events of a tenant stay here until they are published. Each entry has one timer or one batch under way. */
+    private final Map<Tenant, Queue<ClientEvent>> waiting = new HashMap<>();
+
+    private int total;
+    private boolean isClosed;
 
     EventBuffer(EventSink sink, Scheduler scheduler, Meters meters) {
         this.sink = sink;
@@ -50,46 +58,70 @@ final class EventBuffer implements ClientEvents {
 
     @Override
     public void add(ClientEvent event) {
-        if (size.incrementAndGet() > MAX_WAITING) {
-            size.decrementAndGet();
-            dropped.increment();
-            return;
+        Tenant tenant = Tenant.of(event.client());
+        Queue<ClientEvent> own;
+        synchronized (this) {
+            own = waiting.get(tenant);
+            if ((own == null ? 0 : own.size()) >= ROOM - total) {
+                dropped.increment();
+                return;
+            }
+            waiting.computeIfAbsent(tenant, first -> new ArrayDeque<>()).add(event);
+            total++;
         }
-        waiting.add(event);
-        publishAfter(LINGER_MILLIS);
+        if (own == null) {
+            scheduler.after(LINGER_MILLIS, () -> publish(tenant));
+        }
     }
 
-    private void publishAfter(long millis) {
-        if (isPublishing.compareAndSet(false, true)) {
-            scheduler.after(millis, this::publish);
+    private void publish(Tenant tenant) {
+        List<ClientEvent> batch;
+        synchronized (this) {
+            batch = Objects.requireNonNull(waiting.get(tenant)).stream()
+                    .limit(MAX_BATCH)
+                    .toList();
         }
+        CompletionStage<Void> unused =
+                sink.publish(batch).whenComplete((done, fault) -> published(tenant, batch.size()));
     }
 
-    private void publish() {
-        List<ClientEvent> batch = new ArrayList<>();
-        for (ClientEvent next = waiting.poll(); next != null; next = waiting.poll()) {
-            batch.add(next);
-            if (batch.size() == MAX_BATCH) {
-                break;
+    private void published(Tenant tenant, int count) {
+        int left;
+        boolean lingers;
+        synchronized (this) {
+            Queue<ClientEvent> own = Objects.requireNonNull(waiting.get(tenant));
+            for (int i = 0; i < count; i++) {
+                own.remove();
+            }
+            total -= count;
+            left = own.size();
+            lingers = left < MAX_BATCH && !isClosed;
+            if (left == 0) {
+                waiting.remove(tenant);
             }
         }
-        CompletionStage<Void> unused = sink.publish(batch).whenComplete((done, fault) -> published(batch.size()));
+        if (left > 0) {
+            scheduler.after(lingers ? LINGER_MILLIS : 0, () -> publish(tenant));
+        }
+        endIfEmpty();
     }
 
-    private void published(int count) {
-        int left = size.addAndGet(-count);
-        isPublishing.set(false);
-        if (!waiting.isEmpty()) {
-            publishAfter(left >= MAX_BATCH || closed ? 0 : LINGER_MILLIS);
-        } else if (closed) {
+    private void endIfEmpty() {
+        boolean isOver;
+        synchronized (this) {
+            isOver = isClosed && total == 0;
+        }
+        if (isOver) {
             emptyAfterClose.complete(null);
         }
     }
 
     /** To be called when no further events come. @return completes when all events are published */
     CompletionStage<Void> close() {
-        closed = true;
-        publishAfter(0);
+        synchronized (this) {
+            isClosed = true;
+        }
+        endIfEmpty();
         return emptyAfterClose;
     }
 }

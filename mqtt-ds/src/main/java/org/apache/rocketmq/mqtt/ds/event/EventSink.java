@@ -11,6 +11,6 @@ interface EventSink {
     /** Whether anyone receives the events. Any thread. */
     boolean isUsed();
 
-    /** Publishes events in their order. @return completes when the next events may follow; never fails */
+    /** Publishes events of one tenant in their order. @return completes when its next events may follow; never fails */
     CompletionStage<Void> publish(List<ClientEvent> events);
 }

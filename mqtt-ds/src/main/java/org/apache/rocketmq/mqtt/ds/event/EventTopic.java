@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stores each event as a message of a RocketMQ topic in the namespace of its tenant, those of a client in one queue and in
- * order. Repeats what a broker did not store, and may then store events twice. One call of {@link #publish} at a time.
+ * order. Repeats what a broker did not store, and may then store events twice. Safe for any thread.
  */
 final class EventTopic implements EventSink {
 
@@ -130,7 +130,7 @@ final class EventTopic implements EventSink {
                         batches.stream().map(batch -> sendFrom(batch, 0, false)).toList()))
                 .exceptionally(fault -> {
                     warn(topic, fault.toString());
-                    // the events of other tenants must not wait until an administrator creates this topic
+                    // an administrator may never create the topic of a tenant, which may also be deleted
                     if (!topic.equals(eventsTopic) && GatewayException.of(fault).category() == Category.REFUSED) {
                         refused.add(messages.size());
                         return List.of();

@@ -4,8 +4,8 @@ package org.apache.rocketmq.mqtt.ds.format;
 import java.util.Set;
 import org.apache.rocketmq.common.message.MessageAccessor;
 import org.apache.rocketmq.common.message.MessageExt;
-import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.internal.TenantEntry;
+import org.apache.rocketmq.mqtt.common.internal.TenantNamespaces;
 import org.apache.rocketmq.mqtt.common.internal.Tenants;
 import org.apache.rocketmq.mqtt.common.model.ReceiptRequest;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
@@ -41,7 +41,8 @@ public record NamespaceOwners(Set<String> ownTopics, Tenants tenants) {
     public void assign(MessageExt stored, boolean isFromItsTopic) {
         Tenant named = Namespaces.tenantOf(stored);
         if (!named.isDefault()) {
-            if (!isOwn(stored.getTopic()) && (isFromItsTopic || belongsTo(named, stored))) {
+            if (!isOwn(stored.getTopic())
+                    && (isFromItsTopic || tenants.namespaces().hasEverExisted(named))) {
                 return;
             }
             Namespaces.giveToDefaultTenant(stored);
@@ -54,17 +55,12 @@ public record NamespaceOwners(Set<String> ownTopics, Tenants tenants) {
     }
 
     /**
-     * The tenant may be newer than this gateway's list. The message of its client still shows it: a gateway has
-     * written it, and has named only queues of that tenant, or none.
+     * Whether a topic can belong to a tenant that is newer than this gateway's list. {@link #assign} must then wait for a
+     * {@linkplain TenantNamespaces#catchUp catch-up} that has begun after the message was read.
      */
-    private boolean belongsTo(Tenant named, MessageExt stored) {
-        if (tenants.hasEverExisted(named)) {
-            return true;
-        }
-        Set<String> queues = MessageCodec.listedQueues(stored);
-        return queues.isEmpty()
-                ? stored.getProperty(MessageProperties.GATEWAY) != null
-                : queues.stream().anyMatch(queue -> LmqNames.tenantOf(queue).equals(named));
+    public boolean isInDoubt(String topic) {
+        Tenant named = Namespaces.tenantOf(topic);
+        return !named.isDefault() && !isOwn(topic) && !tenants.namespaces().hasEverExisted(named);
     }
 
     /** False for a message from before the creation of its tenant, which may be that of another team. */

@@ -41,11 +41,6 @@ public final class Namespaces {
         MessageAccessor.putProperty(stored, OF_DEFAULT_TENANT, "1");
     }
 
-    /** For a message that was reached through one of the tenant. */
-    static void giveToNamedTenant(MessageExt stored) {
-        MessageAccessor.clearProperty(stored, OF_DEFAULT_TENANT);
-    }
-
     /** The name of its topic within its tenant. */
     static String localTopicOf(MessageExt stored) {
         return tenantOf(stored).isDefault() ? stored.getTopic() : local(stored.getTopic());

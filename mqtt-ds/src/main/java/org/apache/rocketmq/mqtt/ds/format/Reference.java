@@ -140,9 +140,6 @@ public record Reference(
      * @return null if it is another message, or one of another tenant
      */
     public @Nullable MessageExt resolve(int number, MessageExt read) {
-        if (!tenant.isDefault()) {
-            Namespaces.giveToNamedTenant(read); // this gateway may not know the tenant yet
-        }
         if (!Namespaces.tenantOf(read).equals(tenant) || CopyTopics.contain(read.getTopic())) {
             return null;
         }

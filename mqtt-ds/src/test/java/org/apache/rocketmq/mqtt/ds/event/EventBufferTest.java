@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.ds.DelayedTasks;
 import org.junit.jupiter.api.Test;
@@ -71,6 +72,31 @@ final class EventBufferTest {
         }
         assertThat(published.stream().mapToInt(List::size).sum()).isEqualTo(EventBuffer.MAX_WAITING);
         assertThat(published).allMatch(batch -> batch.size() <= EventBuffer.MAX_BATCH);
+    }
+
+    @Test
+    void aStalledTenantTakesNeitherTheTurnNorTheRoomOfOthers() {
+        CompletableFuture<Void> stalled = new CompletableFuture<>();
+        answer = stalled;
+        String client = new Tenant("acme").qualify("c");
+        for (int i = 0; i <= EventBuffer.MAX_WAITING; i++) {
+            buffer.add(Events.connected(client, i));
+        }
+        scheduler.run();
+        published.clear();
+        answer = CompletableFuture.completedFuture(null);
+        ClientEvent ofNeighbour = Events.connected(new Tenant("beta").qualify("c"), 0);
+
+        add(0, 1);
+        buffer.add(ofNeighbour);
+        scheduler.run();
+
+        assertThat(published).containsExactly(List.of(Events.connected("c", 0)), List.of(ofNeighbour));
+        assertThat(meters.discarded("client_event")).isOne();
+        published.clear();
+        stalled.complete(null);
+        scheduler.run();
+        assertThat(published.get(0)).startsWith(Events.connected(client, EventBuffer.MAX_BATCH));
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.rocketmq.common.message.MessageAccessor;
 import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.common.message.MessageExt;
@@ -111,15 +112,55 @@ public final class EncodedMessages extends AbstractList<MessageExt> {
         return messages;
     }
 
+    /** Tests the topics that contain {@code %}, without decoding a message. */
+    public boolean anyTopicWithPercent(Predicate<String> test) {
+        for (ByteBuffer each : encoded) {
+            String topic = topicWithPercent(each);
+            if (topic != null && test.test(topic)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Null for other topics, which need no memory, and for a damaged message. */
+    private static @Nullable String topicWithPercent(ByteBuffer one) {
+        try {
+            int at = endOfBody(one);
+            int from = at + (hasLongTopic(one) ? Short.BYTES : Byte.BYTES);
+            int end = Objects.checkIndex(endOfTopic(one, at), one.limit());
+            for (int i = from; i < end; i++) {
+                if (one.get(i) == '%') {
+                    return new String(one.array(), one.arrayOffset() + from, end - from, StandardCharsets.UTF_8);
+                }
+            }
+            return null;
+        } catch (IndexOutOfBoundsException e) {
+            return null;
+        }
+    }
+
+    private static int endOfBody(ByteBuffer one) {
+        int addresses =
+                one.getInt(FLAGS_AT) & (MessageSysFlag.BORNHOST_V6_FLAG | MessageSysFlag.STOREHOSTADDRESS_V6_FLAG);
+        int at = BODY_LENGTH_AT + Integer.bitCount(addresses) * MORE_BYTES_OF_IPV6;
+        return at + Integer.BYTES + one.getInt(at);
+    }
+
+    private static boolean hasLongTopic(ByteBuffer one) {
+        return one.getInt(MAGIC_CODE_AT) == MessageDecoder.MESSAGE_MAGIC_CODE_V2;
+    }
+
+    private static int endOfTopic(ByteBuffer one, int endOfBody) {
+        return endOfBody
+                + (hasLongTopic(one) ? Short.BYTES + one.getShort(endOfBody) : Byte.BYTES + one.get(endOfBody));
+    }
+
     /** The properties of a message as ISO-8859-1 text; empty for a batch or a damaged message. */
     private static String propertiesOf(ByteBuffer one) {
         try {
             int flags = one.getInt(FLAGS_AT);
-            int addresses = flags & (MessageSysFlag.BORNHOST_V6_FLAG | MessageSysFlag.STOREHOSTADDRESS_V6_FLAG);
-            int at = BODY_LENGTH_AT + Integer.bitCount(addresses) * MORE_BYTES_OF_IPV6;
-            at += Integer.BYTES + one.getInt(at);
-            boolean hasLongTopic = one.getInt(MAGIC_CODE_AT) == MessageDecoder.MESSAGE_MAGIC_CODE_V2;
-            at += hasLongTopic ? Short.BYTES + one.getShort(at) : Byte.BYTES + one.get(at);
+            int at = endOfTopic(one, endOfBody(one));
             int length = MessageSysFlag.check(flags, MessageSysFlag.INNER_BATCH_FLAG) ? 0 : one.getShort(at);
             int from = Objects.checkFromIndexSize(at + Short.BYTES, length, one.limit());
             return new String(one.array(), one.arrayOffset() + from, length, StandardCharsets.ISO_8859_1);
