@@ -33,9 +33,9 @@ abstract sealed class AccessRequest implements RuleIndex.Search {
     private @Nullable InetAddress address;
     private boolean addressParsed;
 
-    private AccessRequest(Person person, Actions action, String levels, Qos qos, String name) {
-        this.tenant = person.tenant();
-        this.person = person.local();
+    private AccessRequest(Tenant tenant, Person person, Actions action, String levels, Qos qos, String name) {
+        this.tenant = tenant;
+        this.person = tenant.isDefault() ? person : person.local();
         this.action = action;
         this.levels = levels;
         this.qos = qos;
@@ -155,7 +155,12 @@ abstract sealed class AccessRequest implements RuleIndex.Search {
         private final boolean retain;
 
         Publish(Person person, TopicName topic, Qos qos, boolean retain) {
-            super(person, Actions.PUBLISH, topic.value(), qos, "");
+            this(person.tenant(), person, topic, qos, retain);
+        }
+
+        /** @param tenant that of the person */
+        Publish(Tenant tenant, Person person, TopicName topic, Qos qos, boolean retain) {
+            super(tenant, person, Actions.PUBLISH, topic.value(), qos, "");
             this.topic = topic;
             this.retain = retain;
         }
@@ -201,7 +206,7 @@ abstract sealed class AccessRequest implements RuleIndex.Search {
         }
 
         private Subscribe(Person person, Actions action, TopicFilter filter, Qos qos, String name) {
-            super(person, action, filter.value(), qos, name);
+            super(person.tenant(), person, action, filter.value(), qos, name);
             this.filter = filter;
         }
 
@@ -229,7 +234,7 @@ abstract sealed class AccessRequest implements RuleIndex.Search {
         private final Predicate<TopicFilter> test;
 
         AllowedPart(Person person, TopicFilter filter, Qos qos, Predicate<TopicFilter> test) {
-            super(person, Actions.SUBSCRIBE, filter.value(), qos, "");
+            super(person.tenant(), person, Actions.SUBSCRIBE, filter.value(), qos, "");
             this.filter = filter;
             this.test = test;
         }

@@ -49,12 +49,10 @@ public final class RuleAuthorizer implements Authorizer {
     private final boolean allowByDefault;
     private final @Nullable WatchedFiles<RuleFile> file;
     private final List<Consumer<Tenant>> listeners = new CopyOnWriteArrayList<>();
-    /** Of the tenants that have rules. */
-    private final Map<Tenant, Sources> ofTenants = new ConcurrentHashMap<>();
+    /** Of the default tenant, and of the others that have rules. */
+    private final Map<Tenant, Sources> byTenant = new ConcurrentHashMap<>();
     /** The rows in use. Guarded by this. */
     private Map<Tenant, String> texts = Map.of();
-
-    private volatile Sources current;
 
     private record Sources(RuleFile stored, RuleFile file, boolean allowByDefault, boolean isEmpty) {
         Sources(RuleFile stored, RuleFile file, boolean allowByDefault) {
@@ -91,7 +89,7 @@ public final class RuleAuthorizer implements Authorizer {
     private RuleAuthorizer(@Nullable WatchedFiles<RuleFile> file, boolean allowByDefault) {
         this.file = file;
         this.allowByDefault = allowByDefault;
-        this.current = new Sources(NO_STORED, file == null ? NO_FILE : file.current(), allowByDefault);
+        byTenant.put(Tenant.DEFAULT, new Sources(NO_STORED, file == null ? NO_FILE : file.current(), allowByDefault));
     }
 
     /**
@@ -108,7 +106,7 @@ public final class RuleAuthorizer implements Authorizer {
                         meters.counter("mqtt_acl_reloads", "result", "done"),
                         meters.counter("mqtt_acl_reloads", "result", "refused"));
         RuleAuthorizer rules = new RuleAuthorizer(watched, allowByDefault);
-        meters.gauge("mqtt_acl_rules", () -> rules.current.size());
+        meters.gauge("mqtt_acl_rules", () -> rules.of(Tenant.DEFAULT).size());
         logWarnings(rules.listing());
         return rules;
     }
@@ -148,7 +146,7 @@ public final class RuleAuthorizer implements Authorizer {
      * @throws IllegalArgumentException if the text has errors; the earlier rules stay in use
      */
     public synchronized void useStored(String text) {
-        use(RuleFile.parse(STORED, text, false));
+        useWithFile(RuleFile.parse(STORED, text, false));
         logWarnings(storedListing());
     }
 
@@ -172,8 +170,11 @@ public final class RuleAuthorizer implements Authorizer {
             useStored(text);
             return;
         }
-        ofTenants.compute(
-                tenant, (same, old) -> text.isEmpty() ? null : new Sources(parse(tenant, text), NO_FILE, true));
+        use(tenant, text.isEmpty() ? null : new Sources(parse(tenant, text), NO_FILE, true));
+    }
+
+    private void use(Tenant tenant, @Nullable Sources sources) {
+        byTenant.compute(tenant, (same, old) -> sources);
         listeners.forEach(listener -> listener.accept(tenant));
     }
 
@@ -188,22 +189,22 @@ public final class RuleAuthorizer implements Authorizer {
     }
 
     private Sources of(Tenant tenant) {
-        return tenant.isDefault() ? current : ofTenants.getOrDefault(tenant, NO_RULES);
+        return byTenant.getOrDefault(tenant, NO_RULES);
     }
 
     /** Loads the file if it has changed. Called every {@link WatchedFiles#CHECK_INTERVAL}. */
     public synchronized void reloadIfChanged() {
         if (file != null) {
             file.reloadIfChanged();
+            Sources current = of(Tenant.DEFAULT);
             if (!file.current().rules().equals(current.file.rules())) {
-                use(current.stored);
+                useWithFile(current.stored);
             }
         }
     }
 
-    private void use(RuleFile stored) {
-        current = new Sources(stored, file == null ? NO_FILE : file.current().after(stored), allowByDefault);
-        listeners.forEach(listener -> listener.accept(Tenant.DEFAULT));
+    private void useWithFile(RuleFile stored) {
+        use(Tenant.DEFAULT, new Sources(stored, file == null ? NO_FILE : file.current().after(stored), allowByDefault));
         logWarnings(listing());
     }
 
@@ -224,7 +225,7 @@ public final class RuleAuthorizer implements Authorizer {
 
     /** The rules of the file that are in use, and the warnings about them. Without a file, the source is empty. */
     public RuleListing listing() {
-        return current.file.listing();
+        return of(Tenant.DEFAULT).file.listing();
     }
 
     public RuleListing storedListing() {
@@ -237,9 +238,10 @@ public final class RuleAuthorizer implements Authorizer {
 
     @Override
     public boolean mayPublish(Person person, TopicName topic, Qos qos, boolean retain) {
-        Sources sources = of(person.tenant());
+        Tenant tenant = person.tenant();
+        Sources sources = of(tenant);
         return (sources.allowByDefault && sources.isEmpty)
-                || isAllowed(new AccessRequest.Publish(person, topic, qos, retain));
+                || isAllowed(new AccessRequest.Publish(tenant, person, topic, qos, retain), sources);
     }
 
     @Override
@@ -317,7 +319,10 @@ public final class RuleAuthorizer implements Authorizer {
     }
 
     private boolean isAllowed(AccessRequest request) {
-        Sources sources = of(request.tenant);
+        return isAllowed(request, of(request.tenant));
+    }
+
+    private boolean isAllowed(AccessRequest request, Sources sources) {
         Rule rule = sources.firstMatch(request);
         boolean allowed = rule == null ? request.isAllowedWithoutRule(sources.allowByDefault) : rule.allows();
         if (!allowed && LOG.isDebugEnabled()) {

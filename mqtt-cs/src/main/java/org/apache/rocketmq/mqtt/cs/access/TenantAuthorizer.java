@@ -65,19 +65,15 @@ public final class TenantAuthorizer implements Authorizer {
     }
 
     private static TopicName local(Person client, TopicName topic) {
-        return isInTenant(client) ? Tenant.local(topic) : topic;
+        return client.tenant().isDefault() ? topic : Tenant.local(topic);
     }
 
     private static TopicFilter local(Person client, TopicFilter filter) {
-        return isInTenant(client) ? Tenant.local(filter) : filter;
+        return client.tenant().isDefault() ? filter : Tenant.local(filter);
     }
 
     /** The name as rules see it. An operator of the cluster keeps a qualified one, which is not the default tenant's. */
     public static String local(Person client, String name) {
-        return isInTenant(client) ? Tenant.local(name) : name;
-    }
-
-    private static boolean isInTenant(Person client) {
-        return client.client().value().contains(Tenant.MARK);
+        return client.tenant().isDefault() ? name : Tenant.local(name);
     }
 }

@@ -133,6 +133,9 @@ public sealed interface Packet {
 
         @Override
         public Packet in(Tenant tenant) {
+            if (requests.stream().allMatch(each -> tenant.admit(each.filter()).equals(each.filter()))) {
+                return this;
+            }
             List<Subscription> admitted = requests.stream()
                     .map(each ->
                             new Subscription(tenant.admit(each.filter()), each.qos(), each.options(), each.retained()))
@@ -154,7 +157,9 @@ public sealed interface Packet {
 
         @Override
         public Packet in(Tenant tenant) {
-            return new Unsubscribe(packetId, filters.stream().map(tenant::admit).toList());
+            return filters.stream().allMatch(each -> tenant.admit(each).equals(each))
+                    ? this
+                    : new Unsubscribe(packetId, filters.stream().map(tenant::admit).toList());
         }
     }
 

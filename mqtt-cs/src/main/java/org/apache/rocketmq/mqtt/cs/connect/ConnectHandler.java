@@ -179,15 +179,15 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         inbound.hold(HoldReason.CONNECTING); // [MQTT-3.1.4-5]
         ClientId id = connect.idOrNew(node.host());
         Tenant entrance = tenants.entrance();
-        Tenant intended = tenants.intendedBy(connect.login().username());
+        tenants.useUserName(connect.login().username());
         if (id == null
                 || Tenant.faultOfLocal(id.value()) != null
                 || node.permissions().clientId(connect.clientId()) != null) { // [MQTT-3.1.3-8] [MQTT-3.1.3-9]
-            clientId = tenants.nameOf(LogText.of(connect.clientId()), intended);
+            clientId = tenants.nameOf(LogText.of(connect.clientId()));
             end(Result.IDENTIFIER_REJECTED, "client id is empty, not acceptable, or longer than maxClientIdLength");
             return;
         }
-        clientId = tenants.nameOf(id.value(), intended);
+        clientId = tenants.nameOf(id.value());
         ConnectionOrigin origin = ConnectionOrigin.of(channel);
         if (isDenied(tenants.beforeLogin(id, connect.login().username()))
                 || isLimited(node.connectionLimiter()
@@ -306,12 +306,8 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
 
     private void authorize(
             Accepted accepted, ConnectAuthentication authentication, Connect connect, ClientId requested) {
-        TenantCheck.Denial denial = tenants.afterLogin(accepted, requested);
-        if (denial != null && denial.reason() == RefusalReason.WRONG_TENANT) {
-            countAuthFailure(requested);
-        } else {
-            clientId = tenants.nameOf(requested.value(), accepted.tenant());
-        }
+        TenantCheck.Denial denial = tenants.afterLogin(accepted, requested, () -> countAuthFailure(requested), () -> {});
+        clientId = tenants.nameOf(requested.value());
         if (isDenied(denial)) {
             return;
         }
@@ -334,7 +330,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         } else if (!node.ports().nodes().isLeaseSure()) { // the request would wait until the client gives up
             end(Result.UNAVAILABLE, "no contact with the metadata");
         } else if (!isLimited(node.connectionLimiter().countConnect(id, address(), now()))) {
-            unlessOvertaken(id, () -> acquireSession(connect, person, authentication, accepted));
+            unlessOvertaken(id, () -> acquireSession(connect, person, will, authentication, accepted));
         }
     }
 
@@ -374,7 +370,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void acquireSession(
-            Connect connect, Person person, ConnectAuthentication authentication, Accepted accepted) {
+            Connect connect, Person person, @Nullable Will will, ConnectAuthentication authentication, Accepted accepted) {
         int keepAlive = properties.keepAliveSeconds(connect);
         PacketProperties answer = properties.of(connect, person);
         authentication.addTo(answer);
@@ -388,7 +384,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
                 person.client(),
                 connect.cleanSession(),
                 properties.expirySeconds(connect),
-                willOf(connect, person));
+                will);
         ownership = requested;
         requested.acquire(
                 person,

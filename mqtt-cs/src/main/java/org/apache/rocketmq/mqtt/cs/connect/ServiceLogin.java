@@ -99,7 +99,8 @@ public final class ServiceLogin {
     /** @param id an authenticator may replace it */
     public void authenticate(String id, @Nullable String user, @Nullable Payload password, Callbacks then) {
         Tenant entrance = tenants.entrance();
-        clientId = tenants.nameOf(LogText.of(id), tenants.intendedBy(user));
+        tenants.useUserName(user);
+        clientId = tenants.nameOf(LogText.of(id));
         userName = Objects.requireNonNullElse(user, "");
         startedAt = now();
         userChanges = node.rechecks().userChanges();
@@ -146,20 +147,17 @@ public final class ServiceLogin {
     }
 
     private void judge(Verdict verdict, ClientId requested, Callbacks then) {
+        Runnable countFailure = () -> node.connectionLimiter().countAuthFailure(requested, userName, address(), now());
         if (verdict instanceof Accepted accepted) {
-            TenantCheck.Denial denial = tenants.afterLogin(accepted, requested);
-            if (denial != null && denial.reason() == RefusalReason.WRONG_TENANT) {
-                node.connectionLimiter().countAuthFailure(requested, userName, address(), now());
-            } else {
-                node.connectionLimiter().authenticated(requested, userName, address());
-                clientId = tenants.nameOf(LogText.of(requested.value()), accepted.tenant());
-            }
+            TenantCheck.Denial denial = tenants.afterLogin(accepted, requested, countFailure,
+                    () -> node.connectionLimiter().authenticated(requested, userName, address()));
+            clientId = tenants.nameOf(LogText.of(requested.value()));
             if (!isDone && !isDenied(denial, then)) {
                 then.authenticated(accepted.person(requested, address()), accepted.until());
             }
             return;
         }
-        node.connectionLimiter().countAuthFailure(requested, userName, address(), now());
+        countFailure.run();
         if (isDone) {
             return;
         }

@@ -20,6 +20,9 @@ final class TenantCheck {
     private final Channel channel;
     private Tenant virtualHost = Tenant.DEFAULT;
 
+    /** The tenant whose operators are told of a refusal. */
+    private Tenant meant = Tenant.DEFAULT;
+
     /** @param detail for operators, also those of a tenant, so it names no second tenant */
     record Denial(RefusalReason reason, String detail) {}
 
@@ -52,8 +55,12 @@ final class TenantCheck {
         return !hasTenants() || !entrance().isDefault();
     }
 
-    /** The tenant that a client means before its login. Its operators are told of a refusal. */
-    Tenant intendedBy(@Nullable String user) {
+    /** Until the login is accepted, the entrance and this name tell which tenant the client means. */
+    void useUserName(@Nullable String user) {
+        meant = intendedBy(user);
+    }
+
+    private Tenant intendedBy(@Nullable String user) {
         Tenant entrance = entrance();
         if (user == null || !entrance.isDefault()) {
             return entrance;
@@ -63,9 +70,9 @@ final class TenantCheck {
     }
 
     /** A client id as operators see it: qualified if its tenant exists, because events are stored there. */
-    String nameOf(String sent, Tenant tenant) {
+    String nameOf(String sent) {
         String local = sent.replace(Tenant.MARK, "$tenant?");
-        return local.isEmpty() || !tenants.exists(tenant) ? local : tenant.qualify(local);
+        return local.isEmpty() || !tenants.exists(meant) ? local : meant.qualify(local);
     }
 
     /** Why no login can succeed with these names at this entrance; null if one can. */
@@ -74,11 +81,22 @@ final class TenantCheck {
         return check(entrance(), id, Objects.requireNonNullElse(user, ""), RefusalReason.PROTOCOL_ERROR);
     }
 
-    /** Why an accepted client must be refused; null if {@link Accepted#person} may connect. */
+    /**
+     * Why an accepted client must be refused; null if {@link Accepted#person} may connect. Runs one of the two tasks.
+     *
+     * @param onFailedLogin a login for another tenant counts like a wrong password, and does not name the client
+     */
     @Nullable
-    Denial afterLogin(Accepted login, ClientId requested) {
+    Denial afterLogin(Accepted login, ClientId requested, Runnable onFailedLogin, Runnable onLogin) {
         ClientId id = Objects.requireNonNullElse(login.client(), requested);
-        return check(login.tenant(), id, login.user(), RefusalReason.NOT_AUTHORIZED);
+        Denial denial = check(login.tenant(), id, login.user(), RefusalReason.NOT_AUTHORIZED);
+        if (denial != null && denial.reason() == RefusalReason.WRONG_TENANT) {
+            onFailedLogin.run();
+        } else {
+            meant = login.tenant();
+            onLogin.run();
+        }
+        return denial;
     }
 
     /** Why a client of this tenant may not connect here now; null if it may. */
