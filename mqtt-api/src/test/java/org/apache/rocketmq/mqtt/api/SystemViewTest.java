@@ -11,12 +11,14 @@ import org.apache.rocketmq.mqtt.common.internal.FrontLinks.Run;
 import org.apache.rocketmq.mqtt.common.internal.LocalSubscriptions.Group;
 import org.apache.rocketmq.mqtt.common.internal.RefusalReason;
 import org.apache.rocketmq.mqtt.common.internal.RefusedConnection;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.port.ClientEvents;
 import org.junit.jupiter.api.Test;
 
 /** The cluster, its charts, refused clients and shared groups, as two gateways answer together. */
@@ -105,6 +107,18 @@ final class SystemViewTest extends TwoGateways {
         two.clients.connect("pump", "pumps", true, System.currentTimeMillis() + 60_000);
 
         assertThat(one.get("/clients/pump/diagnosis", "FindingPage").toString()).doesNotContain("refused");
+    }
+
+    @Test
+    void theDiagnosisNamesTheRateThatSlowsAClient() throws Exception {
+        two.clients.connect("pump", "pumps", true, System.currentTimeMillis());
+        two.history.before(ClientEvents.UNUSED).slowed(new ClientId("pump"), "maxPublishesPerSecond");
+
+        assertThat(one.get("/clients/pump/events", "ClientEventPage").toString())
+                .contains("\"kind\":\"slowed\"");
+        assertThat(one.get("/clients/pump/diagnosis", "FindingPage").toString())
+                .contains("It publishes faster than maxPublishesPerSecond allows")
+                .doesNotContain("Nothing is wrong");
     }
 
     @Test

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.launcher.e2e;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -16,6 +17,7 @@ import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAckReasonCo
 import com.rabbitmq.client.Channel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -97,6 +99,26 @@ final class TenantWaysTest {
     private static JsonObject json(String text) {
         assertThat(text).doesNotContain("$tenant:");
         return JsonParser.parseString(text).getAsJsonObject();
+    }
+
+    @Test
+    void aTenantLearnsWhichQuotaStopsIt() throws Exception {
+        Team small = new Team(gateway, "small");
+        teams.get(0).api("PUT", "/tenants/small/quotas/users", "{\"limit\":1}");
+        teams.get(0).api("PUT", "/tenants/small/quotas/message_rate", "{\"limit\":2}");
+        try {
+            assertThat(small.request("PUT", "/users/second", "{\"password\":\"password\"}"))
+                    .failsWithin(Duration.ofSeconds(60))
+                    .withThrowableThat()
+                    .withMessageContaining("quota users of this tenant is used up");
+            await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
+                small.device("fast").publish(first, "message");
+                assertThat(small.request("GET", "/clients/fast/diagnosis", "").join())
+                        .contains("Its tenant publishes faster than the quota message_rate allows");
+            });
+        } finally {
+            small.closeClients();
+        }
     }
 
     @Test

@@ -22,7 +22,7 @@ import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the latest connects, disconnects, failed subscriptions, expired messages and dead letters of this gateway in memory.
+ * Keeps the latest connects, disconnects, failed subscriptions, expired messages, dead letters and pauses of this gateway in memory.
  * Safe for any thread.
  */
 public final class ClientHistory {
@@ -42,6 +42,7 @@ public final class ClientHistory {
 
     private final ConnectionLog connections;
     private final Latest<ClientEvent> others = new Latest<>(MAX_EVENTS);
+    private final Latest<Pauses> pauses = new Latest<>(MAX_EVENTS);
     private final LongSupplier clock;
     private volatile Tenants tenants = Tenants.none();
     private final long createdAtMillis;
@@ -100,6 +101,23 @@ public final class ClientHistory {
                             .map(Map.Entry::getKey)
                             .orElse(null);
         }
+    }
+
+    /** How often a limit has stopped the reading from a client, and when it last did. */
+    public record Pauses(ClientId client, String limit, long count, long atMillis) {}
+
+    void slowed(ClientId client, String limit) {
+        pauses.add(new Pauses(client, limit, 1, clock.getAsLong()));
+    }
+
+    /** One entry for each limit. */
+    public Collection<Pauses> pausesOf(ClientId client) {
+        Map<String, Pauses> byLimit = new TreeMap<>();
+        pauses.stream()
+                .filter(each -> each.client.equals(client) && !tenants.predates(client.value(), each.atMillis))
+                .forEach(each -> byLimit.merge(
+                        each.limit, each, (sum, last) -> new Pauses(client, last.limit, sum.count + 1, last.atMillis)));
+        return byLimit.values();
     }
 
     /** Hides what is older than its tenant. */

@@ -113,6 +113,11 @@ public record History(
             public void denied(Authorizer.Person client, String action, String topic, Qos qos) {
                 denials.add(client, action, topic, qos);
             }
+
+            @Override
+            public void slowed(ClientId client, String limit) {
+                events.slowed(client, limit);
+            }
         };
     }
 }

@@ -42,6 +42,7 @@ record ClientFindings(
 
     private static final String CONNECTED = "connected";
     private static final String DISCONNECTED = "disconnected";
+    private static final String QUOTA = "quota ";
 
     /** The most important first; never empty. */
     List<Finding> all() {
@@ -52,6 +53,7 @@ record ClientFindings(
                         sharedId == null ? reconnects() : sharedId,
                         denied(),
                         slow(),
+                        slowed(),
                         notSubscribed(),
                         expired(),
                         discarded(),
@@ -243,6 +245,20 @@ record ClientFindings(
                         "slow",
                         texts.counted("diagnosis.slow", Map.of("n", connection.behind()), connection.behindBound()),
                         (unacknowledged + " " + texts.text("diagnosis.slow.remedy")).strip());
+    }
+
+    private @Nullable Finding slowed() {
+        Event last = recent("slowed").max(Comparator.comparing(Event::at)).orElse(null);
+        if (last == null) {
+            return null;
+        }
+        String limit = String.valueOf(last.detail());
+        String key = limit.startsWith(QUOTA) ? "diagnosis.slowed.tenant" : "diagnosis.slowed";
+        return new Finding(
+                Finding.WARNING,
+                "slowed",
+                texts.text(key, Map.of("limit", limit.replace(QUOTA, ""), "time", texts.since(last.at()))),
+                texts.text(key + ".advice"));
     }
 
     private @Nullable Finding closedTopic() {

@@ -67,8 +67,8 @@ public final class HistoryResource {
     /**
      * An event of a client.
      *
-     * @param kind connected, disconnected, notSubscribed, messagesExpired, messagesDiscarded, deadLetter or refused
-     * @param count of the messages that have expired or were discarded, or of equal refusals
+     * @param kind connected, disconnected, notSubscribed, messagesExpired, messagesDiscarded, slowed, deadLetter or refused
+     * @param count of the messages that have expired or were discarded, of pauses, or of equal refusals
      * @param otherAddress from where the client connected again, if that ended the connection
      */
     record Event(
@@ -187,7 +187,16 @@ public final class HistoryResource {
                             null,
                             each.messages() + (sum == null ? 0 : Objects.requireNonNull(sum.count))));
         }
-        return Stream.concat(discards.values().stream(), events.stream());
+        Stream<Event> slowed = history.events().pausesOf(client).stream().map(each -> {
+            Instant at = Instant.ofEpochMilli(each.atMillis());
+            // A client that has moved here has its connect at another gateway.
+            Map.Entry<Instant, Event> connect = connects.floorEntry(at);
+            long epoch = connect == null ? 0 : connect.getValue().epoch;
+            long sequence = connect == null ? 0 : connect.getValue().sequence;
+            return new Event(
+                    at, "slowed", epoch, sequence, gateway, null, null, each.limit(), null, null, each.count());
+        });
+        return Stream.concat(slowed, Stream.concat(discards.values().stream(), events.stream()));
     }
 
     /** Refusals have no epoch, so their time decides. */

@@ -71,4 +71,9 @@ public record ClientEventListeners(List<ClientEvents> listeners) implements Clie
     public void denied(Authorizer.Person client, String action, String topic, Qos qos) {
         listeners.forEach(listener -> listener.denied(client, action, topic, qos));
     }
+
+    @Override
+    public void slowed(ClientId client, String limit) {
+        listeners.forEach(listener -> listener.slowed(client, limit));
+    }
 }

@@ -18,13 +18,28 @@ public enum QuotaKind {
     TOPICS,
     MESSAGE_RATE,
     BYTE_RATE,
-    CONNECT_RATE;
+    CONNECT_RATE,
+    USERS;
 
     public static final Codec<QuotaKind> CODEC = Codec.numbered("kind of quota", List.of(values()));
 
     /** Whether it limits what a whole tenant does in a second, instead of what exists. */
     public boolean isRate() {
         return this == MESSAGE_RATE || this == BYTE_RATE || this == CONNECT_RATE;
+    }
+
+    /** Whether only a whole tenant can have such a limit. */
+    public boolean isOfWholeTenant() {
+        return isRate() || this == USERS;
+    }
+
+    /** The limit of a tenant until an operator sets one. Its queues and users take from what all tenants share. */
+    public long firstLimitOfTenant() {
+        return switch (this) {
+            case QUEUES -> 1_000;
+            case USERS -> 100_000;
+            default -> Quotas.UNLIMITED;
+        };
     }
 
     /** The name for clients, operators and metrics. */

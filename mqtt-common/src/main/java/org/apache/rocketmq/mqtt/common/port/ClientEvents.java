@@ -76,4 +76,11 @@ public interface ClientEvents {
      * @param topic or topic filter
      */
     default void denied(Authorizer.Person client, String action, String topic, Qos qos) {}
+
+    /**
+     * The gateway has paused reading from a client that publishes too fast.
+     *
+     * @param limit a configuration key; for a rate of the client's tenant, {@code quota} and its kind
+     */
+    default void slowed(ClientId client, String limit) {}
 }

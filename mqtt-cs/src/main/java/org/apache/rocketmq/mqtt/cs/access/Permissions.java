@@ -357,6 +357,13 @@ public final class Permissions {
             events.count(reason);
         } else {
             events.add(reason, "client=" + LogText.of(client.value()) + " slowed for its " + reason + ": " + detail);
+            clientEvents.slowed(
+                    client,
+                    switch (reason) {
+                        case RATE -> "maxPublishesPerSecond";
+                        case BYTES -> "maxPublishBytesPerSecond";
+                        default -> detail;
+                    });
         }
     }
 

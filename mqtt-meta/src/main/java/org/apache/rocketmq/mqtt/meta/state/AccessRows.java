@@ -59,6 +59,11 @@ final class AccessRows {
                 return new Result.Compared(false);
             }
         }
+        Result.OverQuota refusal =
+                kind.equals(AccessStore.USERS) ? new QuotaRows(transaction).countUsers(command.edits()) : null;
+        if (refusal != null) {
+            return refusal;
+        }
         long revision = revision(transaction.get(Table.REMOVED, Keys.ACCESS_REVISION)) + 1;
         Write write = new Write(kind, new ArrayList<>(), new ArrayList<>());
         for (Edit edit : command.edits()) {

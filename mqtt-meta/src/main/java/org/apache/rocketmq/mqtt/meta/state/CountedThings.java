@@ -24,7 +24,9 @@ record CountedThings(StateTransaction transaction, QuotaRows quotas, ClaimRows c
 
     Result set(Command.SetQuota command) {
         QuotaKind kind = command.kind();
-        if (kind.isRate() && command.limit() != null && (!Quotas.isTenant(command.user()) || command.limit() < 1)) {
+        if (kind.isOfWholeTenant()
+                && command.limit() != null
+                && (!Quotas.isTenant(command.user()) || command.limit() < 1)) {
             return new Result.Refused("quota " + kind.tag() + " (expected: for a whole tenant, and at least 1)");
         }
         if (command.limit() != null

@@ -59,11 +59,14 @@ final class QuotaKeys {
         }
 
         /** @param name of this account */
-        long limitAmong(String name, Function<String, Account> accounts) {
-            Long found = limit != null || Quotas.isTenant(name)
-                    ? limit
-                    : accounts.apply(Tenant.of(name).qualify(Quotas.EVERY_USER)).limit;
-            return Objects.requireNonNullElse(found, Quotas.UNLIMITED);
+        long limitAmong(String name, QuotaKind kind, Function<String, Account> accounts) {
+            if (limit != null) {
+                return limit;
+            }
+            return Quotas.isTenant(name)
+                    ? kind.firstLimitOfTenant()
+                    : Objects.requireNonNullElse(
+                            accounts.apply(Tenant.of(name).qualify(Quotas.EVERY_USER)).limit, Quotas.UNLIMITED);
         }
     }
 

@@ -64,11 +64,11 @@ record QuotaQueries(TableStore store) {
         boolean isCounted = kind.isRate()
                 ? account.limit() != null
                 : Quotas.tenantOf(user).isDefault() ? counted.contains(kind) : head.division.groups() == 1;
-        if (!isCounted) {
+        if (!isCounted || (kind.isOfWholeTenant() && !Quotas.isTenant(user))) {
             return Optional.empty();
         }
         long used = kind.isRate() ? RateRows.used(store, user, kind, head.clock) : account.used();
-        long limit = account.limitAmong(user, other -> account(other, kind));
+        long limit = account.limitAmong(user, kind, other -> account(other, kind));
         return Optional.of(new Quotas.Use(user, kind, used, limit, account.limit() != null));
     }
 

@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.TreeMap;
+import org.apache.rocketmq.mqtt.common.internal.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.Quotas;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -102,11 +104,33 @@ record QuotaRows(StateTransaction transaction) {
         for (String name : accountsOf(nameOf(user))) {
             long more = before != null && accountsOf(before.user()).contains(name) ? amount - before.amount() : amount;
             Account account = account(name, kind);
-            long limit = account.limitAmong(name, other -> account(other, kind));
+            long limit = account.limitAmong(name, kind, other -> account(other, kind));
             if (more > 0 && account.used() + more > limit) {
                 return refuse(name, kind, limit, client);
             }
         }
+        return null;
+    }
+
+    /** Counts the users that the edits add to tenants or remove from them. If they do not fit, counts none and returns the refusal. */
+    Result.@Nullable OverQuota countUsers(List<AccessStore.Edit> edits) {
+        Map<String, Integer> amounts = new TreeMap<>();
+        for (AccessStore.Edit edit : edits) {
+            if (!Tenant.of(edit.name()).isDefault()) {
+                amounts.put(edit.name(), edit.value() == null || edit.value().equals(AccessStore.REVOKED) ? 0 : 1);
+            }
+        }
+        Map<String, Integer> added = new TreeMap<>();
+        amounts.forEach((user, amount) -> added.merge(
+                Tenant.of(user).prefix(), amount - (find(QuotaKind.USERS, user) == null ? 0 : 1), Integer::sum));
+        for (Map.Entry<String, Integer> each : added.entrySet()) {
+            Result.OverQuota refusal = refusal(QuotaKind.USERS, "", each.getKey(), each.getValue(), null);
+            if (refusal != null) {
+                return refusal;
+            }
+        }
+        amounts.forEach(
+                (user, amount) -> charge(QuotaKind.USERS, user, Tenant.of(user).prefix(), amount));
         return null;
     }
 

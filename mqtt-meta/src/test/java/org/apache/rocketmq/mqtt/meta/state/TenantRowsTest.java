@@ -136,6 +136,43 @@ final class TenantRowsTest extends StateTestBase {
     }
 
     @Test
+    void aTenantHasAQuotaOfQueuesFromTheStart() {
+        ClientId client = connected(ACME, "ann", "a").client();
+        for (int i = 0; i < 1_000; i++) {
+            writer.done("n1", new Command.Reserve(QuotaKind.QUEUES, "queue" + i, client, false));
+        }
+        Command.Reserve further = new Command.Reserve(QuotaKind.QUEUES, "further", client, false);
+
+        assertThat(refusedBy(writer.apply("n1", further))).isEqualTo(ACME.prefix());
+        limit(ACME.prefix(), QuotaKind.QUEUES, Quotas.UNLIMITED);
+        assertThat(writer.apply("n1", further)).isEqualTo(Result.DONE);
+    }
+
+    @Test
+    void theUsersOfATenantAreLimited() {
+        limit(ACME.prefix(), QuotaKind.USERS, 2);
+        Result written = write("user", ACME.qualify("a"), "hash");
+        List<AccessStore.Edit> two = Stream.of("b", "c")
+                .map(name -> new AccessStore.Edit(ACME.qualify(name), "hash"))
+                .toList();
+
+        assertThat(refusedBy(writer.apply("n1", new Command.WriteAccess("user", two))))
+                .isEqualTo(ACME.prefix());
+        assertThat(used(ACME.prefix(), QuotaKind.USERS)).isOne();
+        write("user", ACME.qualify("a"), AccessStore.REVOKED);
+        assertThat(List.of(
+                        written,
+                        writer.apply("n1", new Command.WriteAccess("user", two)),
+                        write("user", ACME.qualify("b"), "another hash"),
+                        write("user", NEIGHBOUR.qualify("d"), "hash"),
+                        write("user", "d", "hash")))
+                .containsOnly(new Result.Compared(true));
+        assertThat(refusedBy(write("user", ACME.qualify("a"), "hash"))).isEqualTo(ACME.prefix());
+        assertThat(writer.apply("n1", new Command.SetQuota("ann", QuotaKind.USERS, 1L)))
+                .isInstanceOf(Result.Refused.class);
+    }
+
+    @Test
     void listsOneTenantInPagesAndDoesNotCountTheDefaultOne() {
         limit(ACME.prefix(), CONNECTIONS, 5);
         Stream.of(Tenant.DEFAULT, ACME, NEIGHBOUR).forEach(tenant -> {

@@ -11,7 +11,7 @@ import { table } from '../parts/table.js';
 import { tenantState } from '../parts/tenants.js';
 import { KINDS, UNLIMITED } from './quotas.js';
 
-const RATES = ['message_rate', 'byte_rate', 'connect_rate'];
+const OF_WHOLE_TENANT = ['users', 'message_rate', 'byte_rate', 'connect_rate'];
 
 /** @type {import('../core/page.js').View} */
 export const tenant = {
@@ -49,7 +49,7 @@ function limitForm(name) {
     );
   };
   return html`<form class="filters" @submit=${submit}>
-    <label>${t('quotas.kind')} <select name="kind">${[...KINDS, ...RATES].map((kind) => html`<option value=${kind}>${word('quotaKind', kind)}</option>`)}</select></label>
+    <label>${t('quotas.kind')} <select name="kind">${[...KINDS, ...OF_WHOLE_TENANT].map((kind) => html`<option value=${kind}>${word('quotaKind', kind)}</option>`)}</select></label>
     <label>${t('quotas.limit')} <input name="limit" type="number" min="0" placeholder=${t('quotas.unlimited')} /></label>
     <button class="primary">${t('quotas.set')}</button>
   </form>`;
