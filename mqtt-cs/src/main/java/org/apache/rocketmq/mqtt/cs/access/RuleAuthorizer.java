@@ -204,7 +204,9 @@ public final class RuleAuthorizer implements Authorizer {
     }
 
     private void useWithFile(RuleFile stored) {
-        use(Tenant.DEFAULT, new Sources(stored, file == null ? NO_FILE : file.current().after(stored), allowByDefault));
+        use(
+                Tenant.DEFAULT,
+                new Sources(stored, file == null ? NO_FILE : file.current().after(stored), allowByDefault));
         logWarnings(listing());
     }
 

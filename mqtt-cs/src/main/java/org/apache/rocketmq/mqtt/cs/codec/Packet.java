@@ -159,7 +159,8 @@ public sealed interface Packet {
         public Packet in(Tenant tenant) {
             return filters.stream().allMatch(each -> tenant.admit(each).equals(each))
                     ? this
-                    : new Unsubscribe(packetId, filters.stream().map(tenant::admit).toList());
+                    : new Unsubscribe(
+                            packetId, filters.stream().map(tenant::admit).toList());
         }
     }
 

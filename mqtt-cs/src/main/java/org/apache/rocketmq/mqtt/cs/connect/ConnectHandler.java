@@ -306,7 +306,8 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
 
     private void authorize(
             Accepted accepted, ConnectAuthentication authentication, Connect connect, ClientId requested) {
-        TenantCheck.Denial denial = tenants.afterLogin(accepted, requested, () -> countAuthFailure(requested), () -> {});
+        TenantCheck.Denial denial =
+                tenants.afterLogin(accepted, requested, () -> countAuthFailure(requested), () -> {});
         clientId = tenants.nameOf(requested.value());
         if (isDenied(denial)) {
             return;
@@ -370,7 +371,11 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void acquireSession(
-            Connect connect, Person person, @Nullable Will will, ConnectAuthentication authentication, Accepted accepted) {
+            Connect connect,
+            Person person,
+            @Nullable Will will,
+            ConnectAuthentication authentication,
+            Accepted accepted) {
         int keepAlive = properties.keepAliveSeconds(connect);
         PacketProperties answer = properties.of(connect, person);
         authentication.addTo(answer);

@@ -149,7 +149,10 @@ public final class ServiceLogin {
     private void judge(Verdict verdict, ClientId requested, Callbacks then) {
         Runnable countFailure = () -> node.connectionLimiter().countAuthFailure(requested, userName, address(), now());
         if (verdict instanceof Accepted accepted) {
-            TenantCheck.Denial denial = tenants.afterLogin(accepted, requested, countFailure,
+            TenantCheck.Denial denial = tenants.afterLogin(
+                    accepted,
+                    requested,
+                    countFailure,
                     () -> node.connectionLimiter().authenticated(requested, userName, address()));
             clientId = tenants.nameOf(LogText.of(requested.value()));
             if (!isDone && !isDenied(denial, then)) {

@@ -42,7 +42,7 @@ final class Twins {
                 .toList();
     }
 
-    /** Without the actions of AMQP clients, and without messages that name light queues of the default tenant. */
+    /** Without the actions of AMQP clients. The tenant's service names light queues by their local names, too. */
     static List<Action> copyOf(Action action) {
         if (action instanceof Action.Together together) {
             return List.of(new Action.Together(copyOf(together.actions())));
@@ -59,9 +59,7 @@ final class Twins {
         } else if (action instanceof Action.Stall it) {
             return ifMqtt(it.client(), it);
         }
-        return action instanceof Action.Send it && !it.content().option().name().startsWith("NAMED")
-                ? List.of(it)
-                : List.of();
+        return action instanceof Action.Send ? List.of(action) : List.of();
     }
 
     private static List<Action> copyOf(List<Action> actions) {
