@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.Ports;
@@ -220,8 +221,11 @@ public final class Gateway implements Launch.Part {
     public static void main(String[] args) throws InterruptedException {
         Launch.run("gateway", args, folders -> {
             WarmUp warmUp = WarmUp.begin();
-            Settings settings = Settings.load(folders.configuration, folders.home, System.getenv());
-            return start(settings, warmUp);
+            Supplier<Settings> settings = () -> Settings.load(folders.configuration, folders.home, System.getenv());
+            Settings first = settings.get();
+            NameWait names = NameWait.of(first);
+            // The address for other gateways depends on the route to the members.
+            return names.start(() -> start(names.hasWaited() ? settings.get() : first, warmUp));
         });
     }
 }

@@ -15,5 +15,6 @@ final class NameCache {
     static void shorten() {
         Security.setProperty("networkaddress.cache.ttl", "2");
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
+        System.setProperty("networkaddress.cache.ttl", "2"); // gRPC has a second cache, and reads this property
     }
 }

@@ -6,12 +6,15 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ConnectTimeoutException;
 import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.internal.HostName;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.Peers.Service;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -34,6 +37,7 @@ final class PeerLink {
 
     final String name;
     final PeerAddress address;
+    private final HostName hostName;
     private final LinkContext context;
     private final Bootstrap bootstrap;
     private final Consumer<String> onConnected;
@@ -49,6 +53,7 @@ final class PeerLink {
     PeerLink(String name, PeerAddress address, LinkContext context, Bootstrap bootstrap, Consumer<String> onConnected) {
         this.name = name;
         this.address = address;
+        this.hostName = new HostName("gateway", address.host(), HostName.Resolver.SYSTEM);
         this.context = context;
         this.bootstrap = bootstrap.handler(
                 context.pipeline(true, (created, decoder) -> new PeerClientHandler(context, this, created, decoder)));
@@ -82,8 +87,12 @@ final class PeerLink {
         }
         try {
             context.resolver().execute(() -> {
-                InetSocketAddress found = new InetSocketAddress(address.host(), address.port());
-                PortCall.execute(context.loop(), () -> connect(found));
+                List<InetAddress> found = hostName.lookUp();
+                PortCall.execute(
+                        context.loop(),
+                        found.isEmpty()
+                                ? () -> failed("unknown host")
+                                : () -> connect(new InetSocketAddress(found.get(0), address.port())));
             });
         } catch (RejectedExecutionException e) {
             LOG.debug("peer={} not resolved, this gateway stops", name, e);
@@ -92,10 +101,6 @@ final class PeerLink {
 
     private void connect(InetSocketAddress to) {
         if (closed) {
-            return;
-        }
-        if (to.isUnresolved()) { // Netty would look up the name again, on the event loop
-            failed("unknown host");
             return;
         }
         ChannelFuture connecting = bootstrap.connect(to);

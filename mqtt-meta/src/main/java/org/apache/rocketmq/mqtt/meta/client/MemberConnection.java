@@ -140,14 +140,21 @@ final class MemberConnection implements MemberLink {
         }
     }
 
+    /** Open requests fail, and the next one connects again. */
+    void disconnect() {
+        List<RaftClientRpc> open;
+        synchronized (this) {
+            open = List.copyOf(connections.values());
+        }
+        open.forEach(this::drop);
+    }
+
     @Override
     public void close() {
-        List<RaftClientRpc> last;
         synchronized (this) {
             closed = true;
-            last = List.copyOf(connections.values());
         }
-        last.forEach(this::drop);
+        disconnect();
     }
 
     @Override

@@ -2,20 +2,31 @@
 package org.apache.rocketmq.mqtt.meta.client;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.HostName;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.common.tls.TlsIdentity;
 import org.apache.rocketmq.mqtt.meta.member.GroupAdminClient;
+import org.apache.rocketmq.mqtt.meta.member.MemberWatch;
 import org.apache.rocketmq.mqtt.meta.member.RaftSetup;
 import org.jspecify.annotations.Nullable;
 
-/** Reaches members with the Raft library. Owns the thread {@code mqtt-meta-closer}, which closes failed connections. */
+/**
+ * Reaches members with the Raft library. Owns the thread {@code mqtt-meta-closer}, which closes failed connections, and
+ * {@code mqtt-meta-names}, which follows the addresses of the members.
+ */
 public final class RatisNetwork implements MemberNetwork {
 
     /** The time for a member to answer about its group. */
@@ -24,9 +35,26 @@ public final class RatisNetwork implements MemberNetwork {
     private final GrpcFactory factory;
     private final GroupResolver group;
     private final ExecutorService closer;
+    private final ThreadScheduler names;
+    private final Links links = new Links();
     private final Scheduler.@Nullable RepeatingTask tlsRefresh;
 
     private volatile Consumer<List<String>> members = addresses -> {};
+
+    /** An idle connection to a host that has moved would stall its next request until the time-out. */
+    private static final class Links implements MemberWatch.Connections {
+        final Map<String, MemberConnection> byAddress = new ConcurrentHashMap<>();
+
+        @Override
+        public Collection<String> members() {
+            return Set.copyOf(byAddress.keySet());
+        }
+
+        @Override
+        public void replace(String member) {
+            Objects.requireNonNull(byAddress.get(member)).disconnect();
+        }
+    }
 
     /** @param tls null for connections without TLS */
     public RatisNetwork(@Nullable TlsFiles tls, Scheduler scheduler, Host host) {
@@ -37,11 +65,15 @@ public final class RatisNetwork implements MemberNetwork {
                 new GroupAdminClient(parameters, ANSWER_PATIENCE, host), addresses -> members.accept(addresses), host);
         this.factory = new GrpcFactory(parameters);
         this.tlsRefresh = identity == null ? null : scheduler.every(identity.refreshMillis(), identity::refresh);
+        this.names = host.newScheduler("mqtt-meta-names");
+        new MemberWatch(links, HostName.Resolver.SYSTEM).start(names);
     }
 
     @Override
     public MemberLink connect(String address) {
-        return new MemberConnection(address, group, factory, closer);
+        MemberConnection connection = new MemberConnection(address, group, factory, closer);
+        links.byAddress.put(address, connection);
+        return connection;
     }
 
     @Override
@@ -64,6 +96,7 @@ public final class RatisNetwork implements MemberNetwork {
         if (tlsRefresh != null) {
             tlsRefresh.stop();
         }
+        names.close();
         group.close();
         closer.shutdown();
     }

@@ -36,6 +36,7 @@ import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.HostName;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -54,7 +55,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A member of the metadata group: a Raft server with its state on disk. Owns its directory, the threads of the Raft
- * library and the thread {@code mqtt-meta-member}. An acknowledged entry is on the disks of a majority of the members.
+ * library and the threads {@code mqtt-meta-member} and {@code mqtt-meta-names}. An acknowledged entry is on the disks of a majority of the members.
  */
 public final class MetaMember implements AutoCloseable {
 
@@ -71,6 +72,7 @@ public final class MetaMember implements AutoCloseable {
     private final Host host;
     private final MetaSettings settings;
     private final ThreadScheduler scheduler;
+    private final ThreadScheduler names;
     private final Replica replica;
     private final CommitReports commitReports = new CommitReports();
     private final SystemTimes times;
@@ -101,6 +103,7 @@ public final class MetaMember implements AutoCloseable {
     public MetaMember(MetaSettings settings, Host host) throws IOException {
         this.host = host;
         this.scheduler = host.newScheduler("mqtt-meta-member");
+        this.names = host.newScheduler("mqtt-meta-names");
         this.settings = settings;
         Files.createDirectories(settings.directory());
         this.times = new SystemTimes(settings.directory(), host::millis);
@@ -235,6 +238,9 @@ public final class MetaMember implements AutoCloseable {
         machine.describeMembers(() -> health.members(division));
         audit.begin(division);
         scheduler.every(expiry.pauseMillis(), new UnreadyLeader(division));
+        if (!settings.isAlone()) {
+            new MemberWatch(new RaftConnections(division, settings.self()), HostName.Resolver.SYSTEM).start(names);
+        }
     }
 
     private void requestChecksums() {
@@ -453,6 +459,7 @@ public final class MetaMember implements AutoCloseable {
         audit.close();
         handOver();
         scheduler.close();
+        names.close();
         LimitedClose.close(this::closeServer, CLOSE_PATIENCE, host);
     }
 

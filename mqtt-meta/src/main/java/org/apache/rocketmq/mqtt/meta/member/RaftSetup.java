@@ -3,6 +3,8 @@ package org.apache.rocketmq.mqtt.meta.member;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
@@ -33,6 +35,14 @@ public final class RaftSetup {
      * without entries. For a follower that lacks entries this is another error, so it would never catch up.
      */
     private static final String ERROR_PAUSES = "1ms,10, 100ms,1000";
+
+    /** It would print a stack trace for each failed lookup; {@link MemberWatch} logs one line. Java holds loggers weakly. */
+    private static final Logger CHANNEL_LOG =
+            Logger.getLogger("org.apache.ratis.thirdparty.io.grpc.internal.ManagedChannelImpl");
+
+    static {
+        CHANNEL_LOG.setLevel(Level.SEVERE);
+    }
 
     private RaftSetup() {}
 

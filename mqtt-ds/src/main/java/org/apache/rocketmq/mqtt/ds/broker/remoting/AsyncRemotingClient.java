@@ -22,6 +22,7 @@ import org.apache.rocketmq.acl.common.AclClientRPCHook;
 import org.apache.rocketmq.acl.common.SessionCredentials;
 import org.apache.rocketmq.common.MQVersion;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.HostName;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -113,6 +114,7 @@ public final class AsyncRemotingClient implements AutoCloseable {
                 host,
                 network,
                 connector,
+                new ServerNames(host, HostName.Resolver.SYSTEM),
                 thread.next(),
                 loops,
                 new DeadConnectionDetector(),
@@ -390,6 +392,7 @@ public final class AsyncRemotingClient implements AutoCloseable {
     public void close() {
         isClosed = true;
         links.values().forEach(ServerLink::end);
+        shared.names().close();
         Future<?> unused = thread.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
 }

@@ -5,7 +5,6 @@ import io.netty.channel.EventLoop;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.net.UnknownHostException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -21,6 +21,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.apache.rocketmq.common.topic.TopicValidator;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.OpenRequests.Pending;
 import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
 import org.apache.rocketmq.mqtt.ds.internal.Network;
@@ -74,6 +75,7 @@ final class ServerLink implements ServerConnection.Owner {
             Host host,
             Network network,
             Connector connector,
+            ServerNames names,
             EventLoop thread,
             EventLoops loops,
             DeadConnectionDetector deadConnections,
@@ -106,14 +108,29 @@ final class ServerLink implements ServerConnection.Owner {
     private void open() {
         int colon = address.lastIndexOf(':');
         try {
-            SocketAddress server = new InetSocketAddress(
-                    InetAddress.getByName(address.substring(0, colon)), Integer.parseInt(address.substring(colon + 1)));
-            main.open(shared.connector(), shared.network()::newSocket, server);
-        } catch (UnknownHostException e) {
-            main.fail(e);
+            InetSocketAddress named = InetSocketAddress.createUnresolved(
+                    address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
+            CompletionStage<InetAddress> unused = shared.names()
+                    .addressOf(named.getHostString())
+                    .whenComplete((found, fault) -> {
+                        Runnable next = () -> open(found, named.getPort(), fault);
+                        if (shared.thread().inEventLoop()) {
+                            next.run();
+                        } else {
+                            main.run(next, () -> {});
+                        }
+                    });
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             LOG.warn("server={} is no address (expected: host:port): {}", address, e.toString());
             main.end();
+        }
+    }
+
+    private void open(InetAddress host, int port, @Nullable Throwable fault) {
+        if (fault == null) {
+            main.open(shared.connector(), shared.network()::newSocket, new InetSocketAddress(host, port));
+        } else {
+            main.fail(Stages.causeOf(fault));
         }
     }
 

@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.launcher;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.HostName;
+import org.apache.rocketmq.mqtt.launcher.config.Settings;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the process of a gateway waiting while names of its name servers or members have no address, as when all pods
+ * start together. A service whose names have addresses and that does not answer still ends the start. For the thread of
+ * the start.
+ */
+final class NameWait {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NameWait.class);
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+
+    private final List<Service> services;
+    private final HostName.Resolver resolver;
+    private final Runnable pause;
+    private final Consumer<String> report;
+    private String reported = "";
+
+    /** @param addresses {@code host:port} */
+    record Service(String title, List<String> addresses) {}
+
+    NameWait(List<Service> services, HostName.Resolver resolver, Runnable pause, Consumer<String> report) {
+        this.services = services;
+        this.resolver = resolver;
+        this.pause = pause;
+        this.report = report;
+    }
+
+    static NameWait of(Settings settings) {
+        List<Service> services = new ArrayList<>();
+        settings.metadata().groups().forEach(group -> services.add(new Service("metadata members", group)));
+        if (settings.ownStore().isEmpty()) {
+            services.add(new Service("name servers", settings.store().nameServers()));
+        }
+        return new NameWait(services, HostName.Resolver.SYSTEM, () -> Launch.pause(Host.system(), PAUSE), reason -> {
+            LOG.warn("waiting: {}", reason);
+            Launch.step(reason);
+        });
+    }
+
+    /** Starts when each service has an address, and again if that fails as unreachable while other names have none. */
+    <T> T start(Supplier<T> attempt) {
+        while (true) {
+            if (services.stream().noneMatch(this::isWhollyMissing)) {
+                boolean wasMissing = !missing().isEmpty();
+                try {
+                    return attempt.get();
+                } catch (StartException e) {
+                    if (!e.isUnreachable() || (!wasMissing && missing().isEmpty())) {
+                        throw e;
+                    }
+                    LOG.warn("cannot start yet, and keeps trying: {}", e.getMessage());
+                }
+            }
+            String reason = missing();
+            if (!reason.isEmpty() && !reason.equals(reported)) {
+                reported = reason;
+                report.accept(reason);
+            }
+            pause.run();
+        }
+    }
+
+    boolean hasWaited() {
+        return !reported.isEmpty();
+    }
+
+    private boolean isWhollyMissing(Service service) {
+        return !service.addresses().isEmpty() && service.addresses().stream().allMatch(this::isMissing);
+    }
+
+    private boolean isMissing(String address) {
+        int colon = address.lastIndexOf(':');
+        return colon > 0 && resolver.addressesOf(address.substring(0, colon)).isEmpty();
+    }
+
+    /** Empty if all names have an address. */
+    private String missing() {
+        List<String> parts = new ArrayList<>();
+        for (Service service : services) {
+            List<String> names =
+                    service.addresses().stream().filter(this::isMissing).toList();
+            if (!names.isEmpty()) {
+                parts.add("the " + service.title() + " " + String.join(",", names));
+            }
+        }
+        return parts.isEmpty() ? "" : "DNS has no address for " + String.join(" and ", parts);
+    }
+}
