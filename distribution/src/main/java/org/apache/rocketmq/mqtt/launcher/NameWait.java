@@ -8,6 +8,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.HostName;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,7 +60,7 @@ final class NameWait {
                 try {
                     return attempt.get();
                 } catch (StartException e) {
-                    if (!e.isUnreachable() || (!wasMissing && missing().isEmpty())) {
+                    if (!mayPass(e) || (!wasMissing && missing().isEmpty())) {
                         throw e;
                     }
                     LOG.warn("cannot start yet, and keeps trying: {}", e.getMessage());
@@ -71,6 +73,12 @@ final class NameWait {
             }
             pause.run();
         }
+    }
+
+    /** Members that refuse this gateway cause the same exit code as those that do not answer. */
+    private static boolean mayPass(StartException fault) {
+        return fault.isUnreachable()
+                && !(fault.getCause() instanceof GatewayException cause && cause.category() == Category.FATAL);
     }
 
     boolean hasWaited() {

@@ -11,6 +11,8 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.launcher.NameWait.Service;
 import org.junit.jupiter.api.Test;
 
@@ -66,6 +68,7 @@ final class NameWaitTest {
     void endsAfterAFaultThatNoAddressCorrects() {
         known.addAll(List.of("a", "n"));
         assertEndsWith(StartException.folder("in use", null));
+        assertEndsWith(StartException.unreachable("too old", new GatewayException(Category.FATAL, "refused")));
     }
 
     private void assertEndsWith(StartException fault) {

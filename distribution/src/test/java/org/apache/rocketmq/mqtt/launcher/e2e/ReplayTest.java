@@ -10,12 +10,19 @@ import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAckReasonCode;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.rocketmq.common.TopicConfig;
+import org.apache.rocketmq.mqtt.embedded.SdkClients;
+import org.apache.rocketmq.remoting.protocol.route.TopicRouteData;
+import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A subscription that begins in the past. */
 @ResourceLock("the replays of the gateway")
@@ -110,6 +117,32 @@ final class ReplayTest extends DeviceFixture {
             assertThat(device.nextText()).isEqualTo(first + "/x of a device");
             sendAsService("of a service", "originMqttTopic", first + "/y");
             assertThat(device.nextText()).isEqualTo(first + "/y of a service");
+        }
+    }
+
+    /** The new queue is longer than the old one was, or shorter. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 100})
+    void readsATopicThatIsCreatedAgainFromItsStart(int old) throws Exception {
+        DefaultMQAdminExt admin = new DefaultMQAdminExt(RocketMqUnderTest.service(), 60_000);
+        admin.setNamesrvAddr(gateway.nameServer());
+        admin.setInstanceName(GatewayUnderTest.fresh());
+        admin.start();
+        try (Device publisher = new Device(gateway);
+                Device reader = new Device(gateway)) {
+            publisher.publishNumbers(number -> topicOf(0), 0, old).join();
+            reader.subscribe("$s/earliest/" + first + "/#").next(old);
+
+            TopicRouteData route = admin.examineTopicRouteInfo(first);
+            String broker = route.getBrokerDatas().get(0).selectBrokerAddr();
+            int queues = route.getQueueDatas().get(0).getWriteQueueNums();
+            admin.deleteTopicInBroker(Set.of(broker), first);
+            admin.createAndUpdateTopicConfig(broker, new TopicConfig(first, queues, queues));
+            publisher.publishNumbers(this::topicOf, 0, 70).join();
+
+            assertComplete(reader.next(70), 70);
+        } finally {
+            SdkClients.inBackground(admin::shutdown);
         }
     }
 

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.ds.backend;
 
 import com.google.common.util.concurrent.MoreExecutors;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -18,6 +19,7 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.backend.MergedQueues.Pulled;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.pull.ConsumeQueue;
 import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch.Found;
@@ -364,9 +366,17 @@ final class MergingReader {
         warned = false;
     }
 
+    /** The checkpoints go back to 0 while the topic is missing: a new one could pass them before the next pull. */
+    private boolean isDeleted(Throwable fault) {
+        return progress != null
+                && Arrays.stream(progress.resumable).anyMatch(offset -> offset > 0)
+                && broker.answers() // a slave learns of a topic late
+                && BrokerCalls.isTopicMissing(fault);
+    }
+
     /** The messages that wait are pulled again. */
     private @Nullable Void pauseAfter(Throwable fault) {
-        if (merged != null && merged.hasLostMessages()) {
+        if ((merged != null && merged.hasLostMessages()) || isDeleted(fault)) {
             progress = null;
         }
         merged = null;

@@ -297,6 +297,12 @@ public final class BrokerCalls {
                 response.getBody(), broker.name(), stored -> owners.assign(stored, isFromTheirTopic));
     }
 
+    /** Whether a pull has failed because the server does not have the topic. */
+    public static boolean isTopicMissing(Throwable fault) {
+        return String.valueOf(GatewayException.of(fault).getMessage())
+                .contains(": code " + ResponseCode.TOPIC_NOT_EXIST + ", ");
+    }
+
     private static GatewayException pullRefusal(QueueAddress queue, Replica server, RemotingCommand response) {
         // The remark is the answer of a slave of RocketMQ 5 with the default, slaveReadEnable=false.
         if (server.isMaster()

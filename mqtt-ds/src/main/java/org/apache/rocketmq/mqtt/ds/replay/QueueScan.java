@@ -12,6 +12,7 @@ import org.apache.rocketmq.mqtt.common.internal.ReplayPosition;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
+import org.apache.rocketmq.mqtt.ds.broker.LogPositions;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.ReadSource;
@@ -45,6 +46,11 @@ final class QueueScan {
 
     /** The end of the queue when its last message was looked at. */
     private long probedEnd;
+
+    /** Any entry of the queue. Its log position changes only if the topic is deleted and created again. */
+    private @Nullable KnownEntry known;
+
+    private record KnownEntry(long offset, long position) {}
 
     /** Messages before this log position were read before. */
     private long readTo;
@@ -109,7 +115,7 @@ final class QueueScan {
         }
     }
 
-    /** The topic was deleted at the broker. */
+    /** The topic was deleted at the broker. If it is created again, a later read notices that. */
     void markGone(long horizon) {
         offset = Math.max(0, offset);
         end = offset;
@@ -179,9 +185,18 @@ final class QueueScan {
                                 source, queue, first + (long) i * stride, i + 1 < count ? stride : PER_PULL, 0)
                         .toCompletableFuture())
                 .toList();
+        long checked = known == null ? Math.min(first, end - 1) : known.offset();
+        CompletionStage<LogPositions> index = checked < 0
+                ? CompletableFuture.completedStage(LogPositions.UNKNOWN)
+                : calls.logPositions(queue, checked, 1);
         return Stages.all(answers)
-                .thenApplyAsync(
-                        done -> {
+                .thenCombineAsync(
+                        index,
+                        (done, indexed) -> {
+                            if (isCreatedAgain(answers.get(0).join(), checked, indexed.positions())) {
+                                startAgain();
+                                return 0;
+                            }
                             int examined = 0;
                             long endBefore = end;
                             for (int i = 0; i < count && offset == first + (long) i * stride; i++) {
@@ -192,6 +207,24 @@ final class QueueScan {
                             return examined;
                         },
                         context.thread);
+    }
+
+    /** The offsets of a new queue begin at 0, and may have passed the old one already. */
+    private boolean isCreatedAgain(PullResponse pulled, long checked, List<Long> positions) {
+        KnownEntry before = known;
+        if (!positions.isEmpty()) {
+            known = new KnownEntry(checked, positions.get(0));
+        } else if (checked < pulled.min()) {
+            known = null; // it has expired
+        }
+        return pulled.max() < offset || (before != null && known != null && !known.equals(before));
+    }
+
+    /** Log positions stay valid, so no message is returned twice. */
+    private void startAgain() {
+        offset = UNKNOWN;
+        known = null;
+        probedEnd = 0;
     }
 
     private int take(PullResponse pulled, long horizon) {

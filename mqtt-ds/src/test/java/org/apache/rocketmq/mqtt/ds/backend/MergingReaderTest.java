@@ -28,6 +28,9 @@ import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.pull.ConsumeQueue;
+import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;
+import org.apache.rocketmq.remoting.protocol.RemotingCommand;
+import org.apache.rocketmq.remoting.protocol.ResponseCode;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
@@ -119,6 +122,23 @@ final class MergingReaderTest {
         store("e", "f", "g", "h");
         assertThat(handled).containsExactly("a", "b", "c", "d", "e", "f", "g", "h");
         assertThat(checkpoint()).isEqualTo(broker.counted(5));
+        assertThat(reader.close().toCompletableFuture()).isCompleted();
+    }
+
+    @Test
+    void readsATopicFromItsStartThatWasMissingAndHasPassedTheOldOffset() {
+        MergingReader reader = started();
+        store("a", "b");
+        queue.messages.clear();
+        RemotingCommand missing = RemotingCommand.createResponseCommand(ResponseCode.TOPIC_NOT_EXIST, "no topic");
+        queue.held.remove().completeExceptionally(AsyncRemotingClient.refusal("pull", missing));
+        delayed.run();
+        assertThat(checkpoint()).isEqualTo(broker.counted(0));
+
+        List.of("c", "d", "e").forEach(id -> addUnnoticed(0, id));
+        queue.wake();
+
+        assertThat(handled).containsExactly("a", "b", "c", "d", "e");
         assertThat(reader.close().toCompletableFuture()).isCompleted();
     }
 
