@@ -42,9 +42,11 @@ final class NameWait {
 
     static NameWait of(Settings settings) {
         List<Service> services = new ArrayList<>();
-        settings.metadata().groups().forEach(group -> services.add(new Service("metadata members", group)));
-        if (settings.ownStore().isEmpty()) {
-            services.add(new Service("name servers", settings.store().nameServers()));
+        if (settings.metadata().nodes().isEmpty()) { // a node waits by itself, with its monitoring pages open
+            settings.metadata().groups().forEach(group -> services.add(new Service("metadata members", group)));
+            if (settings.ownStore().isEmpty()) {
+                services.add(new Service("name servers", settings.store().nameServers()));
+            }
         }
         return new NameWait(services, HostName.Resolver.SYSTEM, () -> Launch.pause(Host.system(), PAUSE), reason -> {
             LOG.warn("waiting: {}", reason);
