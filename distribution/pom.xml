@@ -303,6 +303,9 @@
                         <include>THIRD-PARTY.txt</include>
                         <include>bin/**</include>
                         <include>broker-plugin/**</include>
+                        <include>docs/**</include>
+                        <include>helm/**</include>
+                        <include>kubernetes/**</include>
                         <include>lib/**</include>
                         <include>lib-embedded/**</include>
                         <include>lib-example/**</include>
@@ -315,6 +318,7 @@
                       <directory>${project.build.directory}</directory>
                       <includes>
                         <include>rocketmq-mqtt-*.tar.gz</include>
+                        <include>rocketmq-mqtt_*.deb</include>
                       </includes>
                     </fileset>
                   </filesets>
@@ -367,6 +371,7 @@
                   <target>
                     <ant antfile="src/main/ant/libraries.xml" dir="${project.basedir}" target="libraries"/>
                     <ant antfile="src/main/ant/pages.xml" dir="${project.basedir}" target="pages"/>
+                    <ant antfile="src/main/ant/debian.xml" dir="${project.basedir}" target="units"/>
                   </target>
                 </configuration>
               </execution>
@@ -505,6 +510,86 @@
                   <descriptors>
                     <descriptor>src/main/assembly/archive.xml</descriptor>
                   </descriptors>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <!-- The Debian package. It comes after the assembly, whose folder it reads. -->
+            <groupId>org.vafer</groupId>
+            <artifactId>jdeb</artifactId>
+            <version>1.14</version>
+            <executions>
+              <execution>
+                <id>debian</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>jdeb</goal>
+                </goals>
+                <configuration>
+                  <deb>${project.build.directory}/rocketmq-mqtt_[[version]]_all.deb</deb>
+                  <changesOut>${project.build.directory}/debian/rocketmq-mqtt.changes</changesOut>
+                  <controlDir>${project.basedir}/debian/control</controlDir>
+                  <attach>false</attach>
+                  <dataSet>
+                    <data>
+                      <type>directory</type>
+                      <src>${project.build.directory}/rocketmq-mqtt</src>
+                      <includes>broker-plugin/**,container/**,docs/**,helm/**,kubernetes/**,lib/**,lib-example/**,monitoring/**,store-kit/**,*.md,LICENSE,NOTICE,*.txt,*.json</includes>
+                      <mapper><type>perm</type><prefix>/usr/share/rocketmq-mqtt</prefix></mapper>
+                    </data>
+                    <data>
+                      <type>directory</type>
+                      <src>${project.basedir}/bin</src>
+                      <mapper><type>perm</type><prefix>/usr/share/rocketmq-mqtt/bin</prefix><filemode>755</filemode></mapper>
+                    </data>
+                    <data>
+                      <type>file</type>
+                      <src>${project.basedir}/debian/command</src>
+                      <mapper><type>perm</type><prefix>/usr/share/rocketmq-mqtt</prefix><filemode>755</filemode></mapper>
+                    </data>
+                    <data>
+                      <type>file</type>
+                      <src>${project.basedir}/debian/copyright</src>
+                      <mapper><type>perm</type><prefix>/usr/share/doc/rocketmq-mqtt</prefix></mapper>
+                    </data>
+                    <data>
+                      <type>directory</type>
+                      <src>${project.build.directory}/debian/units</src>
+                      <mapper><type>perm</type><prefix>/usr/lib/systemd/system</prefix></mapper>
+                    </data>
+                    <data>
+                      <type>directory</type>
+                      <src>${project.basedir}/debian/default</src>
+                      <conffile>true</conffile>
+                      <mapper><type>perm</type><prefix>/etc/default</prefix><filemode>600</filemode></mapper>
+                    </data>
+                    <data>
+                      <type>template</type>
+                      <paths><path>etc/rocketmq-mqtt</path></paths>
+                      <mapper>
+                        <type>perm</type>
+                        <user>rocketmq-mqtt</user><group>rocketmq-mqtt</group><dirmode>750</dirmode>
+                      </mapper>
+                    </data>
+                    <data>
+                      <type>directory</type>
+                      <src>${project.basedir}/../conf</src>
+                      <includes>*.conf,*.xml</includes>
+                      <conffile>true</conffile>
+                      <mapper>
+                        <type>perm</type>
+                        <prefix>/etc/rocketmq-mqtt</prefix>
+                        <user>rocketmq-mqtt</user><group>rocketmq-mqtt</group><filemode>600</filemode>
+                      </mapper>
+                    </data>
+                    <data><type>link</type><linkName>/usr/share/rocketmq-mqtt/conf</linkName><linkTarget>/etc/rocketmq-mqtt</linkTarget></data>
+                    <data><type>link</type><linkName>/usr/bin/mqttctl</linkName><linkTarget>../share/rocketmq-mqtt/command</linkTarget></data>
+                    <data><type>link</type><linkName>/usr/bin/rocketmq-mqtt</linkName><linkTarget>../share/rocketmq-mqtt/command</linkTarget></data>
+                    <data><type>link</type><linkName>/usr/bin/rocketmq-mqtt-meta</linkName><linkTarget>../share/rocketmq-mqtt/command</linkTarget></data>
+                    <data><type>link</type><linkName>/usr/bin/rocketmq-mqtt-front</linkName><linkTarget>../share/rocketmq-mqtt/command</linkTarget></data>
+                    <data><type>link</type><linkName>/usr/bin/rocketmq-mqtt-mqadmin</linkName><linkTarget>../share/rocketmq-mqtt/command</linkTarget></data>
+                  </dataSet>
                 </configuration>
               </execution>
             </executions>

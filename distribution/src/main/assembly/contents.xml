@@ -30,6 +30,22 @@
       <fileMode>0644</fileMode>
     </fileSet>
     <fileSet>
+      <directory>helm</directory>
+      <outputDirectory>helm</outputDirectory>
+      <excludes>
+        <exclude>**/*.sh</exclude>
+      </excludes>
+      <fileMode>0644</fileMode>
+    </fileSet>
+    <fileSet>
+      <directory>helm</directory>
+      <outputDirectory>helm</outputDirectory>
+      <includes>
+        <include>**/*.sh</include>
+      </includes>
+      <fileMode>0755</fileMode>
+    </fileSet>
+    <fileSet>
       <directory>kubernetes</directory>
       <outputDirectory>kubernetes</outputDirectory>
       <fileMode>0644</fileMode>

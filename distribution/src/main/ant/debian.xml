@@ -1,0 +1,15 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!-- SPDX-License-Identifier: Apache-2.0 -->
+<!-- Writes the units of the Debian package: those of the archive, with its folders. -->
+<project name="debian">
+  <target name="units">
+    <copy todir="target/debian/units" encoding="UTF-8" overwrite="true">
+      <fileset dir="systemd"/>
+      <filterchain>
+        <replacestring from="/opt/rocketmq-mqtt" to="/usr/share/rocketmq-mqtt"/>
+        <!-- During an upgrade, the API writes users and tokens to their files. -->
+        <replacestring from="ProtectSystem=full" to="ProtectSystem=full&#10;ReadWritePaths=/etc/rocketmq-mqtt"/>
+      </filterchain>
+    </copy>
+  </target>
+</project>
