@@ -5,6 +5,7 @@
 #     docker build -f container/Dockerfile -t rocketmq-mqtt:2.0.0 .
 
 FROM eclipse-temurin:17-jre
+LABEL org.opencontainers.image.title=rocketmq-mqtt org.opencontainers.image.version=2.0.0 org.opencontainers.image.licenses=Apache-2.0
 
 COPY bin/ /opt/rocketmq-mqtt/bin/
 COPY conf/ /opt/rocketmq-mqtt/conf/
@@ -15,14 +16,15 @@ COPY LICENSE NOTICE THIRD-PARTY.txt sbom.json /opt/rocketmq-mqtt/
 # these values, set MQTT_ACL_COVERS_READING, MQTT_DROP_DENIED_MESSAGES and MQTT_MAX_ROCKS_DB_LIGHT_QUEUES.
 RUN sed -i -e 's/^aclCoversReading=/#&/' -e 's/^dropDeniedMessages=/#&/' -e 's/^maxRocksDbLightQueues=/#&/' \
     /opt/rocketmq-mqtt/conf/service.conf
-RUN install -d -o 10001 -g 10001 /home/mqtt /home/mqtt/data /home/mqtt/logs
+RUN install -d -o 10001 -g 10001 /home/mqtt /home/mqtt/data /home/mqtt/logs /home/mqtt/run
 
 USER 10001:10001
 WORKDIR /home/mqtt
 ENV MQTT_HOME=/home/mqtt
-# With an archive of the loaded classes, containers start faster.
-RUN ["/opt/rocketmq-mqtt/bin/mqtt.sh", "archive"]
-VOLUME ["/home/mqtt/data", "/home/mqtt/logs"]
+# With an archive of the loaded classes, containers start faster. Its trial run can time out on a busy host.
+RUN /opt/rocketmq-mqtt/bin/mqtt.sh archive || echo "the image has no archive of classes: containers start more slowly"
+# All else can be read-only, except /tmp. A new volume for run/ gets a copy of the archive.
+VOLUME ["/home/mqtt/data", "/home/mqtt/logs", "/home/mqtt/run"]
 EXPOSE 1883 7001 7002 8081 9090 9091 9092 14567/udp
 
 # The script hands signals on to Java and ends with it.

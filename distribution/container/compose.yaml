@@ -1,105 +1,118 @@
 # SPDX-License-Identifier: Apache-2.0
 #
-# A cluster on one host, to see it work: RocketMQ, three metadata members, two gateways, a load balancer on port 1883.
-#
-#     docker build -f container/Dockerfile -t rocketmq-mqtt:2.0.0 .
-#     CLUSTER_SECRET=... ADMIN_TOKEN=... DEVICE_USERNAME=... DEVICE_SECRET_KEY=... docker compose -f container/compose.yaml up
+# A cluster on one host, to see it work: RocketMQ, three equal nodes, and a load balancer on port 1883.
+# docs/operation/containers.md has the commands, which also write the secrets to the file .env in this folder.
 
-x-member: &member
-  image: rocketmq-mqtt:2.0.0
-  entrypoint: ["/opt/rocketmq-mqtt/bin/meta.sh"]
-  command: ["start", "--foreground"]
-  restart: unless-stopped
-  healthcheck:
-    test: ["CMD", "/opt/rocketmq-mqtt/bin/meta.sh", "ready"]
-    interval: 15s
-    timeout: 10s
-    start_period: 60s
-x-member-environment: &member-environment
-  MQTT_MEMBERS_ADDRESS: meta-1:8081,meta-2:8081,meta-3:8081
+name: rocketmq-mqtt
 
-x-gateway: &gateway
-  image: rocketmq-mqtt:2.0.0
+x-restricted: &restricted
+  read_only: true
+  cap_drop: [ALL]
+  security_opt: ["no-new-privileges:true"]
+  # Java unpacks native libraries there.
+  tmpfs: ["/tmp:exec,mode=1777"]
   restart: unless-stopped
-  depends_on: [namesrv, broker, meta-1, meta-2, meta-3]
+
+x-rocketmq: &rocketmq
+  <<: *restricted
+  image: apache/rocketmq:5.3.2
+
+x-node: &node
+  <<: *restricted
+  image: rocketmq-mqtt:2.0.0
+  depends_on: [namesrv, broker]
   # Longer than MQTT_STOP_TIMEOUT, which is longer than closeTimeoutMs.
   stop_grace_period: 75s
-x-gateway-environment: &gateway-environment
+x-node-environment: &node-environment
   MQTT_NAMESRV_ADDR: namesrv:9876
   MQTT_NAME_SERVER_TIMEOUT_MS: "60000"
-  MQTT_META_ADDR: meta-1:8081,meta-2:8081,meta-3:8081
-  MQTT_META_TIMEOUT_MS: "60000"
-  MQTT_CLUSTER_SECRET: ${CLUSTER_SECRET:?at least 16 characters}
+  MQTT_CLUSTER_NODES: node-1,node-2,node-3
+  MQTT_CLUSTER_SECRET: ${CLUSTER_SECRET:?at least 16 random characters}
   # This RocketMQ has no other applications. Otherwise list the topics of devices.
   MQTT_OPEN_TOPICS: "*"
   MQTT_AUTH: hmac
   MQTT_USERNAME: ${DEVICE_USERNAME:?user name of the devices}
   MQTT_SECRET_KEY: ${DEVICE_SECRET_KEY:?key of the passwords of the devices}
+  # As in the shipped conf/. The image leaves these unset.
+  MQTT_ACL_COVERS_READING: "true"
+  MQTT_DROP_DENIED_MESSAGES: "true"
+  MQTT_MAX_ROCKS_DB_LIGHT_QUEUES: "1000000"
   # Only the load balancer: the gateway trusts the client addresses that it reports.
   MQTT_PROXY_FROM: 172.30.83.10/32
   # The load balancer checks /readyz, which needs no token. Other hosts cannot reach this port.
   MQTT_EXPORTER_ADDRESS: 0.0.0.0
-  MQTT_ADMIN_TOKEN: ${ADMIN_TOKEN:?at least 16 characters, for /metrics and /status}
+  MQTT_ADMIN_TOKEN: ${ADMIN_TOKEN:?at least 16 random characters, for /metrics and /status}
   MQTT_CLOSE_TIMEOUT_MS: "50000"
   MQTT_STOP_TIMEOUT: "70"
-  MQTT_JAVA_OPTS: -Xms256m -Xmx512m
+  MQTT_JAVA_OPTS: -Xms256m -Xmx768m
 
 services:
+  # RocketMQ's image has no folder for data, so new volumes belong to root.
+  volumes:
+    <<: *rocketmq
+    entrypoint: ["chown", "rocketmq:rocketmq", "/namesrv", "/broker"]
+    command: []
+    user: root
+    working_dir: /
+    cap_add: [CHOWN]
+    network_mode: none
+    volumes: ["namesrv:/namesrv", "broker:/broker"]
+    restart: "no"
+
+  # RocketMQ keeps its data and logs below user.home.
   namesrv:
-    image: apache/rocketmq:5.3.2
+    <<: *rocketmq
     command: ["sh", "mqnamesrv"]
     environment:
-      JAVA_OPT_EXT: -Xms256m -Xmx256m
-    restart: unless-stopped
+      JAVA_OPT_EXT: -Xms256m -Xmx256m -Xmn64m -Duser.home=/data
+    volumes: ["namesrv:/data"]
+    depends_on:
+      volumes: {condition: service_completed_successfully}
 
   broker:
-    image: apache/rocketmq:5.3.2
+    <<: *rocketmq
     command: ["sh", "mqbroker", "-n", "namesrv:9876", "-c", "/etc/rocketmq/broker.conf"]
     environment:
-      JAVA_OPT_EXT: -Xms512m -Xmx512m
+      JAVA_OPT_EXT: -Xms512m -Xmx512m -Xmn128m -Duser.home=/data
     volumes:
       - ./broker.conf:/etc/rocketmq/broker.conf:ro
-      - broker:/home/rocketmq/store
-    depends_on: [namesrv]
-    restart: unless-stopped
+      - broker:/data
+    depends_on:
+      volumes: {condition: service_completed_successfully}
+      namesrv: {condition: service_started}
 
-  meta-1:
-    <<: *member
+  node-1:
+    <<: *node
     environment:
-      <<: *member-environment
-      MQTT_SELF_ADDRESS: meta-1:8081
-    volumes: ["meta-1:/home/mqtt/data"]
-  meta-2:
-    <<: *member
+      <<: *node-environment
+      MQTT_NODE_NAME: node-1
+      MQTT_SELF_ADDRESS: node-1:8081
+    volumes: ["node-1:/home/mqtt/data"]
+  node-2:
+    <<: *node
     environment:
-      <<: *member-environment
-      MQTT_SELF_ADDRESS: meta-2:8081
-    volumes: ["meta-2:/home/mqtt/data"]
-  meta-3:
-    <<: *member
+      <<: *node-environment
+      MQTT_NODE_NAME: node-2
+      MQTT_SELF_ADDRESS: node-2:8081
+    volumes: ["node-2:/home/mqtt/data"]
+  node-3:
+    <<: *node
     environment:
-      <<: *member-environment
-      MQTT_SELF_ADDRESS: meta-3:8081
-    volumes: ["meta-3:/home/mqtt/data"]
-
-  gateway-1:
-    <<: *gateway
-    environment:
-      <<: *gateway-environment
-      MQTT_NODE_NAME: gateway-1
-  gateway-2:
-    <<: *gateway
-    environment:
-      <<: *gateway-environment
-      MQTT_NODE_NAME: gateway-2
+      <<: *node-environment
+      MQTT_NODE_NAME: node-3
+      MQTT_SELF_ADDRESS: node-3:8081
+    volumes: ["node-3:/home/mqtt/data"]
 
   balancer:
+    <<: *restricted
     image: haproxy:3.0
     volumes:
       - ./haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro
     ports: ["1883:1883"]
-    depends_on: [gateway-1, gateway-2]
-    restart: unless-stopped
+    # Two files for each connection of maxconn.
+    ulimits:
+      nofile: 524288
+    depends_on: [node-1, node-2, node-3]
     networks:
       default: {ipv4_address: 172.30.83.10}
 
@@ -112,7 +125,8 @@ networks:
         - {subnet: 172.30.83.0/24, ip_range: 172.30.83.128/25}
 
 volumes:
+  namesrv:
   broker:
-  meta-1:
-  meta-2:
-  meta-3:
+  node-1:
+  node-2:
+  node-3:

@@ -63,25 +63,31 @@ final class DeploymentExamplesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"gateway-1", "gateway-2"})
-    void composeGatewayHasAValidConfiguration(String service) throws IOException {
+    @CsvSource({"node-1", "node-2", "node-3"})
+    void composeNodeHasAValidConfiguration(String service) throws IOException {
         Settings settings = Settings.load(NO_FILES, NO_FILES, composed(service));
 
         assertThat(settings.warnings()).isEmpty();
         assertThat(settings.metadata().nodeName()).isEqualTo(service);
-        assertThat(settings.metadata().members()).hasSize(3);
+        assertThat(settings.metadata().members()).hasSize(3).contains(service + ":8081");
+        assertThat(settings.metadata().nodes().orElseThrow().self()).contains(service + ":8081");
         assertThat(settings.peers()).isPresent();
         assertThat(settings.access().methods()).singleElement().isInstanceOf(AccessSettings.Hmac.class);
     }
 
-    @ParameterizedTest
-    @CsvSource({"meta-1", "meta-2", "meta-3"})
-    void composeMemberBelongsToItsGroup(String service) throws IOException {
-        Configuration said = ConfigurationReader.read(NO_FILES, composed(service));
+    @Test
+    void composeServicesAreRestrictedAndHaveNoSecrets() throws IOException {
+        Map<?, ?> services =
+                map(documents(Path.of("container/compose.yaml")).get(0).get("services"));
+        Map<?, ?> variables = map(map(services.get("node-1")).get("environment"));
 
-        assertThat(said.warnings()).isEmpty();
-        assertThat(said.get(MetaKeys.SELF)).isEqualTo(service + ":8081");
-        assertThat(said.get(MetaKeys.GROUP)).hasSize(3).contains(service + ":8081");
+        assertThat(services.values()).isNotEmpty().allSatisfy(service -> {
+            assertThat(map(service).get("read_only")).isEqualTo(true);
+            assertThat(map(service).get("cap_drop")).isEqualTo(List.of("ALL"));
+        });
+        for (String secret : List.of("MQTT_CLUSTER_SECRET", "MQTT_SECRET_KEY", "MQTT_ADMIN_TOKEN")) {
+            assertThat(String.valueOf(variables.get(secret))).matches("\\$\\{\\w+:\\?.*}");
+        }
     }
 
     @Test
@@ -157,7 +163,7 @@ final class DeploymentExamplesTest {
                         .orElseThrow())
                 .get(0));
 
-        for (String service : List.of("gateway-1", "gateway-2")) {
+        for (String service : List.of("node-1", "node-2", "node-3")) {
             List<Network> believed =
                     ConfigurationReader.read(NO_FILES, composed(service)).get(ListenerKeys.PROXY_FROM);
             assertThat(believed).containsExactly(own);
@@ -170,7 +176,7 @@ final class DeploymentExamplesTest {
         assertThat(Files.readAllLines(Path.of("container/haproxy.cfg")).stream()
                         .map(String::strip)
                         .filter(line -> line.startsWith("server ")))
-                .hasSize(2)
+                .hasSize(3)
                 .allMatch(line -> line.endsWith(" send-proxy-v2"));
     }
 

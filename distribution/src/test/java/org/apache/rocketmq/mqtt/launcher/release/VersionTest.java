@@ -21,7 +21,7 @@ final class VersionTest {
             delimiter = ';',
             value = {
                 "../mqtt-api/src/main/resources/org/apache/rocketmq/mqtt/api/openapi.json; \"version\": \"(.+)\"",
-                "container/Dockerfile; rocketmq-mqtt:(\\S+)",
+                "container/Dockerfile; (?:rocketmq-mqtt:|image.version=)(\\S+)",
                 "container/compose.yaml; rocketmq-mqtt:(\\S+)"
             })
     void fileHasTheVersionOfTheProject(String file, String pattern) throws IOException {
