@@ -145,7 +145,7 @@ final class StartedServers implements FleetServers {
                 "MQTT_JAVA_OPTS", "-Xmx" + options.get("heap") + " -XX:MaxHeapFreeRatio=100" + Processes.NO_ARCHIVE);
         variables.put("MQTT_AUTH", options.get("user").isEmpty() ? "anonymous" : "file");
         if (!options.get("user").isEmpty()) {
-            variables.put("MQTT_USERS_FILE", processes.home().resolve("users").toString());
+            variables.put("MQTT_USERS_FILE", usersFile());
         }
         if (usesTls()) {
             String command = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 30"
@@ -173,10 +173,15 @@ final class StartedServers implements FleetServers {
     }
 
     /** All gateways read the same file. */
+    private String usersFile() {
+        return processes.home().resolve("users").toString();
+    }
+
     private void addUser() throws IOException {
         Map<String, String> variables = new HashMap<>(gateways.get(0).variables);
         variables.put("MQTT_HOME", processes.homeOf(gateways.get(0).name).toString());
-        List<String> command = List.of(script().toString(), "passwd", "--stdin", options.get("user"));
+        List<String> command =
+                List.of(script().toString(), "passwd", "-f", usersFile(), "--stdin", options.get("user"));
         run("passwd", command, variables, options.get("password") + "\n");
     }
 

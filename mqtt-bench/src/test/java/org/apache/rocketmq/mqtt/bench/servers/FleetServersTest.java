@@ -4,10 +4,13 @@ package org.apache.rocketmq.mqtt.bench.servers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
+import org.apache.rocketmq.mqtt.bench.faults.FreePorts;
 import org.apache.rocketmq.mqtt.bench.load.Options;
 import org.apache.rocketmq.mqtt.bench.load.Options.UsageException;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,5 +37,30 @@ final class FleetServersTest {
                 .isInstanceOf(UsageException.class)
                 .hasMessageStartingWith(error);
         assertThat(work).isEmptyDirectory();
+    }
+
+    @Test
+    void runsTheUsersCommandsForTheChosenNode(@TempDir Path work) throws Exception {
+        Path log = work.resolve("commands");
+        int port = FreePorts.find(1).get(0);
+        Options options = Options.of("mixed-fleet")
+                .parse(List.of(
+                        "--addresses",
+                        "localhost:1,127.0.0.1:" + port,
+                        "--kill",
+                        "--kill-command",
+                        "echo kill %d %h >>'" + log + "'",
+                        "--start-command",
+                        "echo start %d %h >>'" + log + "'"));
+
+        try (FleetServers nodes = FleetServers.start(options, work);
+                ServerSocket node = new ServerSocket()) {
+            nodes.kill(1);
+            node.bind(nodes.nodes().get(1).address());
+            nodes.restart(1);
+
+            assertThat(nodes.nameServer()).isEmpty();
+        }
+        assertThat(log).hasContent("kill 2 127.0.0.1\nstart 2 127.0.0.1");
     }
 }
