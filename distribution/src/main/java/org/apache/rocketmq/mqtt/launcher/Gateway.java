@@ -161,7 +161,12 @@ public final class Gateway implements Launch.Part {
             return;
         }
         try (node) {
-            node.whenMajorityIsGone(context.getBean(DurableState.class)::giveUp);
+            MqttServer server = context.getBean(MqttServer.class);
+            DurableState state = context.getBean(DurableState.class);
+            node.whenMajorityIsGone(() -> {
+                server.giveUpWrites();
+                state.giveUp();
+            });
             context.close();
         }
     }

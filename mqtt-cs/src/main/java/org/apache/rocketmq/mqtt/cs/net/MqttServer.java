@@ -96,6 +96,8 @@ public final class MqttServer implements AutoCloseable {
     private final @Nullable ClientLoops sharedLoops;
     final NodeServices node;
     private final LocalSubscriptions subscriptions;
+    private final CompletableFuture<Void> writesGivenUp = new CompletableFuture<>();
+
     private volatile boolean draining;
     final OpenChannels connections = new OpenChannels();
     private final Map<EventExecutor, EventLoopServices> loops = new LinkedHashMap<>();
@@ -375,7 +377,7 @@ public final class MqttServer implements AutoCloseable {
         // after the last session has ended
         loops.forEach((executor, loop) -> host.join(Blocking.endOf(executor.submit(loop::close))));
         await(
-                node.pendingWrites().finished(),
+                writesGivenUp.acceptEither(node.pendingWrites().finished(), done -> {}),
                 Math.max(deadline, host.nanos() + MIN_WAIT_FOR_WRITES_NANOS),
                 "some sessions or wills were not stored");
         listening.closeUdp();
@@ -383,6 +385,11 @@ public final class MqttServer implements AutoCloseable {
         if (sharedLoops == null) {
             current.workers.close();
         }
+    }
+
+    /** The metadata can store nothing more, so {@link #close} does not wait for its writes. Any thread may call it. */
+    public void giveUpWrites() {
+        writesGivenUp.complete(null);
     }
 
     private void closeUnanswered() {
