@@ -137,10 +137,7 @@ final class ClusterNode implements AutoCloseable {
                     : own.member().isReady()) {
                 GroupSurvey.Result found = survey.run();
                 if (found.byGroup().size() > 1) {
-                    throw StartException.unreachable(
-                            "the nodes " + found.byGroup() + " have different metadata, which cannot be merged "
-                                    + "(expected: stop those whose metadata you give up, and move their data/meta away)",
-                            null);
+                    throw StartException.unreachable(differentGroups(found), null);
                 }
                 if (found.hasLeader()) {
                     features = commonFeatures(found);
@@ -223,9 +220,17 @@ final class ClusterNode implements AutoCloseable {
             return new Hindrance(state, isLate);
         }
         GroupSurvey.Result others = survey.run();
+        if (others.byGroup().size() > 1) {
+            return new Hindrance(differentGroups(others), true);
+        }
         return others.silent().isEmpty() || others.hasLeader()
                 ? new Hindrance(state, false)
                 : new Hindrance(GroupSurvey.noAnswerFrom(others.silent()) + "; " + state, true);
+    }
+
+    private static String differentGroups(GroupSurvey.Result found) {
+        return "the nodes " + found.byGroup() + " have different metadata, which cannot be merged "
+                + "(expected: stop those whose metadata you give up, and move their data/meta away)";
     }
 
     private boolean hasPassed(Duration time, long sinceNanos) {

@@ -1,26 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher.packaged;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
-import java.util.HashMap;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.embedded.EmbeddedProcess;
 import org.apache.rocketmq.mqtt.embedded.FreePorts;
 import org.apache.rocketmq.mqtt.launcher.Outcome;
 import org.apache.rocketmq.mqtt.launcher.pages.Page;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Follows docs/start/production.md with three processes. Each host is a loopback address and a folder, and shell
@@ -57,13 +57,20 @@ final class ProductionTest {
     void unpack() throws Exception {
         String jdk = Path.of(System.getProperty("java.home"), "bin").toString();
         environment.putAll(Map.of(
-                "PATH", jdk + File.pathSeparator + System.getenv("PATH"),
-                "FOLDER", PackagedGateway.FOLDER.toString(),
-                "MEMBER_PORT", Integer.toString(FreePorts.one()),
-                "MQTT_CS_RPC_PORT", "0",
-                "MQTT_EXPORTER_PORT", Integer.toString(FreePorts.one()),
-                "MQTT_NODE_LEASE_MS", "4000",
-                "MQTT_JAVA_OPTS", "-Xmx256m -Xshare:auto " + String.join(" ", EmbeddedProcess.SHORT_LIVED)));
+                "PATH",
+                jdk + File.pathSeparator + System.getenv("PATH"),
+                "FOLDER",
+                PackagedGateway.FOLDER.toString(),
+                "MEMBER_PORT",
+                Integer.toString(FreePorts.one()),
+                "MQTT_CS_RPC_PORT",
+                "0",
+                "MQTT_EXPORTER_PORT",
+                Integer.toString(FreePorts.one()),
+                "MQTT_NODE_LEASE_MS",
+                "4000",
+                "MQTT_JAVA_OPTS",
+                "-Xmx256m -Xshare:auto " + String.join(" ", EmbeddedProcess.SHORT_LIVED)));
         Files.createDirectory(folder.resolve("template"));
         run("cp -Rp \"$FOLDER/bin\" \"$FOLDER/conf\" . && ln -s \"$FOLDER/lib\" lib");
     }
@@ -109,7 +116,9 @@ final class ProductionTest {
         String script = commands.replace("DNS:", "IP:")
                 .replace("rocketmq.example:9876", nameServer)
                 .replace("8883", Integer.toString(FreePorts.one()))
-                .replace("a.example,b.example,c.example", "a.example:$MEMBER_PORT,b.example:$MEMBER_PORT,c.example:$MEMBER_PORT")
+                .replace(
+                        "a.example,b.example,c.example",
+                        "a.example:$MEMBER_PORT,b.example:$MEMBER_PORT,c.example:$MEMBER_PORT")
                 .replace("bin/mqtt.sh check", "MQTT_SELF_ADDRESS=127.0.0.4:1 bin/mqtt.sh check");
         for (Map.Entry<String, String> host : HOSTS.entrySet()) {
             script = script.replace(host.getKey(), host.getValue());
