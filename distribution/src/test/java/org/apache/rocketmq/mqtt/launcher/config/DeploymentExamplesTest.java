@@ -32,18 +32,10 @@ final class DeploymentExamplesTest {
 
     private static final Path NO_FILES = Path.of("no-such-folder");
     private static final Pattern VARIABLE = Pattern.compile("\\bMQTT_[A-Z0-9_]+\\b");
-    private static final Map<String, String> REFERENCES = Map.of(
-            "metadata.name", "pod-0",
-            "status.podIP", "127.0.0.1",
-            "clusterSecret", "a secret of sixteen or more",
-            "frontSecret", "a secret of fronts and gateways",
-            "adminToken", "a token of sixteen or more",
-            "username", "devices",
-            "secretKey", "a key");
 
     static Stream<Path> files() throws IOException {
         try (Stream<Path> container = Files.list(Path.of("container"));
-                Stream<Path> kubernetes = Files.list(Path.of("kubernetes"));
+                Stream<Path> kubernetes = Files.walk(Path.of("kubernetes")).filter(Files::isRegularFile);
                 Stream<Path> systemd = Files.list(Path.of("systemd"))) {
             return Stream.of(container, kubernetes, systemd).flatMap(files -> files).sorted().toList().stream();
         }
@@ -90,66 +82,6 @@ final class DeploymentExamplesTest {
         }
     }
 
-    @Test
-    void gatewayPodHasAValidConfiguration() throws IOException {
-        Settings settings = Settings.load(NO_FILES, NO_FILES, environment(pod("gateway.yaml")));
-
-        assertThat(settings.warnings()).isEmpty();
-        assertThat(settings.metadata().nodeName()).isEqualTo("pod-0");
-        assertThat(settings.peers().orElseThrow().advertised()).isEqualTo("127.0.0.1");
-    }
-
-    @Test
-    void frontPodFitsTheGateways() throws IOException {
-        FrontProcessSettings settings = FrontProcessSettings.load(NO_FILES, NO_FILES, environment(pod("front.yaml")));
-        LinkSettings link = Settings.load(NO_FILES, NO_FILES, environment(pod("gateway.yaml")))
-                .fronts()
-                .orElseThrow();
-
-        assertThat(settings.front().gateways())
-                .containsExactly("mqtt-gateway:" + link.address().getPort());
-        assertThat(settings.front().security()).isEqualTo(link.security());
-    }
-
-    @Test
-    void adapterDerivesTheMetricsOfTheAutoscalerFromThoseOfGateways() throws IOException {
-        String adapter = Files.readString(Path.of("monitoring/prometheus-adapter.yml"));
-        String offered = Files.readString(Path.of("../docs/reference/metrics.md"));
-
-        assertThat(names("metric: \\{name: (\\w+)", Files.readString(Path.of("kubernetes/autoscaler.yaml"))))
-                .isNotEmpty()
-                .isEqualTo(names("as: (\\w+)", adapter));
-        assertThat(names("(mqtt_\\w+)\\{", adapter)).isNotEmpty().isSubsetOf(names("`(mqtt_\\w+)`", offered));
-    }
-
-    private static List<String> names(String pattern, String text) {
-        return Pattern.compile(pattern)
-                .matcher(text)
-                .results()
-                .map(found -> found.group(1))
-                .toList();
-    }
-
-    @Test
-    void memberPodBelongsToItsGroup() throws IOException {
-        Configuration said = ConfigurationReader.read(NO_FILES, environment(pod("meta.yaml")));
-
-        assertThat(said.warnings()).isEmpty();
-        assertThat(said.get(MetaKeys.SELF)).isEqualTo("pod-0.mqtt-meta:8081");
-        assertThat(said.get(MetaKeys.GROUP)).hasSize(3);
-    }
-
-    @Test
-    void podGetsEnoughTimeToStop() throws IOException {
-        Map<?, ?> pod = pod("gateway.yaml");
-        int grace = Integer.parseInt(String.valueOf(pod.get("terminationGracePeriodSeconds")));
-        int scripts = Integer.parseInt(String.valueOf(environment(pod).get("MQTT_STOP_TIMEOUT")));
-        int gateways = Integer.parseInt(String.valueOf(environment(pod).get("MQTT_CLOSE_TIMEOUT_MS"))) / 1_000;
-
-        assertThat(grace).isGreaterThan(5 + scripts);
-        assertThat(scripts).isGreaterThan(gateways + 10);
-    }
-
     /** Otherwise all clients would have the address of the balancer, and would share its limits. */
     @Test
     void composeGatewaysAcceptClientAddressesOnlyFromTheBalancer() throws IOException {
@@ -181,16 +113,6 @@ final class DeploymentExamplesTest {
     }
 
     @Test
-    void kubernetesServiceKeepsTheAddressesOfClients() throws IOException {
-        assertThat(documents(Path.of("kubernetes/service.yaml")))
-                .filteredOn(document ->
-                        "LoadBalancer".equals(map(document.get("spec")).get("type")))
-                .singleElement()
-                .satisfies(service -> assertThat(map(service.get("spec")).get("externalTrafficPolicy"))
-                        .isEqualTo("Local"));
-    }
-
-    @Test
     void composeBrokerHasTheRequiredSettings() throws IOException {
         assertThat(Files.readAllLines(Path.of("container/broker.conf")))
                 .contains("enableLmq=true", "enableMultiDispatch=true", "enablePropertyFilter=true");
@@ -204,40 +126,6 @@ final class DeploymentExamplesTest {
         variables.forEach((name, value) -> environment.put(
                 name.toString(), value.toString().replaceAll("\\$\\{[^}]*\\}", "a value of sixteen or more")));
         return environment;
-    }
-
-    /** The pod template of the stateful set in a file. */
-    private static Map<?, ?> pod(String file) throws IOException {
-        return documents(Path.of("kubernetes").resolve(file)).stream()
-                .filter(document -> "StatefulSet".equals(document.get("kind")))
-                .map(document ->
-                        map(map(map(document.get("spec")).get("template")).get("spec")))
-                .findFirst()
-                .orElseThrow();
-    }
-
-    /** The variables of the only container. */
-    private static Map<String, String> environment(Map<?, ?> pod) {
-        Map<?, ?> container =
-                map(((List<?>) Optional.ofNullable(pod.get("containers")).orElseThrow()).get(0));
-        Map<String, String> environment = new HashMap<>();
-        for (Object each : (List<?>) Optional.ofNullable(container.get("env")).orElseThrow()) {
-            Map<?, ?> variable = map(each);
-            environment.put(String.valueOf(variable.get("name")), value(variable));
-        }
-        environment.replaceAll((name, value) -> value.replace("$(POD_NAME)", "pod-0"));
-        return environment;
-    }
-
-    private static String value(Map<?, ?> variable) {
-        if (variable.get("value") != null) {
-            return String.valueOf(variable.get("value"));
-        }
-        Map<?, ?> from = map(variable.get("valueFrom"));
-        Object reference = from.get("fieldRef") != null
-                ? map(from.get("fieldRef")).get("fieldPath")
-                : map(from.get("secretKeyRef")).get("key");
-        return Optional.ofNullable(REFERENCES.get(String.valueOf(reference))).orElseThrow();
     }
 
     static List<Map<?, ?>> documents(Path file) throws IOException {

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.launcher.config;
+
+import static org.apache.rocketmq.mqtt.launcher.config.Manifests.at;
+import static org.apache.rocketmq.mqtt.launcher.config.Manifests.text;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonElement;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.apache.rocketmq.mqtt.launcher.Outcome;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Renders the chart without a cluster. Skipped without {@code helm}. */
+final class HelmChartTest {
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            nameServers=                       | nameServers: not set
+            replicas=2                         | replicas: 2 (expected: at least 3
+            replica=4                          | replica
+            config.maxCon=5                    | config.maxCon: unknown key
+            config.jwtSecret=x                 | config.jwtSecret: belongs in the secret
+            config.metaAddr=a:1                | the chart sets it
+            config.mqttTlsPort=8883            | there is no certificate
+            config.mqttPort=off                | at least one port for MQTT
+            config.mqttWsPort=0                | config.mqttWsPort: 0
+            secrets.adminToken=short           | secrets.adminToken: too short
+            secrets.secretKey=a,existingSecret=b | set together with existingSecret
+            autoscaler.enabled=true            | with front.enabled=true
+            members.separate=true,members.imageTag=1.9.0 | gateways first
+            """)
+    void mistakeIsNamed(String values, String message) throws Exception {
+        Outcome outcome = Manifests.helm("--set", "nameServers=one:9876", "--set", values);
+
+        assertThat(outcome.exitCode()).isNotZero();
+        assertThat(outcome.output()).contains(message);
+    }
+
+    @Test
+    void eachInstallationGetsItsOwnSecrets() throws Exception {
+        JsonElement first = generatedSecret();
+        JsonElement second = generatedSecret();
+
+        assertThat(List.of("clusterSecret", "frontSecret", "adminToken", "secretKey"))
+                .flatMap(key -> List.of(text(first, key), text(second, key)))
+                .doesNotHaveDuplicates();
+    }
+
+    private static JsonElement generatedSecret() throws Exception {
+        return at(Manifests.rendered("--set", "nameServers=one:9876").find("Secret", "mqtt-secrets"), "data");
+    }
+
+    @Test
+    void keysReachThePodsAndOpenTheirPorts() throws Exception {
+        Manifests manifests = Manifests.rendered("--values", Manifests.ALL_OPTIONS);
+        Map<String, String> front = manifests.environment("mqtt-front");
+
+        assertThat(ConfigurationReader.read(Path.of("no-such-folder"), front).warnings())
+                .isEmpty();
+        assertThat(front)
+                .containsEntry("MQTT_MQTT_PORT", "off")
+                .containsEntry("MQTT_MAX_DELAYED_MESSAGES", "2000000")
+                .containsEntry("MQTT_AUTO_SUBSCRIBE", "$$(POD_NAME)/%c")
+                .containsEntry("MQTT_PROXY_FROM", "10.0.0.0/28");
+        assertThat(manifests.environment("mqtt-node"))
+                .containsEntry("MQTT_LISTENERS", "services=amqps://0.0.0.0:5673?client=none")
+                .doesNotContainKeys("MQTT_PROXY_FROM", "MQTT_MQTT_TLS_PORT");
+        assertThat(ports(manifests.find("Service", "mqtt"), "spec/ports"))
+                .containsExactlyInAnyOrder("1884", "8443", "8883", "14567")
+                .isEqualTo(ports(manifests.find("NetworkPolicy", "mqtt-front"), "spec/ingress/0/ports"));
+        assertThat(ports(manifests.find("Service", "mqtt-internal"), "spec/ports"))
+                .containsExactly("9090", "5672", "5673");
+        assertThat(text(manifests.find("HorizontalPodAutoscaler", "mqtt-gateway"), "spec/minReplicas"))
+                .as("five gateways, of which three are nodes")
+                .isEqualTo("2");
+    }
+
+    private static List<String> ports(JsonElement object, String path) {
+        return at(object, path).getAsJsonArray().asList().stream()
+                .map(port -> text(port, "port"))
+                .toList();
+    }
+}
