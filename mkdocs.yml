@@ -7,6 +7,7 @@ dev_addr: 127.0.0.1:8000
 strict: true
 use_directory_urls: false # example/Thermostat.java is a file and a page
 hooks: [style/mkdocs_hooks.py]
+extra_css: [site.css]
 
 theme:
   name: material

@@ -97,6 +97,8 @@ def on_page_markdown(markdown, page, config, files):
     source = sources[page.file.src_uri]
     if source.is_file() and source.suffix != ".md":
         return markdown
+    if page.file.src_uri.startswith("internals/"):
+        page.meta["search"] = {"boost": 0.3}
 
     def relink(link):
         target = site_path(resolve(base(source), link[1]))
@@ -108,14 +110,16 @@ def on_page_markdown(markdown, page, config, files):
 
 
 def indent_lists(markdown):
-    """GitHub indents the content of a list item as far as its text; Python-Markdown needs four spaces."""
-    lines, missing, in_code = [], 0, False
+    """GitHub indents the content of a list item as far as its text; Python-Markdown needs four spaces, and more empty lines."""
+    lines, missing, has_paragraphs, in_code = [], 0, False, False
     for line in markdown.split("\n"):
         if not in_code and line[:1].strip():
             item = LIST_ITEM.match(line)
-            if item and lines and lines[-1].strip() and (not missing or lines[-1].startswith(" " * 8)):
+            if item and lines and lines[-1].strip() and (not missing or has_paragraphs):
                 lines.append("")
             missing = 4 - item.end() if item else 0
+            has_paragraphs = False
+        has_paragraphs |= not line.strip()
         lines.append(" " * missing + line if line.startswith(" ") else line)
         in_code ^= line.lstrip().startswith("```")
     return "\n".join(lines)

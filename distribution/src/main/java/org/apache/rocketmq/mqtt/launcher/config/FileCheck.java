@@ -39,10 +39,10 @@ final class FileCheck {
                     + "USER; or none, for stored users only";
         }
         String page = OF_AUTHENTICATION.contains(key)
-                ? "authentication.md"
+                ? "docs/guides/authentication.md"
                 : OF_AUTHORIZATION.contains(key)
-                        ? "authorization.md"
-                        : key.equals(StoreKeys.PLUGIN_FILE) ? "stores.md" : "tls.md";
-        return "to create it, see docs/" + page;
+                        ? "docs/guides/authorization.md"
+                        : key.equals(StoreKeys.PLUGIN_FILE) ? "docs/guides/stores.md" : "docs/guides/tls.md";
+        return "to create it, see " + page;
     }
 }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.launcher.docs.GeneratedFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,38 @@ final class GeneratedConfigurationTest {
             AclKeys.OTHER_TOPICS,
             "closedIfNew");
 
+    private static final String COMMON_TITLE = "Keys that most sites set";
+
+    /** They stand first, in the page and in their files, and not again in their groups. */
+    private static final List<Key<?>> COMMON = Stream.of(
+                    "NAMESRV_ADDR",
+                    "rocketmqAccessKey",
+                    "rocketmqSecretKey",
+                    "openTopics",
+                    "auth",
+                    "username",
+                    "secretKey",
+                    "aclFile",
+                    "clusterNodes",
+                    "clusterSecret",
+                    "mqttPort",
+                    "mqttTlsPort",
+                    "mqttWssPort",
+                    "tlsCertificate",
+                    "tlsKey",
+                    "proxyFrom",
+                    "amqpPort",
+                    "exporterAddress",
+                    "adminToken",
+                    "sessionExpirySeconds")
+            .<Key<?>>map(name -> Keys.ALL.stream()
+                    .filter(key -> key.name().equals(name))
+                    .findFirst()
+                    .orElseThrow())
+            .toList();
+
+    private static final String COLUMNS = "| Key | Default | Values | Description |\n|---|---|---|---|\n";
+
     private static final String HEADER = """
             # SPDX-License-Identifier: Apache-2.0
             #
@@ -51,20 +84,29 @@ final class GeneratedConfigurationTest {
 
     @Test
     void pageDescribesEachKey() throws IOException {
-        GeneratedFile.checkPage("docs/reference/configuration.md", contents() + tables() + predecessorTable());
+        GeneratedFile.checkPage(
+                "docs/reference/configuration.md", commonTables() + contents() + tables() + predecessorTable());
     }
 
     @ParameterizedTest
     @EnumSource(ConfigFile.class)
     void sampleFileShowsEachDefault(ConfigFile file) throws IOException {
         StringBuilder text = new StringBuilder(HEADER.formatted(file.description()));
+        text.append("\n# ======== " + COMMON_TITLE + " ========\n");
+        commonIn(file).forEach(key -> text.append('\n').append(sample(key)));
+        text.append("\n# ======== All other keys ========\n");
         for (KeyGroup group : Keys.GROUPS) {
             if (group.file() == file) {
                 text.append("\n# ---- ").append(plain(group.title())).append(" ----\n");
-                group.keys().forEach(key -> text.append('\n').append(sample(key)));
+                others(group).forEach(key -> text.append('\n').append(sample(key)));
             }
         }
         GeneratedFile.check("conf/" + file.fileName(), text.toString());
+    }
+
+    @Test
+    void twentyKeysStandApart() {
+        assertThat(COMMON).hasSize(20).doesNotHaveDuplicates().allMatch(Key::hasEffect);
     }
 
     @Test
@@ -89,6 +131,33 @@ final class GeneratedConfigurationTest {
                         "drainWillDelaySeconds");
     }
 
+    private static Stream<Key<?>> commonIn(ConfigFile file) {
+        return COMMON.stream().filter(key -> key.file() == file);
+    }
+
+    private static Stream<Key<?>> others(KeyGroup group) {
+        return group.keys().stream().filter(key -> !COMMON.contains(key));
+    }
+
+    private static String commonTables() {
+        StringBuilder text = new StringBuilder("## " + COMMON_TITLE + "\n\n");
+        for (ConfigFile file : COMMON.stream().map(Key::file).distinct().toList()) {
+            text.append("In `conf/").append(file.fileName()).append("`:\n\n").append(COLUMNS);
+            commonIn(file).forEach(key -> text.append(row(key)));
+            text.append('\n');
+        }
+        return text.append("## All other keys\n\n").toString();
+    }
+
+    /** Leads from a group to those of its keys that stand apart. */
+    private static String seeAlso(KeyGroup group) {
+        String names = group.keys().stream()
+                .filter(COMMON::contains)
+                .map(key -> "`" + key.name() + "`")
+                .collect(Collectors.joining(", "));
+        return names.isEmpty() ? "" : ", beside [" + names + "](#" + anchor(COMMON_TITLE) + ")";
+    }
+
     private static String contents() {
         return Keys.GROUPS.stream()
                 .map(group -> "- [" + group.title() + "](#" + anchor(group.title()) + ")\n")
@@ -103,9 +172,9 @@ final class GeneratedConfigurationTest {
         StringBuilder text = new StringBuilder();
         for (KeyGroup group : Keys.GROUPS) {
             text.append("\n## ").append(group.title()).append("\n\n");
-            text.append("In `conf/").append(group.file().fileName()).append("`:\n\n");
-            text.append("| Key | Default | Values | Description |\n|---|---|---|---|\n");
-            group.keys().forEach(key -> text.append(row(key)));
+            text.append("In `conf/").append(group.file().fileName()).append('`');
+            text.append(seeAlso(group)).append(":\n\n").append(COLUMNS);
+            others(group).forEach(key -> text.append(row(key)));
         }
         return text.toString();
     }

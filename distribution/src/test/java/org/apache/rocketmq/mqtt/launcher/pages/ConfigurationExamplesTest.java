@@ -36,6 +36,9 @@ final class ConfigurationExamplesTest {
     static void makeFilesThatExamplesName() throws Exception {
         Path conf = Files.createDirectory(home.resolve("conf"));
         for (Page.Block commands : Page.blocks("sh")) {
+            if (commands.page().toString().startsWith("docs/guides/access.")) {
+                continue; // GuidesTest runs them, and they write the same files
+            }
             if (commands.content().contains("openssl req") || commands.content().contains("openssl ca")) {
                 run(commands, Files.exists(conf.resolve("tls")) ? conf.resolve("tls") : home);
             }

@@ -82,7 +82,7 @@ final class MosquittoRules {
         contents.note(
                 "a subscription beyond the rights of its client gets the permitted topics, as in mosquitto, but a shared"
                         + " one, or one without such topics, is refused;"
-                        + " docs/guides/authorization.md has the cost of many such subscriptions");
+                        + " docs/reference/authorization.md has the cost of many such subscriptions");
     }
 
     /** Below {@code $SYS}, mosquitto lets clients write only this. Returns null if the filter matches none of it. */
