@@ -22,10 +22,8 @@ final class HistoryTest {
     private static final List<String> EXCEPTIONS = List.of(
             "docs/internals/adr",
             "docs/internals/architecture.md",
-            "docs/operation/cluster.md",
             "docs/reference/benchmarks.md",
-            "docs/reference/reliability.md",
-            "docs/start/installation.md");
+            "docs/reference/reliability.md");
 
     private static final Pattern HISTORY = Pattern.compile(String.join(
             "|",
