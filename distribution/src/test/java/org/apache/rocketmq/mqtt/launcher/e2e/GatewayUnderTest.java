@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.launcher.Gateway;
 import org.eclipse.paho.client.mqttv3.MqttClient;
@@ -93,11 +94,16 @@ public final class GatewayUnderTest implements AutoCloseable {
 
     /** A connected Paho client. */
     MqttClient paho() throws MqttException {
+        return paho(options -> {});
+    }
+
+    MqttClient paho(Consumer<MqttConnectOptions> changes) throws MqttException {
         MqttClient client = new MqttClient(url(), "paho-" + UUID.randomUUID(), new MemoryPersistence());
         MqttConnectOptions options = new MqttConnectOptions();
         options.setCleanSession(true);
         options.setConnectionTimeout(PATIENCE_SECONDS);
         client.setTimeToWait(PATIENCE_SECONDS * 1_000L);
+        changes.accept(options);
         client.connect(options);
         return client;
     }

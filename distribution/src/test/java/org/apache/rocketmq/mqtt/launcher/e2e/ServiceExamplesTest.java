@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -24,14 +25,12 @@ import org.eclipse.paho.client.mqttv3.MqttClient;
 import org.eclipse.paho.client.mqttv3.MqttException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The examples for the gRPC SDK, behind RocketMQ's proxy, and for rocketmq-spring. Both copy all properties of a device's
  * message into theirs. One test runs both, so that their processes start at the same time.
  */
-@ExtendWith(GatewayExtension.class)
 final class ServiceExamplesTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(150);
@@ -48,22 +47,40 @@ final class ServiceExamplesTest {
     }
 
     @Test
-    void theExamplesAnswerADeviceWithEachTypeOfMessage(GatewayUnderTest gateway) throws Exception {
+    void theExamplesAnswerADeviceWithEachTypeOfMessage() throws Exception {
+        try (GatewayUnderTest gateway = GatewayUnderTest.beside(
+                RocketMqUnderTest.nameServer(), Map.of("MQTT_AUTH", "file", "MQTT_USERS_FILE", "none"))) {
+            runExamples(gateway);
+        }
+    }
+
+    private void runExamples(GatewayUnderTest gateway) throws Exception {
+        Team ofDefault = new Team(gateway, "default");
+        Team tenant = new Team(gateway, "shop");
         String ofGrpc = GatewayUnderTest.fresh();
+        String ofTenant = tenant.name + "%" + ofGrpc;
         String ofSpring = GatewayUnderTest.fresh();
-        createTopicsAndGroup(gateway, ofGrpc, ofSpring);
-        Device grpcDevice = new Device(gateway, ofGrpc);
-        Device springDevice = new Device(gateway, ofSpring);
+        createTopicsAndGroups(gateway, ofGrpc, ofTenant, ofSpring);
+        Device grpcDevice = new Device(gateway, ofDefault, ofGrpc);
+        Device tenantDevice = new Device(gateway, tenant, ofGrpc);
+        Device springDevice = new Device(gateway, ofDefault, ofSpring);
 
         ModuleProcess spring = start(
                 "mqtt-example/spring",
                 EXAMPLES + "SpringService",
                 "--topic=" + ofSpring,
                 "--rocketmq.name-server=" + gateway.nameServer());
-        ModuleProcess grpc = start("mqtt-example/grpc", EXAMPLES + "GrpcService", startProxy(gateway), ofGrpc);
+        String proxy = startProxy(gateway);
+        ModuleProcess grpc = start("mqtt-example/grpc", EXAMPLES + "GrpcService", proxy, ofGrpc);
+        ModuleProcess inTenant = start("mqtt-example/grpc", EXAMPLES + "GrpcService", proxy, ofTenant);
 
         grpcDevice.expectAnswers(grpc, true);
         springDevice.expectAnswers(spring, false);
+        tenantDevice.expectAnswers(inTenant, true);
+        tenantDevice.expectNextOrderToBeTaken(inTenant);
+        for (Device each : List.of(grpcDevice, springDevice, tenantDevice)) {
+            each.client.disconnect();
+        }
     }
 
     /** Orders tea, and subscribes to the answers and to its own order. */
@@ -72,9 +89,12 @@ final class ServiceExamplesTest {
         private final MqttClient client;
         private final String topic;
 
-        Device(GatewayUnderTest gateway, String topic) throws MqttException {
+        Device(GatewayUnderTest gateway, Team team, String topic) throws MqttException {
             this.topic = topic;
-            client = gateway.paho();
+            client = gateway.paho(options -> {
+                options.setUserName(team.login());
+                options.setPassword(Team.PASSWORD.toCharArray());
+            });
             client.setCallback(new Collecting(received));
             client.subscribe(topic + "/#", 1);
             publish("tea");
@@ -103,7 +123,15 @@ final class ServiceExamplesTest {
             // The archived copy came before the answers. These may repeat: SDKs send again after a time-out.
             assertThat(received).isSubsetOf(expected).containsOnlyOnce(order);
             assertThat(received.stream().filter(steps::contains).distinct()).containsExactlyElementsOf(steps);
-            client.disconnect();
+        }
+
+        /** An ordered group gets the next message of a queue only after the broker has its acknowledgement of the last. */
+        void expectNextOrderToBeTaken(ModuleProcess service) throws Exception {
+            publish("milk");
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(received)
+                            .as(service.output())
+                            .anyMatch(each -> each.endsWith(" received milk")));
         }
     }
 
@@ -149,23 +177,16 @@ final class ServiceExamplesTest {
     }
 
     /** As in docs/guides/sdks.md. */
-    private static void createTopicsAndGroup(GatewayUnderTest gateway, String ofGrpc, String ofSpring)
+    private static void createTopicsAndGroups(GatewayUnderTest gateway, String ofGrpc, String ofTenant, String ofSpring)
             throws Exception {
-        Map<String, String> types = Map.of(
-                ofGrpc,
-                "NORMAL",
-                ofGrpc + "_archive",
-                "NORMAL",
-                ofGrpc + "_delay",
-                "DELAY",
-                ofGrpc + "_transaction",
-                "TRANSACTION",
-                ofGrpc + "_fifo",
-                "FIFO",
-                ofSpring,
-                "NORMAL",
-                ofSpring + "_archive",
-                "NORMAL");
+        Map<String, String> types = new HashMap<>(Map.of(ofSpring, "NORMAL", ofSpring + "_archive", "NORMAL"));
+        for (String topic : List.of(ofGrpc, ofTenant)) {
+            types.put(topic, "NORMAL");
+            types.put(topic + "_archive", "NORMAL");
+            types.put(topic + "_delay", "DELAY");
+            types.put(topic + "_transaction", "TRANSACTION");
+            types.put(topic + "_fifo", "FIFO");
+        }
         String broker = SharedRocketMq.get().brokerAddr();
         DefaultMQAdminExt admin = new DefaultMQAdminExt(PATIENCE.toMillis());
         admin.setNamesrvAddr(gateway.nameServer());
@@ -173,13 +194,17 @@ final class ServiceExamplesTest {
         admin.start();
         try {
             for (Map.Entry<String, String> each : types.entrySet()) {
-                TopicConfig topic = new TopicConfig(each.getKey(), 2, 2);
+                int queues = each.getKey().equals(ofTenant) ? 1 : 2;
+                TopicConfig topic = new TopicConfig(each.getKey(), queues, queues);
                 topic.setAttributes(Map.of("+message.type", each.getValue()));
                 admin.createAndUpdateTopicConfig(broker, topic);
             }
-            SubscriptionGroupConfig group = new SubscriptionGroupConfig();
-            group.setGroupName(ofGrpc + "_service");
-            admin.createAndUpdateSubscriptionGroupConfig(broker, group);
+            for (String topic : List.of(ofGrpc, ofTenant)) {
+                SubscriptionGroupConfig group = new SubscriptionGroupConfig();
+                group.setGroupName(topic + "_service");
+                group.setConsumeMessageOrderly(topic.equals(ofTenant));
+                admin.createAndUpdateSubscriptionGroupConfig(broker, group);
+            }
             await().atMost(PATIENCE)
                     .until(() -> admin.fetchAllTopicList().getTopicList().containsAll(types.keySet()));
         } finally {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.example;
 
+import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +23,7 @@ import org.apache.rocketmq.client.apis.producer.TransactionResolution;
  * Takes the orders of devices with RocketMQ's gRPC SDK, and answers with each type of message. The SDK sends only one
  * type to a RocketMQ topic, so the property {@code originMqttTopic} says where devices get a message.
  *
- * @param topic the parent topic of the devices
+ * @param topic the parent topic of the devices; in a tenant, with its namespace, such as {@code acme%demo}
  */
 public record GrpcService(Producer producer, String topic) {
 
@@ -42,7 +43,10 @@ public record GrpcService(Producer producer, String topic) {
         try (Producer producer = SDK.newProducerBuilder()
                         .setClientConfiguration(proxy)
                         // After a crash, a real service looks the order up in its database.
-                        .setTransactionChecker(message -> TransactionResolution.COMMIT)
+                        .setTransactionChecker(message -> {
+                            restoreNamespace(message, topic + "_transaction");
+                            return TransactionResolution.COMMIT;
+                        })
                         .build();
                 PushConsumer consumer = SDK.newPushConsumerBuilder()
                         .setClientConfiguration(proxy)
@@ -55,7 +59,24 @@ public record GrpcService(Producer producer, String topic) {
         }
     }
 
+    /**
+     * The proxy removes the namespace from the topic of a message, and the SDK acknowledges under that name. The SDK has no way to
+     * change it, so this sets its field.
+     */
+    private static void restoreNamespace(MessageView message, String fullTopic) {
+        if (!message.getTopic().equals(fullTopic)) {
+            try {
+                Field field = message.getClass().getDeclaredField("topic");
+                field.setAccessible(true);
+                field.set(message, fullTopic);
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalStateException("this release of the SDK cannot consume in a namespace", e);
+            }
+        }
+    }
+
     private ConsumeResult take(MessageView order) {
+        restoreNamespace(order, topic);
         try {
             answer(order);
             return ConsumeResult.SUCCESS;
@@ -67,7 +88,8 @@ public record GrpcService(Producer producer, String topic) {
 
     private void answer(MessageView order) throws ClientException {
         String item = StandardCharsets.UTF_8.decode(order.getBody()).toString();
-        String device = topic + "/answers/" + order.getProperties().get("clientId");
+        String firstLevel = topic.substring(topic.indexOf('%') + 1); // devices do not see the namespace
+        String device = firstLevel + "/answers/" + order.getProperties().get("clientId");
 
         // A record for other services. The subscribers of the order do not get it.
         producer.send(copy(order, topic + "_archive", item).build());
