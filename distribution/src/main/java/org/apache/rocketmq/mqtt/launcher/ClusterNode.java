@@ -267,7 +267,11 @@ final class ClusterNode implements AutoCloseable {
     /** Runs the task once, as soon as the metadata can store nothing because too few members run. */
     void whenMajorityIsGone(Runnable task) {
         thread.after(0, () -> {
-            if (survey.run().lacksMajority()) {
+            GroupSurvey.Result found = survey.run();
+            if (Thread.currentThread().isInterrupted()) {
+                return; // the stop has ended first, and cut the survey short
+            }
+            if (found.lacksMajority()) {
                 task.run();
             } else {
                 thread.after(PAUSE.toMillis(), () -> whenMajorityIsGone(task));

@@ -29,8 +29,11 @@ record RaftConnections(RaftServer.Division division, String self) implements Mem
                         && follower.getLastRpcElapsedTimeMs() < MemberWatch.CHECK_MILLIS);
     }
 
+    /** Ratis cannot describe the role of a member that is still starting. */
     private List<ServerRpcProto> followers() {
-        return division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList();
+        return division.getInfo().isLeader()
+                ? division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList()
+                : List.of();
     }
 
     /** Open requests get some seconds to end. */
