@@ -24,7 +24,7 @@ final class CommandsTest {
     @ParameterizedTest
     @ValueSource(strings = {"mqtt.sh", "meta.sh", "front.sh"})
     void everyCommandAndOptionIsInTheHelpOfItsScript(String script) throws Exception {
-        Pattern command = Pattern.compile("bin/" + Pattern.quote(script) + "((?: [-a-z]+)+)");
+        Pattern command = Pattern.compile("bin/" + Pattern.quote(script) + "((?: [-a-z]++(?!\\.\\w))+)");
         Set<String> used = new TreeSet<>();
         for (Path page : Page.all().keySet()) {
             command.matcher(Files.readString(Page.REPOSITORY.resolve(page)))
