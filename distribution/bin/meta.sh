@@ -20,7 +20,8 @@ usage: meta.sh start [--foreground]
     add ADDRESS       adds a running member that has an empty data folder
     remove ADDRESS    removes a member, which may be stopped
     replace OLD NEW   replaces a member by a running one that has an empty data folder
-    verify            compares new checksums of the metadata; exit code 0 if all members have the same
+    verify            compares new checksums of the metadata; exit code 0 if all members have the same,
+                      and each of clusterNodes is a member
     reset             makes this stopped member the only one of a new group, with the metadata that it has stored;
                       only if most members are lost
   backup        writes configuration, users, tokens, plug-ins and metadata to a new file; the member may be running

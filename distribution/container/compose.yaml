@@ -27,7 +27,7 @@ x-node-environment: &node-environment
   MQTT_NAMESRV_ADDR: namesrv:9876
   MQTT_NAME_SERVER_TIMEOUT_MS: "60000"
   MQTT_CLUSTER_NODES: node-1,node-2,node-3
-  MQTT_CLUSTER_SECRET: ${CLUSTER_SECRET:?at least 16 random characters}
+  MQTT_CLUSTER_SECRET: ${CLUSTER_SECRET:?at least 32 random characters}
   # This RocketMQ has no other applications. Otherwise list the topics of devices.
   MQTT_OPEN_TOPICS: "*"
   MQTT_AUTH: hmac

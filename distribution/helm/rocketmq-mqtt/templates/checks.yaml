@@ -49,6 +49,8 @@
 {{- range $key, $value := .Values.secrets }}
   {{- if not (or (eq (get $known $key) "secret") (eq $key "username")) }}
     {{- $faults = append $faults (printf "secrets.%s: unknown key (expected: username, or a key with a secret, such as rocketmqSecretKey)" $key) }}
+  {{- else if and (eq $key "clusterSecret") (not $.Values.members.separate) (lt (len $value) 32) }}
+    {{- $faults = append $faults "secrets.clusterSecret: too short (expected: at least 32 characters)" }}
   {{- else if and (has $key (list "clusterSecret" "frontSecret" "adminToken")) (lt (len $value) 16) }}
     {{- $faults = append $faults (printf "secrets.%s: too short (expected: at least 16 characters)" $key) }}
   {{- end }}

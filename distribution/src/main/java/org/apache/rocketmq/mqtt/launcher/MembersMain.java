@@ -5,8 +5,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.apache.rocketmq.mqtt.common.internal.Host;
@@ -65,19 +67,27 @@ final class MembersMain implements Callable<Integer> {
 
     @Command(name = "verify")
     int verify() throws IOException, InterruptedException {
-        MembershipAdmin.Checksums found = admin().verify();
+        List<String> nodes = group().nodes().map(NodeList::addresses).orElse(List.of());
+        return report(admin().verify(), nodes, System.out::println);
+    }
+
+    /** Returns the exit code. A node that joins is no member for a while, so the checksums alone would not show it. */
+    static int report(MembershipAdmin.Checksums found, List<String> nodes, Consumer<String> out) {
         for (String member : found.members()) {
             String checksum = found.byMember().get(member);
-            System.out.println(member + "  "
+            out.accept(member + "  "
                     + (checksum == null
                             ? "no checksum: it does not answer, is behind, or has an earlier release"
                             : "checksum=" + checksum + " checksumIndex=" + found.index()));
         }
+        List<String> missing =
+                nodes.stream().filter(node -> !found.members().contains(node)).toList();
+        missing.forEach(node -> out.accept(node + "  no vote: it is in clusterNodes, but is no member yet"));
         if (found.differ()) {
-            System.out.println("The metadata differs. Stop the member that differs from the others, move its data"
+            out.accept("The metadata differs. Stop the member that differs from the others, move its data"
                     + " folder away, and start it.");
         }
-        return found.differ() || found.byMember().size() < found.members().size() ? 1 : 0;
+        return found.differ() || found.byMember().size() < found.members().size() || !missing.isEmpty() ? 1 : 0;
     }
 
     @Command(name = "remove")

@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -22,15 +26,17 @@ import org.slf4j.LoggerFactory;
  * Finds out whether this host is one of {@code clusterNodes}. Each search looks the names up again, and blocks.
  *
  * @param lookup the addresses of a name; empty if it has none yet
+ * @param hostName the name that this host gives itself; empty if it is not known
  */
-public record NodeSearch(NodeList nodes, Function<String, List<InetAddress>> lookup, Predicate<InetAddress> isLocal) {
+public record NodeSearch(
+        NodeList nodes, Function<String, List<InetAddress>> lookup, Predicate<InetAddress> isLocal, String hostName) {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeSearch.class);
 
     private static final String ALL_ADDRESSES = "0.0.0.0";
 
     public NodeSearch(NodeList nodes) {
-        this(nodes, NodeSearch::addressesOf, NodeSearch::isOfThisHost);
+        this(nodes, NodeSearch::addressesOf, NodeSearch::isOfThisHost, nameOfThisHost());
     }
 
     /** What this process is. */
@@ -74,23 +80,34 @@ public record NodeSearch(NodeList nodes, Function<String, List<InetAddress>> loo
         if (!MetaSettings.isName(host)) {
             throw new ConfigurationException("selfAddress: " + self + " (expected: an address of this host)");
         }
-        return new Unknown("the name " + host + " of this node "
+        return new Unknown(leadsElsewhere(host, found) + " (expected: an address of this host)");
+    }
+
+    private static String leadsElsewhere(String host, List<InetAddress> found) {
+        return "the name " + host + " of this node "
                 + (found.isEmpty()
                         ? "has no address"
-                        : "leads to " + found.get(0).getHostAddress())
-                + " (expected: an address of this host)");
+                        : "leads to " + found.get(0).getHostAddress());
     }
 
     private Role byAddresses() {
         Map<String, List<InetAddress>> own = new TreeMap<>();
         List<String> unresolved = new ArrayList<>();
+        List<String> namesakes = new ArrayList<>();
         for (String entry : nodes.addresses()) {
-            List<InetAddress> found = lookup.apply(MetaSettings.host(entry));
-            if (found.isEmpty()) {
-                unresolved.add(MetaSettings.host(entry));
-            } else if (found.stream().anyMatch(isLocal)) {
+            String host = MetaSettings.host(entry);
+            List<InetAddress> found = lookup.apply(host);
+            if (found.stream().anyMatch(isLocal)) {
                 own.put(entry, found);
+            } else if (isNameOfThisHost(host)) {
+                namesakes.add(leadsElsewhere(host, found));
+            } else if (found.isEmpty()) {
+                unresolved.add(host);
             }
+        }
+        if (own.isEmpty() && !namesakes.isEmpty()) {
+            return new Unknown(namesakes.get(0) + " (expected: an address of this host; or, for a gateway without a "
+                    + "member, a selfAddress that is none of clusterNodes)");
         }
         if (own.size() > 1) {
             throw new ConfigurationException(
@@ -105,6 +122,13 @@ public record NodeSearch(NodeList nodes, Function<String, List<InetAddress>> loo
                 .orElseGet(() -> MemberFiles.hasMetadata(nodes.directory())
                         ? new Unknown(despiteMetadata(text))
                         : new PlainGateway(text + ", so this is a gateway without a member"));
+    }
+
+    /** Either name may lack its domain. */
+    private boolean isNameOfThisHost(String host) {
+        String listed = host.replaceFirst("\\.?$", ".");
+        String own = hostName.toLowerCase(Locale.ROOT) + ".";
+        return MetaSettings.isName(host) && (listed.startsWith(own) || own.startsWith(listed));
     }
 
     private String despiteMetadata(String text) {
@@ -133,6 +157,19 @@ public record NodeSearch(NodeList nodes, Function<String, List<InetAddress>> loo
         } catch (UnknownHostException e) {
             LOG.debug("no address for host={}", host, e);
             return List.of();
+        }
+    }
+
+    /** The JDK tells the name only if it has an address. Linux always does. */
+    private static String nameOfThisHost() {
+        Path ofKernel = Path.of("/proc/sys/kernel/hostname");
+        try {
+            return Files.isReadable(ofKernel)
+                    ? Files.readAllLines(ofKernel).stream().findFirst().orElse("")
+                    : InetAddress.getLocalHost().getHostName();
+        } catch (IOException e) {
+            LOG.debug("the name of this host is not known", e);
+            return "";
         }
     }
 

@@ -22,7 +22,11 @@ final class Peering implements AutoCloseable {
 
     Peering(Settings settings, Meters meters, Host host, Network network) {
         this.settings = settings;
-        this.links = settings.peers()
+        this.links = settings.peers() // a node creates this after the members have answered
+                .map(set -> settings.metadata()
+                        .nodes()
+                        .map(nodes -> nodes.withCurrentAddress(set))
+                        .orElse(set))
                 .map(set -> new PeerConnections(host, network, set, meters))
                 .orElse(null);
     }

@@ -29,6 +29,8 @@ final class NodeSearchTest {
     @TempDir
     private Path directory;
 
+    private String hostName = "d";
+
     @Test
     void findsItselfByItsAddressAlsoWhileOtherNamesHaveNone() {
         assertThat(search()).isEqualTo(new NodeSearch.Node("a:8081", "10.0.0.1"));
@@ -73,6 +75,25 @@ final class NodeSearchTest {
     }
 
     @Test
+    void emptyHostWithAListedNameWaitsUntilThatLeadsToIt() {
+        hostName = "A.example";
+        names.remove("a");
+        assertThat(search()).isInstanceOf(NodeSearch.Unknown.class);
+        assertThat(search().text()).contains("the name a of this node has no address");
+
+        names.put("a", "10.0.0.4");
+        assertThat(search()).isInstanceOf(NodeSearch.Unknown.class);
+        assertThat(search("d:8081")).isInstanceOf(NodeSearch.PlainGateway.class);
+
+        hostName = "ab";
+        assertThat(search()).isInstanceOf(NodeSearch.PlainGateway.class);
+
+        hostName = "a";
+        names.put("a", "10.0.0.1");
+        assertThat(search()).isEqualTo(new NodeSearch.Node("a:8081", "10.0.0.1"));
+    }
+
+    @Test
     void hostWithMetadataNeverBecomesAPlainGateway() throws IOException {
         Files.createDirectory(directory.resolve("state"));
         names.remove("a");
@@ -103,14 +124,15 @@ final class NodeSearchTest {
 
     private NodeSearch.Role search(String self) {
         NodeList nodes =
-                new NodeList(NODES, Optional.of(self).filter(text -> !text.isEmpty()), "secret", directory, "");
+                new NodeList(NODES, Optional.of(self).filter(text -> !text.isEmpty()), "secret", directory, "", true);
         return new NodeSearch(
                         nodes,
                         name -> Stream.ofNullable(names.get(name))
                                 .map(text -> new InetSocketAddress(text, 0).getAddress())
                                 .toList(),
                         address -> address.isLoopbackAddress()
-                                || address.getHostAddress().equals("10.0.0.1"))
+                                || address.getHostAddress().equals("10.0.0.1"),
+                        hostName)
                 .run();
     }
 }

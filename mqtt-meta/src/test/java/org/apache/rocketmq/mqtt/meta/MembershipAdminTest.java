@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -212,6 +214,14 @@ final class MembershipAdminTest {
         storeInSingleGateway("c", 10);
         storeInSingleGateway("other", 1);
         TlsFiles tls = SecretCertificate.write(directory.resolve("tls"), "the secret", List.of(a, b, c));
+        Map<Path, String> before = contents("other");
+        assertThatThrownBy(() -> startNode("other", b, tls))
+                .hasMessageContainingAll(
+                        "only the first of clusterNodes, " + c,
+                        b + " first in clusterNodes on all nodes",
+                        "move this folder away",
+                        "on the first node only");
+        assertThat(contents("other")).isEqualTo(before);
         startNode("a", a, tls);
         startNode("b", b, tls);
         Awaitility.await()
@@ -260,7 +270,41 @@ final class MembershipAdminTest {
     }
 
     private void startNode(String folder, String self, TlsFiles tls) throws IOException {
-        start(new MetaSettings(self, List.of(a, b, c), directory.resolve(folder), TIMING, tls, "", true));
+        start(new MetaSettings(self, List.of(c, a, b), directory.resolve(folder), TIMING, tls, "", true));
+    }
+
+    private Map<Path, String> contents(String folder) throws IOException {
+        Map<Path, String> contents = new TreeMap<>();
+        try (Stream<Path> files = Files.walk(directory.resolve(folder))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                contents.put(file, Files.size(file) + " bytes of " + Files.getLastModifiedTime(file));
+            }
+        }
+        return contents;
+    }
+
+    /** The copy takes itself for c, but the others reach the original. */
+    @Test
+    void emptyCopyOfAHostDoesNotRemoveTheRunningMember() throws Exception {
+        start(a, a, b, c);
+        start(b, a, b, c);
+        start(c, a, b, c);
+        awaitStored(0, a, b, c);
+        MetaSettings ofCopy =
+                new MetaSettings(c, List.of(a, b, c), directory.resolve("copy"), TIMING, null, "127.0.0.2", true);
+
+        try (MetaMember copy = new MetaMember(ofCopy, Host.system())) {
+            copy.begin();
+            Awaitility.await()
+                    .atMost(Duration.ofSeconds(30))
+                    .until(() -> copy.obstacle().orElse("").contains("another process answers the leader as " + c));
+        }
+
+        assertThat(membership(a).view().members()).containsExactly(a, b, c);
+        awaitStored(0, c);
+        stop(c);
+        startIn("new disk", c, a, b, c);
+        awaitStored(0, c);
     }
 
     @Test

@@ -23,7 +23,8 @@ final class ClusterKeys {
             .describe(
                     "Members of further metadata groups, which share the sessions and retained messages; groups can be appended, but never removed; see docs/operation/metadata-groups.md.");
     static final Key<String> SECRET = GATEWAYS.secret("clusterSecret", Syntax.longTextOrNone(16))
-            .describe("Secret that all gateways of the cluster share; needed with `clusterNodes` or `metaAddr`.");
+            .describe(
+                    "Secret that all gateways of the cluster share; needed with `metaAddr`, and with `clusterNodes`, which requires 32 characters.");
     static final Key<String> NODE_NAME = GATEWAYS.key("nodeName", "", Syntax.nodeName())
             .describe("Unique name of this gateway; empty: generated at the first start and kept in `nodeDirectory`.");
     static final Key<HostAndPort> PEER_ADDRESS = GATEWAYS.key("peerAddress", "", Syntax.hostAndPortOrNone())

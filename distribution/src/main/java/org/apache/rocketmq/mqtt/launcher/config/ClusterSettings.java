@@ -10,6 +10,9 @@ import org.apache.rocketmq.mqtt.cs.peer.PeerSettings;
 /** Reads how this gateway and the other gateways of its cluster reach each other. */
 final class ClusterSettings {
 
+    /** Nodes derive a key from the secret, against which every host that reaches them can test guesses. */
+    private static final int NODE_SECRET_LENGTH = 32;
+
     private ClusterSettings() {}
 
     /** Empty if this gateway is alone. */
@@ -41,14 +44,18 @@ final class ClusterSettings {
         return checked.get(ClusterKeys.NODES).isEmpty() ? ClusterKeys.META_MEMBERS : ClusterKeys.NODES;
     }
 
-    /** It is a fault if it is empty. */
+    /** It is a fault if it is empty, or too short for nodes. */
     static String secret(Validation checked) {
         String secret = checked.get(ClusterKeys.SECRET);
+        boolean isOfNodes = !checked.get(ClusterKeys.NODES).isEmpty();
+        String expected = (isOfNodes
+                        ? "at least " + NODE_SECRET_LENGTH + " characters"
+                        : ClusterKeys.SECRET.syntax().expectation())
+                + ", the same for all gateways, because " + membersKey(checked).name() + " is set";
         if (secret.isEmpty()) {
-            checked.missing(
-                    ClusterKeys.SECRET,
-                    ClusterKeys.SECRET.syntax().expectation() + ", the same for all gateways, because "
-                            + membersKey(checked).name() + " is set");
+            checked.missing(ClusterKeys.SECRET, expected);
+        } else if (isOfNodes && secret.length() < NODE_SECRET_LENGTH) {
+            checked.fault(ClusterKeys.SECRET, "(secret)", expected);
         }
         return secret;
     }

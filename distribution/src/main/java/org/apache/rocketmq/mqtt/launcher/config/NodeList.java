@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher.config;
 
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.apache.rocketmq.mqtt.cs.peer.PeerSettings;
 
 /**
  * The nodes of a cluster, each of which is a gateway that contains a metadata member.
@@ -13,8 +15,15 @@ import java.util.Optional;
  * @param self the entry that this process is, if the list has it; empty: the process looks for its own addresses
  * @param directory folder for the metadata, if this process is a node
  * @param setting what to change for other addresses, for messages
+ * @param hasPeerAddress whether {@code peerAddress} is set
  */
-public record NodeList(List<String> addresses, Optional<String> self, String secret, Path directory, String setting) {
+public record NodeList(
+        List<String> addresses,
+        Optional<String> self,
+        String secret,
+        Path directory,
+        String setting,
+        boolean hasPeerAddress) {
 
     /** Empty without {@code clusterNodes}. */
     static Optional<NodeList> of(Validation checked) {
@@ -39,7 +48,19 @@ public record NodeList(List<String> addresses, Optional<String> self, String sec
                 checked.find(MetaKeys.SELF).map(address -> address.toLowerCase(Locale.ROOT)),
                 ClusterSettings.secret(checked),
                 checked.resolve(checked.get(MetaKeys.DIRECTORY)),
-                checked.setting(ClusterKeys.NODES)));
+                checked.setting(ClusterKeys.NODES),
+                !checked.get(ClusterKeys.PEER_ADDRESS).host().isEmpty()));
+    }
+
+    /** Finds the own address again. A node may have read its settings before the names of the others had addresses. */
+    public PeerSettings withCurrentAddress(PeerSettings peers) {
+        if (hasPeerAddress) {
+            return peers;
+        }
+        return Optional.ofNullable(new InetSocketAddress(peers.host(), 0).getAddress())
+                .flatMap(bound -> OwnAddress.find(bound, addresses))
+                .map(peers::withAdvertised)
+                .orElse(peers);
     }
 
     /** Without the secret. */

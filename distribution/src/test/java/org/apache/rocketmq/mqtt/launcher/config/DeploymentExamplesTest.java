@@ -124,7 +124,8 @@ final class DeploymentExamplesTest {
         Map<?, ?> variables = map(map(map(all.get("services")).get(service)).get("environment"));
         Map<String, String> environment = new HashMap<>();
         variables.forEach((name, value) -> environment.put(
-                name.toString(), value.toString().replaceAll("\\$\\{[^}]*\\}", "a value of sixteen or more")));
+                name.toString(),
+                value.toString().replaceAll("\\$\\{[^}]*\\}", "a value of thirty-two or more letters")));
         return environment;
     }
 

@@ -29,6 +29,7 @@ final class HelmChartTest {
             config.mqttPort=off                | at least one port for MQTT
             config.mqttWsPort=0                | config.mqttWsPort: 0
             secrets.adminToken=short           | secrets.adminToken: too short
+            secrets.clusterSecret=more-than-sixteen-letters | at least 32 characters
             secrets.secretKey=a,existingSecret=b | set together with existingSecret
             autoscaler.enabled=true            | with front.enabled=true
             members.separate=true,members.imageTag=1.9.0 | gateways first

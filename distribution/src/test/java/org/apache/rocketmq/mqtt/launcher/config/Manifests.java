@@ -88,7 +88,7 @@ record Manifests(List<JsonObject> objects) {
             } else if (variable.toString().contains("fieldRef")) {
                 variables.put(name, variable.toString().contains("podIP") ? "127.0.0.1" : set + "-0");
             } else if (!variable.toString().contains("optional") || name.matches("MQTT_(USERNAME|SECRET_KEY)")) {
-                variables.put(name, "the value of " + text(variable, "valueFrom/secretKeyRef/key"));
+                variables.put(name, "the value that a secret has for " + text(variable, "valueFrom/secretKeyRef/key"));
             }
         }
         return variables;

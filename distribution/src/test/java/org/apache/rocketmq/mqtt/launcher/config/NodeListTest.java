@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import org.apache.rocketmq.mqtt.cs.peer.PeerSettings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class NodeListTest {
 
-    private static final String SECRET = "a secret for the test of nodes";
+    private static final String SECRET = "a secret for the test of a node.";
 
     @TempDir
     private Path home;
@@ -34,6 +35,7 @@ final class NodeListTest {
                 "MQTT_META_ADDR | 127.0.0.1:8081 | only one of the two",
                 "MQTT_MEMBERS_ADDRESS | 127.0.0.1:8081 | only one of the two",
                 "MQTT_CLUSTER_SECRET | '' | because clusterNodes is set",
+                "MQTT_CLUSTER_SECRET | a secret for the test of a node | (secret) (expected: at least 32 characters",
                 "MQTT_META_GROUPS | 127.0.0.1:8084 | true, because clusterNodes and metaGroups",
                 "MQTT_CLUSTER_NODES | 127.0.0.1,127.0.0.1:8081 | each once",
                 "MQTT_CLUSTER_NODES | 127.0.0.1,,127.0.0.2 | host or host:port",
@@ -44,6 +46,16 @@ final class NodeListTest {
                 .singleElement()
                 .asString()
                 .contains(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', 127.0.0.1", "a.example, before"})
+    void findsThePeerAddressAgainUnlessItIsSet(String peerAddress, String expected) {
+        Settings settings = load(Map.of("MQTT_PEER_ADDRESS", peerAddress));
+        PeerSettings early = settings.peers().orElseThrow().withAdvertised("before");
+
+        assertThat(settings.metadata().nodes().orElseThrow().withCurrentAddress(early))
+                .isEqualTo(early.withAdvertised(expected));
     }
 
     /** It would begin a group of its own in the folder of the node. */

@@ -98,7 +98,7 @@ final class StartedServers implements FleetServers {
         int count = options.number(areEqual ? "nodes" : "gateways");
         Map<String, String> variables = commonVariables();
         if (count > 1) {
-            variables.put("MQTT_CLUSTER_SECRET", "of-this-run-only");
+            variables.put("MQTT_CLUSTER_SECRET", "the-cluster-secret-of-this-run-only");
             variables.put("MQTT_PEER_BIND_ADDRESS", HOST);
         }
         if (count > 1 && !areEqual) {

@@ -62,6 +62,10 @@ public record PeerSettings(
         return new PeerSettings(host, port, advertised, secret, askTimeout, silence, handshakeTimeout, tls, time);
     }
 
+    public PeerSettings withAdvertised(String address) {
+        return new PeerSettings(host, port, address, secret, askTimeout, silence, handshakeTimeout, tls, lease);
+    }
+
     /** Omits the secret. */
     @Override
     public String toString() {

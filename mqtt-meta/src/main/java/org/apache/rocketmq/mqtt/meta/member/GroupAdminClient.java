@@ -59,6 +59,9 @@ public final class GroupAdminClient {
     /** The time for the other members after the first answer. A missing host does not even refuse the connection. */
     private static final Duration REST_PATIENCE = Duration.ofSeconds(2);
 
+    /** Several heartbeats, and longer than a follower waits for its leader. */
+    private static final long RECENT_MILLIS = 2_000;
+
     private final Host host;
     private final Parameters tls;
     private final Duration patience;
@@ -72,9 +75,15 @@ public final class GroupAdminClient {
      * @param lastIndex last entry of its log or of its snapshot; -1 if there is none
      * @param leader address of the leader that this member knows; empty if there is none
      * @param committed by address, the highest commit index that this member has heard of since its start
+     * @param heard this member, and those from which it has a recent answer or request
      */
     public record GroupInfo(
-            RaftGroupId id, List<String> members, long lastIndex, String leader, Map<String, Long> committed) {
+            RaftGroupId id,
+            List<String> members,
+            long lastIndex,
+            String leader,
+            Map<String, Long> committed,
+            Set<String> heard) {
         boolean hasLog() {
             return lastIndex >= 0;
         }
@@ -116,7 +125,11 @@ public final class GroupAdminClient {
                         : role.getFollowerInfo().getLeaderInfo().getId().getAddress(),
                 info.getCommitInfos().stream()
                         .collect(Collectors.toMap(
-                                each -> each.getServer().getAddress(), CommitInfoProto::getCommitIndex, Math::max)));
+                                each -> each.getServer().getAddress(), CommitInfoProto::getCommitIndex, Math::max)),
+                RaftMembers.known(role).stream()
+                        .filter(member -> member.silentMillis() < RECENT_MILLIS)
+                        .map(Answer.Member::address)
+                        .collect(Collectors.toSet()));
     }
 
     /** Asks several members at the same time. The result contains those that answer in time and belong to a group. */

@@ -51,6 +51,9 @@ final class GroupFinder {
         this.configured = RaftMembers.names(settings);
         this.self = RaftMembers.self(settings);
         this.groupAdmin = groupAdmin;
+        if (settings.isOfNode()) { // on a busy host, the start script may return before the first inquiry has ended
+            this.obstacle = GroupSurvey.noAnswerFrom(others());
+        }
     }
 
     /**
@@ -121,7 +124,7 @@ final class GroupFinder {
         List<String> stored = log.get().members().orElse(first);
         if (stored.equals(List.of(RaftMembers.ALONE))
                 && (settings.isOfNode() || (configured.size() == 1 && !settings.isAlone()))) {
-            refuseOtherGroups(id);
+            checkMayBringMetadata();
             LOG.info("the metadata of a gateway becomes a group of its own member={} directory={}", self, directory);
             return Optional.of(new GroupFile(log.get().moveToNewGroup(self).id(), List.of(self), configured));
         }
@@ -159,11 +162,8 @@ final class GroupFinder {
         if (!isMember && configured.stream().anyMatch(address -> !address.equals(self))) {
             return; // this member was added later or removed, so the others decide
         }
-        if (isMember && settings.isOfNode() && now.containsAll(stored)) { // the further nodes add themselves
-            if (2 * stored.size() <= configured.size()) {
-                refuseOtherGroups(id);
-            }
-            return;
+        if (isMember && settings.isOfNode() && now.containsAll(stored)) {
+            return; // the further nodes add themselves
         }
         if (isMember && now.equals(Set.copyOf(before))) {
             LOG.warn(
@@ -183,13 +183,18 @@ final class GroupFinder {
                         + "; the list does not change a group: start with the old one, then run: meta.sh members add|replace|remove)");
     }
 
-    /** The metadata of two groups cannot be merged, so an operator must choose one. */
-    private void refuseOtherGroups(RaftGroupId own) {
-        List<String> strangers = groupAdmin.askAll(others()).entrySet().stream()
-                .filter(answer -> !answer.getValue().id().equals(own))
-                .map(Map.Entry::getKey)
-                .sorted()
-                .toList();
+    /**
+     * The metadata of two gateways cannot be merged. The list decides which one counts, so the order of the starts does
+     * not. The first node may also be a replacement in a cluster that runs.
+     */
+    private void checkMayBringMetadata() {
+        if (!self.equals(configured.get(0))) {
+            throw refused(directory + " has the metadata of a single gateway, which only the first of clusterNodes, "
+                    + configured.get(0) + ", may bring (expected: if this is the metadata to keep, " + self
+                    + " first in clusterNodes on all nodes; otherwise, move this folder away. Restore the backup of a "
+                    + "single gateway on the first node only)");
+        }
+        Set<String> strangers = new TreeSet<>(groupAdmin.askAll(others()).keySet());
         if (!strangers.isEmpty()) {
             throw refused(directory + " has other metadata than " + String.join(",", strangers) + ", and the two "
                     + "cannot be merged (expected: move this folder away; or, to keep it, stop those nodes and move "

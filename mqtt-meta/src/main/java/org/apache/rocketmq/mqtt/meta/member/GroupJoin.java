@@ -28,9 +28,9 @@ import org.slf4j.LoggerFactory;
  * Brings a member without data into its group, on the thread {@code mqtt-meta-group-search}.
  *
  * <p>If the group still lists the address, the member has lost votes and entries that the others count on. So it has
- * the leader remove it, which needs a majority of the others. Only then does it receive entries, as a new member
- * without a vote, and has the leader add it. An operator adds a member that was not listed, unless it belongs to a
- * node whose {@code clusterNodes} name all present members.
+ * the leader remove it, which needs a majority of the others and silence at that address. Only then does it receive
+ * entries, as a new member without a vote, and has the leader add it. An operator adds a member that was not listed,
+ * unless it belongs to a node whose {@code clusterNodes} name all present members.
  */
 final class GroupJoin implements Runnable {
 
@@ -148,6 +148,11 @@ final class GroupJoin implements Runnable {
         }
         GroupInfo group = found.get();
         boolean isListed = group.members().contains(self);
+        if (isListed && group.heard().contains(self)) { // this process has no group yet, so the answers are not its own
+            obstacle = () -> "not a member yet: another process answers the leader as " + self
+                    + " (expected: stop that one; or, on a copy of its host, another host name or selfAddress)";
+            return false;
+        }
         boolean addsItself = isListed
                 || (file != null && file.addsItself())
                 || (settings.isOfNode() && settings.members().containsAll(group.members()));

@@ -18,8 +18,8 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
 import javax.security.auth.x500.X500Principal;
 import org.apache.rocketmq.mqtt.common.file.AtomicFile;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -36,6 +36,11 @@ public final class SecretCertificate {
 
     private static final String ALGORITHM = "Ed25519";
     private static final String PURPOSE = "rocketmq-mqtt metadata TLS 1";
+
+    /** Every host that connects gets the public key, and can test guesses with it. All nodes need the same number. */
+    private static final int ITERATIONS = 210_000;
+
+    private static final int SEED_BITS = 256;
 
     private static final int INTEGER = 0x02;
     private static final int BIT_STRING = 0x03;
@@ -74,9 +79,9 @@ public final class SecretCertificate {
 
     /** The JDK computes the public key only while it generates a pair. */
     private static KeyPair keyPair(String secret) throws GeneralSecurityException {
-        Mac mac = Mac.getInstance("HmacSHA256");
-        mac.init(new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), mac.getAlgorithm()));
-        byte[] seed = mac.doFinal(ascii(PURPOSE));
+        byte[] seed = SecretKeyFactory.getInstance("PBKDF2WithHmacSHA512")
+                .generateSecret(new PBEKeySpec(secret.toCharArray(), ascii(PURPOSE), ITERATIONS, SEED_BITS))
+                .getEncoded();
         KeyPairGenerator generator = KeyPairGenerator.getInstance(ALGORITHM);
         generator.initialize(NamedParameterSpec.ED25519, new Seed(seed));
         KeyPair pair = generator.generateKeyPair();
