@@ -18,13 +18,6 @@ final class HistoryTest {
 
     private static final String UPGRADE = "docs/operation/upgrade.md";
 
-    /** Pages and folders that still have to be rewritten. */
-    private static final List<String> EXCEPTIONS = List.of(
-            "docs/internals/adr",
-            "docs/internals/architecture.md",
-            "docs/reference/benchmarks.md",
-            "docs/reference/reliability.md");
-
     private static final Pattern HISTORY = Pattern.compile(String.join(
             "|",
             "\\b(?=\\d*[a-f])(?=[a-f]*\\d)([0-9a-f]{7,10}|[0-9a-f]{40})\\b",
@@ -36,7 +29,7 @@ final class HistoryTest {
     void onlyTheUpgradePageTellsHistory() throws IOException {
         List<String> found = new ArrayList<>();
         for (Path page : Page.all().keySet()) {
-            if (page.startsWith(UPGRADE) || EXCEPTIONS.stream().anyMatch(page::startsWith)) {
+            if (page.startsWith(UPGRADE)) {
                 continue;
             }
             HISTORY.matcher(Files.readString(Page.REPOSITORY.resolve(page)))
