@@ -33,7 +33,7 @@ final class ProductionTest {
             Map.of("a.example", "127.0.0.1", "b.example", "127.0.0.2", "c.example", "127.0.0.3");
 
     private static final String REMOTE_COMMANDS = """
-            scp() { mkdir ../${3%:*} && cp -RPp . ../${3%:*}/mqtt; }
+            scp() { mkdir ../${3%:*} && cp -RPp "$2" ../${3%:*}/mqtt; }
             ssh() (
                 cd ../$1
                 export MQTT_SELF_ADDRESS=$1:$MEMBER_PORT MQTT_BIND_ADDRESS=$1 MQTT_PEER_BIND_ADDRESS=$1 MQTT_EXPORTER_ADDRESS=$1
