@@ -38,7 +38,7 @@ public final class SecretCertificate {
     private static final String PURPOSE = "rocketmq-mqtt metadata TLS 1";
 
     /** Every host that connects gets the public key, and can test guesses with it. All nodes need the same number. */
-    private static final int ITERATIONS = 210_000;
+    private static final int ITERATIONS = 100_000;
 
     private static final int SEED_BITS = 256;
 

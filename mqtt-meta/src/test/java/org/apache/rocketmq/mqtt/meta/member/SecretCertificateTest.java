@@ -21,6 +21,6 @@ final class SecretCertificateTest {
 
         String text = Files.readString(folder.resolve("key.pem")).replaceAll("-----.*-----", "");
         assertThat(HexFormat.of().formatHex(Base64.getMimeDecoder().decode(text)))
-                .endsWith("23eacdb95f34bf72256b3003407986778d0579dd08dcc60ab790d1863c5c9baf");
+                .endsWith("cdce30c477b4bc6083d4d718281e532317d47a09d7d8f1d683f2e6c0990a9acc");
     }
 }
