@@ -16,6 +16,19 @@ x-restricted: &restricted
 x-rocketmq: &rocketmq
   <<: *restricted
   image: apache/rocketmq:5.3.2
+  # RocketMQ's scripts do not pass SIGTERM on to Java. This sends it to their process group, and waits until Java has
+  # closed its output.
+  entrypoint:
+    - bash
+    - -c
+    - |
+      set -m -o pipefail
+      trap 'trap "" TERM; kill %1; wait; exit 143' TERM
+      "$$@" 2>&1 | (trap '' TERM; exec cat) &
+      wait %1
+    - rocketmq
+  # The broker writes its files before it ends.
+  stop_grace_period: 60s
 
 x-node: &node
   <<: *restricted

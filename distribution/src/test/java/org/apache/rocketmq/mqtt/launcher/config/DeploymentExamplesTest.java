@@ -3,7 +3,9 @@ package org.apache.rocketmq.mqtt.launcher.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -18,16 +20,18 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.apache.rocketmq.mqtt.common.model.Network;
+import org.apache.rocketmq.mqtt.launcher.Outcome;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 
-/** The examples for containers and service managers have a valid configuration. The test does not run them. */
+/** The examples for containers and service managers have a valid configuration. The test runs no container. */
 final class DeploymentExamplesTest {
 
     private static final Path NO_FILES = Path.of("no-such-folder");
@@ -116,6 +120,46 @@ final class DeploymentExamplesTest {
     void composeBrokerHasTheRequiredSettings() throws IOException {
         assertThat(Files.readAllLines(Path.of("container/broker.conf")))
                 .contains("enableLmq=true", "enableMultiDispatch=true", "enablePropertyFilter=true");
+    }
+
+    /** The stand-in for Java is the child of a shell that passes no signal on, as in RocketMQ's scripts. */
+    @ParameterizedTest
+    @ValueSource(strings = {"namesrv", "broker"})
+    void composeStopReachesRocketMqAndWaitsForIt(String service) throws Exception {
+        String server = "sleep 60 & trap 'echo stopping; read line; echo stopped; exit' TERM; echo started; wait";
+        Process process = entryPoint(service, "sh", "-c", "sh -c \"$0\"; exit", server)
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
+
+        try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
+            assertThat(output.readLine()).isEqualTo("started");
+            process.toHandle().destroy();
+            assertThat(output.readLine()).isEqualTo("stopping");
+            assertThat(process.isAlive()).isTrue();
+            process.getOutputStream().close();
+            assertThat(output.readLine()).isEqualTo("stopped");
+            assertThat(process.waitFor()).isEqualTo(143);
+        } finally {
+            process.destroy();
+        }
+    }
+
+    @Test
+    void composeReportsTheFailureOfRocketMq() throws Exception {
+        Outcome outcome = Outcome.of(entryPoint("broker", "sh", "-c", "echo no space >&2; exit 7"));
+
+        assertThat(outcome.exitCode()).isEqualTo(7);
+        assertThat(outcome.output()).contains("no space");
+    }
+
+    private static ProcessBuilder entryPoint(String service, String... command) throws IOException {
+        Map<?, ?> all = documents(Path.of("container/compose.yaml")).get(0);
+        List<?> words = (List<?>)
+                Optional.ofNullable(map(map(all.get("services")).get(service)).get("entrypoint"))
+                        .orElseThrow();
+        return new ProcessBuilder(Stream.concat(
+                        words.stream().map(word -> word.toString().replace("$$", "$")), Stream.of(command))
+                .toList());
     }
 
     /** The environment of a service in compose.yaml, with values for the variables that the user has to set. */
