@@ -62,6 +62,8 @@ members:
   separate: false
   # Empty: image.tag. Set it only to go back to an earlier release, which must reach the gateways first.
   imageTag: ""
+  # An upgrade is refused while a pod with a member is not ready, unless it is this revision. The refusal names the number.
+  repairRevision: 0
   javaOptions: -Xms128m -Xmx512m
   resources:
     requests: {cpu: 250m, memory: 1Gi}

@@ -332,8 +332,7 @@ spec:
   serviceName: mqtt-gateway
   # No pod is ready before most members run, so all must start together. An upgrade still replaces one at a time.
   podManagementPolicy: Parallel
-  # An upgrade must not stop the next pod before the fronts know this one, and DNS may cache for 30 s.
-  minReadySeconds: 35
+  minReadySeconds: 5
   selector: {matchLabels: {app: mqtt-gateway}}
   template:
     metadata:
@@ -483,6 +482,9 @@ spec:
             failureThreshold: 6
           readinessProbe:
             httpGet: {path: /readyz, port: admin, scheme: HTTP}
+            # An upgrade must not stop the next pod before the fronts know this one, and DNS may cache for 30 s.
+            # It ignores minReadySeconds under the policy Parallel.
+            initialDelaySeconds: 35
             periodSeconds: 2
             timeoutSeconds: 5
           lifecycle:

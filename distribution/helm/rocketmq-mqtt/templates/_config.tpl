@@ -87,7 +87,8 @@ MQTT_{{ regexReplaceAll "([a-z0-9])([A-Z])" . "${1}_${2}" | upper }}
     {{- $_ := set $data . (randAlphaNum 48 | b64enc) }}
   {{- end }}
   {{- range $key, $value := (lookup "v1" "Secret" .Release.Namespace (include "mqtt.secretName" .)).data }}
-    {{- $_ := set $data $key $value }}
+    {{- /* Only the values hold the other keys, so that a secret which was removed there ends. */}}
+    {{- if hasKey $data $key }}{{ $_ := set $data $key $value }}{{ end }}
   {{- end }}
   {{- range $key, $value := .Values.secrets }}{{ $_ := set $data $key (b64enc $value) }}{{ end }}
   {{- $_ := set .Values "secretData" $data }}
@@ -124,6 +125,10 @@ MQTT_{{ regexReplaceAll "([a-z0-9])([A-Z])" . "${1}_${2}" | upper }}
     {{- if and (or (eq $kind "secret") (eq $key "username")) (not (has $key (list "adminToken" "clusterSecret" "frontSecret"))) }}
       {{- $optional = append $optional $key }}
     {{- end }}
+  {{- end }}
+  {{- if not $values.existingSecret }}
+    {{- /* A secret that outlived an earlier installation can have more keys than the values. */}}
+    {{- $optional = omit (include "mqtt.secretData" $root | fromJson) "adminToken" "clusterSecret" "frontSecret" | keys | sortAlpha }}
   {{- end }}
 {{- end }}
 {{- $_ := set $own "stopTimeout" (include "mqtt.stopSeconds" .) }}

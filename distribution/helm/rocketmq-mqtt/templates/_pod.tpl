@@ -146,6 +146,11 @@ spec:
         failureThreshold: 6
       readinessProbe:
         httpGet: {path: /readyz, port: admin, scheme: {{ upper $scheme }}}
+        {{- if and $isGateway $values.front.enabled }}
+        # An upgrade must not stop the next pod before the fronts know this one, and DNS may cache for 30 s.
+        # It ignores minReadySeconds under the policy Parallel.
+        initialDelaySeconds: 35
+        {{- end }}
         periodSeconds: 2
         timeoutSeconds: 5
       {{- if ne .role "meta" }}

@@ -62,6 +62,23 @@
 {{- if and (lookup "v1" "PersistentVolumeClaim" .Release.Namespace $other) (not (lookup "v1" "PersistentVolumeClaim" .Release.Namespace $own)) }}
   {{- $faults = append $faults (printf "members.separate: %v would start with empty metadata, but the volume %s exists (expected: %v)" .Values.members.separate $other (not .Values.members.separate)) }}
 {{- end }}
+{{- /* Under the policy Parallel, a rollout stops the highest pod even if a lower one is down. */}}
+{{- /* The override names one revision, because later upgrades reuse the values. */}}
+{{- $set := printf "%s-%s" $name (include "mqtt.memberRole" .) }}
+{{- if and (lookup "apps/v1" "StatefulSet" .Release.Namespace $set) (ne (int .Values.members.repairRevision) (int .Release.Revision)) }}
+  {{- $down := list }}
+  {{- range $number := until 3 }}
+    {{- $pod := lookup "v1" "Pod" $.Release.Namespace (printf "%s-%d" $set $number) }}
+    {{- $isReady := false }}
+    {{- range dig "status" "conditions" list $pod }}
+      {{- if and (eq .type "Ready") (eq .status "True") (not $pod.metadata.deletionTimestamp) }}{{ $isReady = true }}{{ end }}
+    {{- end }}
+    {{- if not $isReady }}{{ $down = append $down (printf "%s-%d" $set $number) }}{{ end }}
+  {{- end }}
+  {{- if $down }}
+    {{- $faults = append $faults (printf "%s: not ready, so an upgrade could stop the majority of the members (expected: three ready pods, or --set members.repairRevision=%v if this upgrade repairs them)" (join ", " $down) .Release.Revision) }}
+  {{- end }}
+{{- end }}
 {{- if .Values.members.separate }}
   {{- $release := "^[0-9]+\\.[0-9]+\\.[0-9]+" }}
   {{- $members := regexFind $release (include "mqtt.memberTag" .) }}

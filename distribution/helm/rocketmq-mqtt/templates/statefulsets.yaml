@@ -36,9 +36,6 @@ spec:
   {{- if eq $role "front" }}
   # A new image or setting takes effect when you delete a pod, so an upgrade of the gateways disconnects no device.
   updateStrategy: {type: OnDelete}
-  {{- else if and $.Values.front.enabled (ne $role "meta") }}
-  # An upgrade must not stop the next pod before the fronts know this one, and DNS may cache for 30 s.
-  minReadySeconds: 35
   {{- else }}
   minReadySeconds: 5
   {{- end }}

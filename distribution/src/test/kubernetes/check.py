@@ -13,6 +13,7 @@ import base64
 import hmac
 import json
 import os
+import re
 import secrets
 import socket
 import subprocess
@@ -129,6 +130,28 @@ def require_one_at_a_time(events, prefix):
     assert len(replaced) == 3, replaced
 
 
+def refuse_upgrade_without_member(site):
+    pod = site.kubelet.pod("mqtt-node-0")
+    pod.report(False)
+    refusal = site.helm("--reuse-values", fails=True)
+    assert "mqtt-node-0: not ready" in refusal, refusal
+    site.helm("--reuse-values", "--set", re.search(r"members\.repairRevision=\d+", refusal)[0])
+    assert "mqtt-node-0: not ready" in site.helm("--reuse-values", fails=True)
+    pod.report(True)
+    passed("an upgrade is refused while a member is down, and the override holds for one upgrade")
+
+
+def remove_secret(site, values, **sizes):
+    before = site.get("secret/mqtt-secrets")["data"]
+    site.helm("--set", values, "--set", "secrets.jwtSecret=" + secrets.token_hex(32))
+    site.settle(**sizes)
+    assert "jwtSecret" in site.get("secret/mqtt-secrets")["data"]
+    site.helm("--set", values)
+    site.settle(**sizes)
+    assert site.get("secret/mqtt-secrets")["data"] == before
+    passed("a secret that is removed from the values ends, and the generated ones stay")
+
+
 def nodes(kubelet):
     site, runs, secret = Site("nodes", kubelet), bool(kubelet.images), "mqtt-secrets"
     assert "violates PodSecurity" in until("the namespace refuses other pods", lambda: (
@@ -148,14 +171,17 @@ def nodes(kubelet):
     key, certificate = kubelet.work / "tls.key", kubelet.work / "tls.crt"
     run("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=mqtt", "-keyout", key, "-out", certificate)
     site.kubectl("create", "secret", "tls", "devices", "--key", key, "--cert", certificate)
-    before = len(kubelet.events)
-    site.helm("--reuse-values", "--set", "replicas=4,tls.secretName=devices")
+    before, values = len(kubelet.events), "replicas=4,tls.secretName=devices"
+    site.helm("--reuse-values", "--set", values)
     site.settle(node=3, gateway=1)
     require_one_at_a_time(kubelet.events[before:], "mqtt-node")
     assert (site.get("secret/" + secret)["data"], site.volumes()) == (generated, volumes)
     passed("an upgrade adds TLS and a gateway, replaces one node at a time, and keeps secrets and volumes")
     if runs:
         site.cross("mqtt-gateway-0", "mqtt-node-2", secret, "-p", 8883, "--cafile", certificate, "--insecure")
+    else:
+        refuse_upgrade_without_member(site)
+        remove_secret(site, values, node=3, gateway=1)
 
     assert "would start with empty metadata" in site.helm("--set", "members.separate=true", fails=True)
     passed("a change of the layout is refused")

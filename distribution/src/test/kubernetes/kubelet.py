@@ -82,7 +82,7 @@ class Pod(threading.Thread):
         try:
             self.api.ask(f"{self.base}/pods/{self.name}/binding", "POST", {"metadata": {"name": self.name}, "target": {"name": "host"}})
             if not self.kubelet.images:
-                self._report(True)
+                self.report(True)
                 self.deleted.wait()
                 self.kubelet.events.append((self.name, "stopping"))
             elif all(self._initialize(spec) for spec in self.spec.get("initContainers", [])):
@@ -103,7 +103,7 @@ class Pod(threading.Thread):
     def _serve(self, spec):
         self.container = self._start(spec)
         self.kubelet.events.append((self.name, "started"))
-        self._report(False)
+        self.report(False)
         began, kind, failures, due = time.monotonic(), "startupProbe", 0, 0
         readiness = spec["readinessProbe"]
         while not self.deleted.wait(readiness["periodSeconds"]):
@@ -114,7 +114,7 @@ class Pod(threading.Thread):
                 assert failures < spec[kind]["failureThreshold"], kind + " failed"
             if kind == "livenessProbe" and time.monotonic() - began >= readiness.get("initialDelaySeconds", 0):
                 if self._probe(spec, readiness) != self.is_ready:
-                    self._report(not self.is_ready)
+                    self.report(not self.is_ready)
         self.kubelet.events.append((self.name, "stopping"))
         end = time.monotonic() + self.spec["terminationGracePeriodSeconds"]
         if "lifecycle" in spec:
@@ -130,7 +130,7 @@ class Pod(threading.Thread):
         except OSError:
             return False
 
-    def _report(self, is_ready):
+    def report(self, is_ready):
         self.is_ready = is_ready
         if is_ready:
             self.kubelet.events.append((self.name, "ready"))

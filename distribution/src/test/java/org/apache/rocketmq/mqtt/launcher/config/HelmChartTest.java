@@ -56,6 +56,33 @@ final class HelmChartTest {
     }
 
     @Test
+    void podsReadOnlyTheSecretsOfTheValuesButAllOfAnExistingSecret() throws Exception {
+        assertThat(nodes("secrets.jwtSecret=a")).contains("MQTT_JWT_SECRET");
+        assertThat(nodes("secrets.webhookToken=a"))
+                .contains("MQTT_WEBHOOK_TOKEN", "MQTT_USERNAME", "MQTT_SECRET_KEY")
+                .doesNotContain("MQTT_JWT_SECRET");
+        assertThat(nodes("existingSecret=own")).contains("MQTT_JWT_SECRET", "MQTT_WEBHOOK_TOKEN");
+    }
+
+    private static String nodes(String values) throws Exception {
+        return Manifests.rendered("--set", "nameServers=one:9876", "--set", values)
+                .find("StatefulSet", "mqtt-node")
+                .toString();
+    }
+
+    @Test
+    void gatewayBehindFrontsIsReadyOnlyAfterCachedNamesHaveExpired() throws Exception {
+        Manifests manifests = Manifests.rendered("--values", Manifests.ALL_OPTIONS);
+
+        for (String set : List.of("mqtt-node", "mqtt-gateway")) {
+            JsonElement probe =
+                    at(manifests.find("StatefulSet", set), "spec/template/spec/containers/0/readinessProbe");
+            assertThat(at(probe, "initialDelaySeconds").getAsInt()).as(set).isGreaterThan(30);
+        }
+        assertThat(nodes("front.enabled=false")).doesNotContain("initialDelaySeconds");
+    }
+
+    @Test
     void keysReachThePodsAndOpenTheirPorts() throws Exception {
         Manifests manifests = Manifests.rendered("--values", Manifests.ALL_OPTIONS);
         Map<String, String> front = manifests.environment("mqtt-front");
