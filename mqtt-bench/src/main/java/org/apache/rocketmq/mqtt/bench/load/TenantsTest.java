@@ -90,14 +90,17 @@ public final class TenantsTest implements Scenario {
                 LoadClients flood =
                         LoadClients.open(options, pairs, LoadClients.factory(ofLoud, options.number("inflight")))) {
             flood.createQueues(1);
-            try (Pacer load = new Pacer((double) quota * OFFERED_PER_ALLOWED, flood::send)) {
+            // A timer for each offered message would take a tenth of a core from the servers.
+            int publishers = options.number("pairs");
+            Pacer.Tick offer = (index, due) -> flood.sendBurst((int) (index % publishers), 1, OFFERED_PER_ALLOWED);
+            try (Pacer load = new Pacer(quota, offer)) {
                 quiet.warmUp(); // or Java would compile the code for the flood while it is measured
             }
             flood.awaitDelivered(options.number("drain"), report);
             Runnable slice = () -> Pacer.sleep(options.number("slice"));
             for (int round = 0; round < options.number("rounds"); round++) {
                 alone.add(quiet.measure(slice));
-                try (Pacer load = new Pacer((double) quota * OFFERED_PER_ALLOWED, flood::send)) {
+                try (Pacer load = new Pacer(quota, offer)) {
                     Pacer.sleep(LEAD_SECONDS);
                     flooded -= flood.published();
                     floodNanos -= System.nanoTime();

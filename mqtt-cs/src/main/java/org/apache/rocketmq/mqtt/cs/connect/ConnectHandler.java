@@ -312,6 +312,12 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         if (isDenied(denial)) {
             return;
         }
+        String overRate = node.rates().refusalOfConnections(accepted.tenant());
+        if (overRate != null) {
+            report(RefusalReason.QUOTA, overRate);
+            endOverQuota(overRate);
+            return;
+        }
         ClientId required = accepted.client();
         if (required != null
                 && !required.equals(requested)
@@ -429,7 +435,10 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
             failed(Result.UNAVAILABLE, "the session could not be opened", fault);
             return;
         }
-        String reason = GatewayException.plainText(fault);
+        endOverQuota(GatewayException.plainText(fault));
+    }
+
+    private void endOverQuota(String reason) {
         end(
                 Result.OVER_QUOTA,
                 reason,

@@ -181,7 +181,11 @@ public final class ServiceLogin {
 
     /** Registers the connection under an id of its own, since a service has many connections with the same login. */
     public void open(ServiceClient client, InboundFlow inbound, Callbacks then) {
+        String overRate = node.rates().refusalOfConnections(client.person().tenant());
         if (isDenied(tenants.check(client.person().tenant()), then)) {
+            return;
+        } else if (overRate != null) {
+            refuseOverQuota(overRate, then);
             return;
         } else if (!node.ports().nodes().isLeaseSure()) {
             unavailable("no contact with the metadata", null, then);
@@ -222,9 +226,13 @@ public final class ServiceLogin {
         if (GatewayException.of(fault).quota() == null) {
             unavailable("the connection could not be registered", fault, then);
         } else if (!isDone) {
-            refuse(Result.OVER_QUOTA, RefusalReason.QUOTA, GatewayException.plainText(fault));
-            then.unavailable(GatewayException.plainText(fault));
+            refuseOverQuota(GatewayException.plainText(fault), then);
         }
+    }
+
+    private void refuseOverQuota(String reason, Callbacks then) {
+        refuse(Result.OVER_QUOTA, RefusalReason.QUOTA, reason);
+        then.unavailable(reason);
     }
 
     /** The text of a fault may contain secrets, so only the log gets it. */

@@ -67,6 +67,9 @@ public final class SharedRate {
     /** The tokens of the last bucket. Only an idle rate begins with a full one. */
     private double carried = Double.POSITIVE_INFINITY;
 
+    /** The largest message. An open connection owes at most two. */
+    private int largest;
+
     private @Nullable Future<?> timer;
 
     // valid for round
@@ -133,12 +136,21 @@ public final class SharedRate {
         return isGranted && !isUnlimited && waiting.contains(requests);
     }
 
+    /**
+     * The last packets of a connection cannot be paused, and each new one may owe a message. So clients could pass the rate by
+     * reconnecting. They are refused while closed connections owe more than a second's share.
+     */
+    synchronized boolean refusesConnections() {
+        return isGranted && !isUnlimited && -departed.balance > (double) share / Demand.PER_UNIT + 2.0 * largest;
+    }
+
     void countRequest(int amount) {
         CompletionStage<Void> unused = requests.take(amount);
     }
 
     private boolean arrive(int amount) {
         arrived += amount;
+        largest = Math.max(largest, amount);
         if (isActive) {
             return false;
         }
@@ -167,15 +179,18 @@ public final class SharedRate {
         return publisher.pause;
     }
 
+    /** Returns whether all is paid. A large debt is paid in parts, so that it stays with its publisher. */
     private boolean pay(Publisher publisher, long now) {
+        double part = -publisher.balance;
         if (!isUnlimited) {
             if (bucket == null || bucket.nanosUntilOne(fullAt, now) > 0) {
                 return false;
             }
-            fullAt = bucket.after(fullAt, now, -publisher.balance);
+            part = Math.min(part, bucket.tokens(fullAt, now) + 2.0 * largest);
+            fullAt = bucket.after(fullAt, now, part);
         }
-        publisher.balance = 0;
-        return true;
+        publisher.balance += part;
+        return publisher.balance >= 0;
     }
 
     private void schedule() {

@@ -10,7 +10,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.Quotas;
@@ -19,6 +18,7 @@ import org.apache.rocketmq.mqtt.common.internal.Tenants;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,6 +30,7 @@ public final class TenantRates {
     private static final Logger LOG = LoggerFactory.getLogger(TenantRates.class);
     private static final Duration ROUND = Duration.ofSeconds(1);
     private static final int DEMANDS_PER_COMMAND = 500;
+    private static final List<QuotaKind> RATES = List.of(QuotaKind.MESSAGE_RATE, QuotaKind.BYTE_RATE);
 
     private final Host host;
     private final Quotas quotas;
@@ -66,7 +67,7 @@ public final class TenantRates {
     /** Counts a message of the API for the rates of its tenant. Returns false, and counts nothing, if one is used up. */
     public boolean tryTake(Message message) {
         Tenant tenant = Tenant.of(message.topic());
-        List<QuotaKind> kinds = Stream.of(QuotaKind.MESSAGE_RATE, QuotaKind.BYTE_RATE)
+        List<QuotaKind> kinds = RATES.stream()
                 .filter(kind -> !tenant.isDefault() && isLimited(kind))
                 .toList();
         if (kinds.stream().anyMatch(kind -> of(tenant, kind).refusesRequests())) {
@@ -76,6 +77,20 @@ public final class TenantRates {
                 + message.payload().size();
         kinds.forEach(kind -> of(tenant, kind).countRequest(kind == QuotaKind.BYTE_RATE ? bytes : 1));
         return true;
+    }
+
+    /** Why this gateway accepts no connection of the tenant for now; null if it does. */
+    public @Nullable String refusalOfConnections(Tenant tenant) {
+        if (tenant.isDefault()) {
+            return null;
+        }
+        for (QuotaKind kind : RATES) {
+            SharedRate rate = rates.get(new Key(tenant, kind));
+            if (rate != null && rate.refusesConnections()) {
+                return "quota " + kind.tag() + ": connections that have ended have published too much";
+            }
+        }
+        return null;
     }
 
     private void add(SharedRate rate) {

@@ -108,6 +108,27 @@ final class TenantRateTest {
     }
 
     @Test
+    void refusesConnectionsWhileEndedOnesOweMessages() {
+        TestClient flooder = gateway.connect(connect("flooder", 0));
+        flooder.send(messages(100));
+        flooder.drop();
+        assertThat(fakes.store.appended()).hasSize(100);
+        passSeconds(10);
+        assertThat(answerToConnect("flooder")).containsExactly("CONNACK 3");
+        assertThat(answerToConnect("outside")).containsExactly("CONNACK 0");
+
+        exhausted.clear();
+        passSeconds(2);
+        assertThat(answerToConnect("flooder")).containsExactly("CONNACK 0");
+    }
+
+    private List<String> answerToConnect(String id) {
+        TestClient client = gateway.open();
+        client.send(connect(id, 0));
+        return client.received();
+    }
+
+    @Test
     void theDefaultTenantAsksForNoShare() {
         gateway.connect("outside").send(messages(20));
         assertThat(fakes.store.appended()).hasSize(20);

@@ -203,6 +203,32 @@ final class TenantsInClusterTest {
         assertThat(quiet.pauses).isZero();
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 50, 1_000})
+    void connectionsThatPublishAndEndKeepToTheRate(int messagesOfEach) {
+        startLimited(LIMIT);
+        Gateway gateway = gateways.get(0);
+        int seconds = 20;
+        int[] published = {0};
+        for (int millis = 0; millis < seconds * 1_000; millis++) {
+            gateway.process.loop().execute(() -> published[0] += publishAndEnd(gateway, messagesOfEach));
+            world.runFor(Duration.ofMillis(1));
+        }
+        // A full bucket at the start, the debts of a second, and the connections before the first share is known.
+        assertThat(published[0]).isBetween(LIMIT * (seconds - 3), LIMIT * (seconds + 3) + 10 * messagesOfEach);
+    }
+
+    private static int publishAndEnd(Gateway gateway, int messages) {
+        if (gateway.rates.refusalOfConnections(ACME) != null) {
+            return 0;
+        }
+        SharedRate.Publisher connection =
+                gateway.rates.of(ACME, QuotaKind.MESSAGE_RATE).newPublisher();
+        IntStream.range(0, messages).forEach(i -> connection.take(1));
+        connection.close();
+        return messages;
+    }
+
     @Test
     void gatewaysShareOneMessageASecond() {
         startLimited(1);
