@@ -9,10 +9,15 @@ import org.apache.rocketmq.mqtt.common.port.Meters;
 
 /**
  * Limits the bytes of large messages that one event loop writes before it reads its sockets again, so that a roll-out does
- * not delay small messages. Connections continue in rotation. Event loop only.
+ * not delay small messages. The limit grows with the time that the loop spends on other work. Otherwise, on a loop that is
+ * busy with TLS handshakes, each of a thousand downloads would stand still for longer than its keep-alive. Connections
+ * continue in rotation. Event loop only.
  */
 public final class OutputScheduler {
-    private static final int BYTES_PER_RUN = 64 << 10;
+    private static final int SLICE_BYTES = 64 << 10;
+
+    /** Other work of this length earns a further slice, which takes about a tenth of that time. */
+    private static final long NANOS_PER_SLICE = TimeUnit.MILLISECONDS.toNanos(2);
 
     final MessageCache cache;
     final Meters.Counter closedForMemory;
@@ -22,8 +27,9 @@ public final class OutputScheduler {
     /** Each connection at most once. */
     private final ArrayDeque<Runnable> ready = new ArrayDeque<>();
 
-    private int left = BYTES_PER_RUN;
+    private int left = SLICE_BYTES;
     private boolean isScheduled;
+    private long waitsSinceNanos;
 
     public OutputScheduler(MessageCache cache, EventExecutor loop, Meters meters) {
         this.cache = cache;
@@ -50,18 +56,27 @@ public final class OutputScheduler {
     private void schedule() {
         if (!isScheduled && !loop.isShuttingDown()) {
             isScheduled = true;
+            waitsSinceNanos = loop.ticker().nanoTime();
             Future<?> unused = loop.schedule(this::run, 0, TimeUnit.NANOSECONDS);
         }
     }
 
     private void run() {
         isScheduled = false;
-        left = BYTES_PER_RUN;
-        for (int count = ready.size(); count > 0 && mayWrite(); count--) {
-            ready.remove().run();
-        }
+        long slices = 1 + (loop.ticker().nanoTime() - waitsSinceNanos) / NANOS_PER_SLICE;
+        do {
+            writeSlice();
+        } while (--slices > 0 && !ready.isEmpty());
+        waitsSinceNanos = loop.ticker().nanoTime(); // its own writes earn nothing
         if (!ready.isEmpty()) {
             schedule();
+        }
+    }
+
+    private void writeSlice() {
+        left = SLICE_BYTES;
+        for (int count = ready.size(); count > 0 && mayWrite(); count--) {
+            ready.remove().run();
         }
     }
 }
