@@ -107,6 +107,7 @@ final class TlsContext {
     static SslHandler newHandler(SslContext context, ByteBufAllocator allocator) {
         SslHandler handler = context.newHandler(allocator);
         handler.setHandshakeTimeoutMillis(0);
+        handler.setCloseNotifyFlushTimeoutMillis(0); // TlsResultHandler has this limit
         return handler;
     }
 

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.transport;
 
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.TooLongFrameException;
@@ -10,10 +12,12 @@ import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.netty.util.concurrent.Future;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.X509Certificate;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -25,12 +29,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Handles the result of a TLS handshake: stores the client's certificate and the server name in the channel before the first packet is
- * decoded, reports failures as a {@link Fault}, and reports when the client has closed TLS. Stands after the TLS
- * handler. Event loop only.
+ * decoded, reports failures as a {@link Fault}, and reports when the client has closed TLS. Limits the time of a
+ * close. Stands after the TLS handler. Event loop only.
  */
-final class TlsResultHandler extends ChannelInboundHandlerAdapter {
+final class TlsResultHandler extends ChannelDuplexHandler {
 
     private static final Logger LOG = LoggerFactory.getLogger(TlsResultHandler.class);
+
+    /** How long a close waits until the socket has taken the last records. A close without TLS does not wait. */
+    private static final long CLOSE_SECONDS = 3;
 
     private boolean failed;
     /** The client has closed TLS. */
@@ -102,6 +109,22 @@ final class TlsResultHandler extends ChannelInboundHandlerAdapter {
         }
         String message = cause instanceof NotSslRecordException ? "not TLS" : String.valueOf(cause.getMessage());
         return message.substring(0, Math.min(message.length(), 500));
+    }
+
+    /** Netty's own time limit would log a warning for each client on a slow or dead link. */
+    @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // the promise belongs to the caller
+    public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
+        ctx.close(promise);
+        Channel channel = ctx.channel();
+        if (channel.isOpen()) {
+            Runnable giveUp = () -> {
+                LOG.debug("remote={} has not read the last TLS records", channel.remoteAddress());
+                channel.unsafe().close(channel.voidPromise());
+            };
+            Future<?> timer = ctx.executor().schedule(giveUp, CLOSE_SECONDS, TimeUnit.SECONDS);
+            channel.closeFuture().addListener(done -> timer.cancel(false));
+        }
     }
 
     @Override
