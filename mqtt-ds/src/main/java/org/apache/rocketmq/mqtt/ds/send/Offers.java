@@ -51,7 +51,10 @@ final class Offers {
         this.arrivals = arrivals;
     }
 
-    /** Other QoS must never come twice. Retained messages and receipts have steps that follow the entry. */
+    /**
+     * Other QoS must never come twice. Retained messages and receipts have steps that follow the entry. During a failure
+     * a session does not wait for the entry, and would send the message again.
+     */
     boolean suits(Message message, Broker broker) {
         return message.qos() == Qos.AT_LEAST_ONCE
                 && !message.retain()
@@ -60,7 +63,8 @@ final class Offers {
                 && settings.deliverFromMemory()
                 && !settings.awaitSlave()
                 && addsEntries(broker)
-                && !broker.capabilities().sends().showsLate();
+                && !broker.capabilities().sends().showsLate()
+                && areEntriesAdded();
     }
 
     private static boolean addsEntries(Broker broker) {

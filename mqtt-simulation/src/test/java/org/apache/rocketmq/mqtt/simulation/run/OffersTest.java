@@ -166,6 +166,35 @@ final class OffersTest {
         assertOfferedOnce(run());
     }
 
+    @Test
+    void aGatewayWhoseLeaseIsInDoubtOffersNothingAndRepeatsNothing() {
+        keys.put("nodeLeaseMs", "4000");
+        at(4_000, new Action.Subscribe(READER, "a/x", 1, List.of()));
+        at(6_000, new Action.Publish(client("other", 1), Content.of("a/x", 1)));
+        at(7_000, new Action.Publish(WRITER, Content.of("a/x", 1)));
+        for (int gateway = 0; gateway < 3; gateway++) {
+            steps.add(new NetworkFault(
+                    Duration.ofSeconds(8),
+                    Target.gateway(gateway),
+                    List.of(Target.MEMBERS),
+                    NetworkFault.How.PARTITION,
+                    Duration.ofSeconds(14)));
+        }
+        steps.add(new NetworkFault(
+                Duration.ofMillis(14_900),
+                Target.gateway(0),
+                List.of(Target.master(0)),
+                NetworkFault.How.LATE_REQUESTS,
+                Duration.ofMillis(4_600)));
+        at(15_000, new Action.Publish(WRITER, Content.of("a/x", 1)));
+        at(15_200, new Action.Publish(client("other", 1), Content.of("a/x", 1)));
+
+        Map<String, Long> counts = run();
+
+        assertThat(counts.keySet()).noneMatch(key -> key.startsWith("repeated excused"));
+        assertThat(counts.getOrDefault(OFFERED, 0L)).isZero();
+    }
+
     private void publishWithALateEntry() {
         publishTwice();
         slowDown(NetworkFault.How.LATE_REQUESTS, 800);
