@@ -82,7 +82,7 @@ final class ClusterNode implements AutoCloseable {
         this.tls = settings.metadata().tls().orElseGet(() -> derivedTls(settings, nodes));
         this.search = new NodeSearch(nodes);
         this.survey = new GroupSurvey(nodes.addresses(), tls, host);
-        this.pages = new WaitingPages(settings, () -> Optional.ofNullable(member));
+        this.pages = new WaitingPages(settings, () -> Optional.ofNullable(member), host::nanos);
         this.meters = pages.meters();
         this.thread = host.newScheduler("mqtt-node");
         this.begin = host.nanos();

@@ -122,7 +122,6 @@ final class Launch {
 
     /** Lets the start script print these lines and return, although the start goes on. */
     static void waiting(List<String> lines) {
-        LOG.warn(lines.get(0));
         Path file = readyFile;
         try {
             if (file != null) {

@@ -3,13 +3,17 @@ package org.apache.rocketmq.mqtt.launcher;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.port.Meters;
+import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.apache.rocketmq.mqtt.launcher.admin.AdminServer;
 import org.apache.rocketmq.mqtt.launcher.admin.Readiness;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
 import org.apache.rocketmq.mqtt.launcher.meters.PrometheusMeters;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The monitoring pages of a node until its gateway opens its own on the same port. Owns their metrics. Safe for any
@@ -17,7 +21,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class WaitingPages implements AutoCloseable {
 
+    private static final Logger LOG = LoggerFactory.getLogger(WaitingPages.class);
+
     private final Settings settings;
+    private final LogThrottle throttle;
     private final Supplier<Optional<LocalMember>> member;
     private final PrometheusMeters meters = new PrometheusMeters();
 
@@ -26,10 +33,12 @@ final class WaitingPages implements AutoCloseable {
     // guarded by this
     private @Nullable AdminServer server;
     private boolean isAnnounced;
+    private String logged = "";
     private boolean isClosed;
 
-    WaitingPages(Settings settings, Supplier<Optional<LocalMember>> member) {
+    WaitingPages(Settings settings, Supplier<Optional<LocalMember>> member, LongSupplier nanoClock) {
         this.settings = settings;
+        this.throttle = LogThrottle.everyTenSeconds(nanoClock);
         this.member = member;
     }
 
@@ -62,6 +71,10 @@ final class WaitingPages implements AutoCloseable {
                     text,
                     "the process runs and continues by itself, admin "
                             + settings.admin().scheme() + "://" + Listening.text(server.address())));
+        }
+        if (server != null && isAnnounced && !text.equals(logged) && throttle.isDue()) {
+            logged = text;
+            LOG.warn(text);
         }
         reason = text;
     }
