@@ -96,11 +96,16 @@ final class FleetRun {
             double killed = timeline.seconds();
             announce(name, "is killed");
             checks.crashes().killBegins(node, System.nanoTime());
-            servers.kill(node);
-            checks.crashes().died(node);
+            int index = node;
+            runDuring("kill", () -> {
+                servers.kill(index);
+                checks.crashes().died(index);
+            });
             runUntil("down", timeline.seconds() + options.number("down"));
-            servers.restart(node);
-            checks.crashes().returned(node);
+            runDuring("start", () -> {
+                servers.restart(index);
+                checks.crashes().returned(index);
+            });
             announce(name, "is back");
             report.row(
                     "kills",
@@ -152,6 +157,11 @@ final class FleetRun {
         }
     }
 
+    /** The task has the servers meanwhile, so their processes are not checked. */
+    private void runDuring(String phase, Background.Task task) throws IOException, InterruptedException {
+        Background.run(task, () -> observe(phase));
+    }
+
     /** @return false if the number has not fallen for the time of --quiet */
     private boolean awaitZero(String phase, LongSupplier remaining) throws IOException {
         long least = Long.MAX_VALUE;
@@ -169,6 +179,12 @@ final class FleetRun {
     }
 
     private void step(String phase) throws IOException {
+        observe(phase);
+        Pacer.sleep(1);
+        servers.requireAlive();
+    }
+
+    private void observe(String phase) throws IOException {
         checks.connections().checkDeadlines(System.nanoTime());
         double now = timeline.seconds();
         if (now >= nextSample) {
@@ -178,7 +194,5 @@ final class FleetRun {
                     + timeline.sample(phase.equals(WORK) && !options.on("kill")));
             Files.writeString(out.resolve("fleet.svg"), timeline.svg());
         }
-        Pacer.sleep(1);
-        servers.requireAlive();
     }
 }

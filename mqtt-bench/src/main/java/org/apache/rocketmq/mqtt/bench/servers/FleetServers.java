@@ -11,7 +11,7 @@ import org.apache.rocketmq.mqtt.bench.load.Options;
 import org.apache.rocketmq.mqtt.bench.load.Options.UsageException;
 import org.apache.rocketmq.mqtt.bench.load.ServerFigures;
 
-/** The servers of a mixed fleet. They belong to the thread of the scenario. */
+/** The servers of a mixed fleet. One thread at a time uses them; any thread may ask for the nodes. */
 public interface FleetServers extends AutoCloseable {
     /** A process that speaks MQTT. */
     record Node(String name, InetSocketAddress address, ServerFigures figures) {}

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.bench.faults.FreePorts;
@@ -30,7 +31,7 @@ final class StartedServers implements FleetServers {
     private final Options options;
     private final Processes processes;
     private final List<Gateway> gateways = new ArrayList<>();
-    private final List<Node> nodes = new ArrayList<>();
+    private final List<Node> nodes = new CopyOnWriteArrayList<>();
     private Optional<String> nameServer = Optional.empty();
 
     private StartedServers(Options options, Processes processes) {
