@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the process of a gateway waiting while names of its name servers or members have no address, as when all pods
- * start together. A service whose names have addresses and that does not answer still ends the start. For the thread of
+ * start together. If all names have addresses and a service does not answer, the start still fails. For the thread of
  * the start.
  */
 final class NameWait {

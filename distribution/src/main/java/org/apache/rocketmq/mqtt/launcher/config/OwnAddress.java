@@ -29,7 +29,7 @@ final class OwnAddress {
             return Optional.of(text(bound));
         }
         List<InetAddress> routes = members.stream().flatMap(OwnAddress::facing).toList();
-        // Debian maps the name of this host to 127.0.1.1, which says nothing about members whose names have no address.
+        // Debian maps the name of this host to 127.0.1.1, which says nothing about members with unresolved names.
         boolean isComplete = routes.size() == members.size()
                 || !members.stream().map(MetaSettings::host).allMatch(MetaSettings::isName);
         return routes.stream()

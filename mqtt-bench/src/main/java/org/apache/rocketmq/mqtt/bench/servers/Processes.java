@@ -120,7 +120,7 @@ final class Processes implements AutoCloseable {
         return () -> awaitReady(numbered, process, () -> Files.exists(ready));
     }
 
-    /** Returns the exit code of a process whose end is no failure. */
+    /** Waits for a process that is expected to end, and returns its exit code. */
     int awaitEnd(Process process) {
         ended.add(process);
         return process.onExit().join().exitValue();

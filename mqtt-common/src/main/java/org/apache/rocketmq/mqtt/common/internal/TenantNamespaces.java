@@ -62,7 +62,7 @@ public final class TenantNamespaces {
                 });
     }
 
-    /** Refuses to create a tenant whose namespace has a topic of the gateway. */
+    /** The gateway has this topic in the tenant's namespace, so that tenant cannot be created. */
     public void reserve(Tenant tenant, String topic) {
         reserved.merge(tenant, topic, BinaryOperator.minBy(String::compareTo));
     }

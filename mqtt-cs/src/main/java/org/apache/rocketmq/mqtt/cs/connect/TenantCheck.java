@@ -20,7 +20,7 @@ final class TenantCheck {
     private final Channel channel;
     private Tenant virtualHost = Tenant.DEFAULT;
 
-    /** The tenant whose operators are told of a refusal. */
+    /** A refusal is reported to the operators of this tenant. */
     private Tenant meant = Tenant.DEFAULT;
 
     /** @param detail for operators, also those of a tenant, so it names no second tenant */
