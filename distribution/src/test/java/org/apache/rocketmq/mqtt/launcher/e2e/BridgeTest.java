@@ -520,7 +520,7 @@ final class BridgeTest extends DeviceFixture {
         Path rules =
                 Files.writeString(folder.resolve("acl"), "topic readwrite " + topic + "\ntopic readwrite +/p2p/#\n");
         Mosquitto server = own(Mosquitto.start("acl_file " + rules, "message_size_limit 100", "max_packet_size 1000"));
-        bothWays(urlOf(server), "");
+        String since = bothWays(urlOf(server), "").get("since").getAsString();
         Device moved = here();
         Device old = there(server).subscribe(topic);
 
@@ -536,7 +536,11 @@ final class BridgeTest extends DeviceFixture {
         assertThat(payloadsUpTo(moved, "passes too")).hasSize(1);
         awaitView("\"deadLetters\":4");
         String letters = "/clients/" + encoded(get(path).text("session")) + "/deadletters";
-        assertThat(get(letters).body().toString()).contains("not authorized", "at most 1000", "addresses a forward");
+        assertThat(get(letters).body().toString())
+                .contains("not authorized", "packet too large", "at most 1000", "addresses a forward");
+        assertThat(get(path).body().getAsJsonObject("bridge").get("since").getAsString())
+                .as("a new connection would repeat messages")
+                .isEqualTo(since);
 
         done("POST", letters + "/redeliver", ""); // each is refused again, and none vanishes
         await().atMost(PATIENCE_SECONDS, TimeUnit.SECONDS)

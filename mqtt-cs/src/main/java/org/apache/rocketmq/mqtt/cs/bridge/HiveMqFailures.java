@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.cs.bridge;
 
 import com.hivemq.client.mqtt.datatypes.MqttUtf8String;
 import com.hivemq.client.mqtt.exceptions.ConnectionClosedException;
-import com.hivemq.client.mqtt.exceptions.MqttDecodeException;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5ConnAckException;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5DisconnectException;
 import com.hivemq.client.mqtt.mqtt5.message.connect.connack.Mqtt5ConnAck;
@@ -57,13 +56,10 @@ final class HiveMqFailures {
         return (has(cause, SSLException.class) ? "TLS: " : "") + LogText.of(text);
     }
 
-    /** mosquitto refuses a message above its {@code message_size_limit} with a PUBACK that is not valid. */
     static boolean blamesMessage(Throwable cause, boolean isOfServer) {
         return isOfServer
-                ? cause instanceof Mqtt5DisconnectException closed
-                        && OF_MESSAGES.contains(closed.getMqttMessage().getReasonCode())
-                : has(cause, MqttDecodeException.class)
-                        && GatewayException.plainText(cause).contains("PUBACK");
+                && cause instanceof Mqtt5DisconnectException closed
+                && OF_MESSAGES.contains(closed.getMqttMessage().getReasonCode());
     }
 
     static String textOf(Enum<?> reasonCode, Optional<MqttUtf8String> reasonString) {

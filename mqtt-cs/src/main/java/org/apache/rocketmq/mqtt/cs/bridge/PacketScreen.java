@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.bridge;
 
+import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
+import com.hivemq.client.mqtt.mqtt5.message.publish.puback.Mqtt5PubAckReasonCode;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandler;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -9,17 +12,22 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.DecoderException;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Passes whole packets to the decoder of the client library. The library ends the connection at a PUBLISH that is not
  * valid, and the server sends that again on each connection. So the screen replaces it by a valid one, with the reason in a
- * user property. The connection's thread owns it.
+ * user property. It also corrects a PUBACK whose reason code is not valid, because each end of the connection repeats the
+ * messages on their way. The connection's thread owns it.
  */
 final class PacketScreen extends ByteToMessageDecoder {
     /** The name of the library's handler. */
     private static final String DECODER = "decoder";
 
     private static final int PUBLISH = 3;
+    private static final int PUBACK_FIRST_BYTE = 0x40;
+    private static final int PACKET_ID_SIZE = 2;
+    private static final int REASON_STRING = 0x1F;
     private static final int LONGEST_FIXED_HEADER = 5;
 
     private final int maxPacketSize;
@@ -83,12 +91,31 @@ final class PacketScreen extends ByteToMessageDecoder {
             out.add(publish.repaired(marks.invalid, fault, true));
         } else if (firstByte >> 4 != PUBLISH && length > Math.max(maxPacketSize, PublishRepair.LONGEST_HEAD)) {
             throw malformed(in);
+        } else if (firstByte == PUBACK_FIRST_BYTE && length > PACKET_ID_SIZE && isForeignRefusal(packet)) {
+            out.add(validRefusal(packet.readUnsignedShort(), packet.readUnsignedByte()));
         } else if (in.readableBytes() >= size) {
             out.add(in.retainedSlice(in.readerIndex(), size));
         } else {
             return;
         }
         skip(in, size);
+    }
+
+    /** mosquitto refuses a message above its {@code message_size_limit} with a reason code of DISCONNECT. */
+    private static boolean isForeignRefusal(ByteBuf body) {
+        int code = body.getUnsignedByte(body.readerIndex() + PACKET_ID_SIZE);
+        return code >= Mqtt5PubAckReasonCode.UNSPECIFIED_ERROR.getCode()
+                && Mqtt5PubAckReasonCode.fromCode(code) == null;
+    }
+
+    private static ByteBuf validRefusal(int packetId, int code) {
+        Mqtt5DisconnectReasonCode meant = Mqtt5DisconnectReasonCode.fromCode(code);
+        String reason = meant == null ? "reason code " + code : HiveMqFailures.textOf(meant, Optional.empty());
+        ByteBuf body =
+                Unpooled.buffer().writeShort(packetId).writeByte(Mqtt5PubAckReasonCode.UNSPECIFIED_ERROR.getCode());
+        PublishRepair.writeWithLength(
+                body, PublishRepair.writeText(Unpooled.buffer().writeByte(REASON_STRING), reason));
+        return PublishRepair.writeWithLength(Unpooled.buffer().writeByte(PUBACK_FIRST_BYTE), body);
     }
 
     private void skip(ByteBuf in, int bytes) {

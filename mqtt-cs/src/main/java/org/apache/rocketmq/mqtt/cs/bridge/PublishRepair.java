@@ -151,12 +151,12 @@ final class PublishRepair {
         return writeWithLength(Unpooled.buffer().writeByte(firstByte), body);
     }
 
-    private static ByteBuf writeText(ByteBuf out, String text) {
+    static ByteBuf writeText(ByteBuf out, String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         return out.writeShort(bytes.length).writeBytes(bytes);
     }
 
-    private static ByteBuf writeWithLength(ByteBuf out, ByteBuf content) {
+    static ByteBuf writeWithLength(ByteBuf out, ByteBuf content) {
         int length = content.readableBytes();
         for (; length >= 0x80; length >>>= 7) {
             out.writeByte((length & 0x7F) | 0x80);
