@@ -4,8 +4,10 @@ package org.apache.rocketmq.mqtt.launcher;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.HostName;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -31,7 +33,11 @@ final class NameWait {
     private String reported = "";
 
     /** @param addresses {@code host:port} */
-    record Service(String title, List<String> addresses) {}
+    record Service(String title, List<String> addresses) {
+        boolean isWhollyIn(Set<String> missing) {
+            return !addresses.isEmpty() && missing.containsAll(addresses);
+        }
+    }
 
     NameWait(List<Service> services, HostName.Resolver resolver, Runnable pause, Consumer<String> report) {
         this.services = services;
@@ -57,18 +63,18 @@ final class NameWait {
     /** Starts when each service has an address, and again if that fails as unreachable while other names have none. */
     <T> T start(Supplier<T> attempt) {
         while (true) {
-            if (services.stream().noneMatch(this::isWhollyMissing)) {
-                boolean wasMissing = !missing().isEmpty();
+            Set<String> missing = missing();
+            if (services.stream().noneMatch(service -> service.isWhollyIn(missing))) {
                 try {
                     return attempt.get();
                 } catch (StartException e) {
-                    if (!mayPass(e) || (!wasMissing && missing().isEmpty())) {
+                    if (!mayPass(e) || (missing.isEmpty() && missing().isEmpty())) {
                         throw e;
                     }
                     LOG.warn("cannot start yet, and keeps trying: {}", e.getMessage());
                 }
             }
-            String reason = missing();
+            String reason = textOf(missing);
             if (!reason.isEmpty() && !reason.equals(reported)) {
                 reported = reason;
                 report.accept(reason);
@@ -87,8 +93,11 @@ final class NameWait {
         return !reported.isEmpty();
     }
 
-    private boolean isWhollyMissing(Service service) {
-        return !service.addresses().isEmpty() && service.addresses().stream().allMatch(this::isMissing);
+    private Set<String> missing() {
+        return services.stream()
+                .flatMap(service -> service.addresses().stream())
+                .filter(this::isMissing)
+                .collect(Collectors.toSet());
     }
 
     private boolean isMissing(String address) {
@@ -97,11 +106,11 @@ final class NameWait {
     }
 
     /** Empty if all names have an address. */
-    private String missing() {
+    private String textOf(Set<String> missing) {
         List<String> parts = new ArrayList<>();
         for (Service service : services) {
             List<String> names =
-                    service.addresses().stream().filter(this::isMissing).toList();
+                    service.addresses().stream().filter(missing::contains).toList();
             if (!names.isEmpty()) {
                 parts.add("the " + service.title() + " " + String.join(",", names));
             }

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
-import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,6 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.apache.rocketmq.mqtt.common.internal.HostName;
 import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
 import org.apache.rocketmq.mqtt.launcher.config.NodeList;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
@@ -36,7 +36,7 @@ public record NodeSearch(
     private static final String ALL_ADDRESSES = "0.0.0.0";
 
     public NodeSearch(NodeList nodes) {
-        this(nodes, NodeSearch::addressesOf, NodeSearch::isOfThisHost, nameOfThisHost());
+        this(nodes, HostName.Resolver.SYSTEM::addressesOf, NodeSearch::isOfThisHost, nameOfThisHost());
     }
 
     /** What this process is. */
@@ -151,15 +151,6 @@ public record NodeSearch(
         return new Node(self, isHidden ? ALL_ADDRESSES : address.getHostAddress());
     }
 
-    private static List<InetAddress> addressesOf(String host) {
-        try {
-            return List.of(InetAddress.getAllByName(host));
-        } catch (UnknownHostException e) {
-            LOG.debug("no address for host={}", host, e);
-            return List.of();
-        }
-    }
-
     /** The JDK tells the name only if it has an address. Linux always does. */
     private static String nameOfThisHost() {
         Path ofKernel = Path.of("/proc/sys/kernel/hostname");
@@ -174,7 +165,7 @@ public record NodeSearch(
     }
 
     /** To bind the address would prove nothing: hosts with a floating address may bind every address. */
-    private static boolean isOfThisHost(InetAddress address) {
+    static boolean isOfThisHost(InetAddress address) {
         try {
             return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
         } catch (SocketException e) {

@@ -1,15 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
-import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.HostName;
 import org.apache.rocketmq.mqtt.common.model.Network;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
 import org.slf4j.Logger;
@@ -25,16 +22,16 @@ final class OwnName {
     private static final Duration PAUSE = Duration.ofMillis(500);
 
     private final String name;
-    private final Function<String, Optional<InetAddress>> lookup;
+    private final HostName.Resolver resolver;
 
     /** @param self {@code host:port} */
     OwnName(String self) {
-        this(self, name -> Optional.ofNullable(new InetSocketAddress(name, 0).getAddress()));
+        this(self, HostName.Resolver.SYSTEM);
     }
 
-    OwnName(String self, Function<String, Optional<InetAddress>> lookup) {
+    OwnName(String self, HostName.Resolver resolver) {
         this.name = MetaSettings.host(self);
-        this.lookup = lookup;
+        this.resolver = resolver;
     }
 
     /** Waits without a time limit until the name leads to this host, and logs and prints each new reason once. */
@@ -61,21 +58,12 @@ final class OwnName {
         if (name.startsWith("[") || Network.addressOf(name) != null) {
             return Optional.empty();
         }
-        Optional<InetAddress> found = lookup.apply(name);
-        if (found.filter(OwnName::isOfThisHost).isPresent()) {
+        Optional<InetAddress> found = resolver.addressesOf(name).stream().findFirst();
+        if (found.filter(NodeSearch::isOfThisHost).isPresent()) {
             return Optional.empty();
         }
         return Optional.of("the name " + name + " of this member "
                 + found.map(address -> "leads to " + address.getHostAddress()).orElse("has no address")
                 + " (expected: an address of this host)");
-    }
-
-    private static boolean isOfThisHost(InetAddress address) {
-        try (Socket probe = new Socket()) {
-            probe.bind(new InetSocketAddress(address, 0));
-            return true;
-        } catch (IOException e) {
-            return false;
-        }
     }
 }

@@ -3,12 +3,11 @@ package org.apache.rocketmq.mqtt.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.model.Network;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,7 +20,10 @@ final class OwnNameTest {
         Deque<String> answers = new ArrayDeque<>(List.of("", "", "192.0.2.1", "192.0.2.1", "127.0.0.1"));
         List<String> reasons = new ArrayList<>();
 
-        new OwnName("meta-0.test:8081", name -> Optional.ofNullable(Network.addressOf(answers.element())))
+        new OwnName(
+                        "meta-0.test:8081",
+                        name -> Stream.ofNullable(Network.addressOf(answers.element()))
+                                .toList())
                 .await(answers::remove, reasons::add);
 
         assertThat(answers).containsExactly("127.0.0.1");
@@ -34,7 +36,6 @@ final class OwnNameTest {
     @ParameterizedTest
     @ValueSource(strings = {"192.0.2.1:8081", "[2001:db8::1]:8081"})
     void doesNotWaitForAnIpAddress(String self) {
-        assertThat(new OwnName(self, name -> Optional.<InetAddress>empty()).obstacle())
-                .isEmpty();
+        assertThat(new OwnName(self, name -> List.of()).obstacle()).isEmpty();
     }
 }
