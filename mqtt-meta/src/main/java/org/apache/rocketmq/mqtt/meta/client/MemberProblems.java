@@ -11,8 +11,11 @@ final class MemberProblems {
     /** Longer than a restart of a member. */
     private static final long SILENT_MILLIS = 30_000;
 
+    /** On a node, {@code meta.sh status} finds no process. A gateway does not know the kind of another host. */
+    private static final String STATUS = "mqtt.sh status (for a separate member: meta.sh status)";
+
     static final String NO_LEADER = "no leader of the metadata answers: most members must run, and one with a new disk "
-            + "does not count. Start them, and see meta.sh status on their hosts";
+            + "does not count. Start them, and on their hosts see " + STATUS;
 
     private MemberProblems() {}
 
@@ -27,7 +30,7 @@ final class MemberProblems {
             } else if (member.role().equals(Answer.Member.JOINING)) {
                 problems.add(name + " receives the metadata and has no vote yet: keep all other members running");
             } else if (member.silentMillis() > SILENT_MILLIS) {
-                problems.add(name + " does not answer the leader: start it, or see meta.sh status on its host");
+                problems.add(name + " does not answer the leader: start it, or on its host see " + STATUS);
             }
         }
         if (members.size() == 2 && problems.isEmpty()) {

@@ -23,6 +23,15 @@ final class MemberProblemsTest {
     }
 
     @Test
+    void namesTheStatusCommandOfNodesAndOfSeparateMembers() {
+        String silent = MemberProblems.of(List.of(LEADER, new Answer.Member("c:1", "follower", 60_000)))
+                .get(0);
+
+        assertThat(List.of(silent, MemberProblems.NO_LEADER))
+                .allSatisfy(text -> assertThat(text).contains("mqtt.sh status", "separate member: meta.sh status"));
+    }
+
+    @Test
     void warnsOfAGroupOfTwo() {
         assertThat(MemberProblems.of(List.of(LEADER))).isEmpty();
         assertThat(MemberProblems.of(List.of(LEADER, FOLLOWER)))
