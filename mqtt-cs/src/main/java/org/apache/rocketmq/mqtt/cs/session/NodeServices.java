@@ -59,7 +59,7 @@ public record NodeServices(
             DevicePorts devices,
             AutoSubscriptions autoSubscriptions) {
         SessionMeters meters = new SessionMeters(host, ports.meters());
-        PendingWrites pendingWrites = new PendingWrites(meters.writeFailed);
+        PendingWrites pendingWrites = new PendingWrites(meters.writeFailed, host::nanos);
         OverloadMonitor overload = new OverloadMonitor(host, settings.overload(), ports.meters());
         SessionSurvey survey = new SessionSurvey(host);
         Observation observer = new Observation();

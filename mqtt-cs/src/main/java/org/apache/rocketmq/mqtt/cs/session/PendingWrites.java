@@ -5,8 +5,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
+import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,11 +19,13 @@ public final class PendingWrites {
     private static final Logger LOG = LoggerFactory.getLogger(PendingWrites.class);
 
     private final Counter failed;
+    private final LogThrottle warnings;
     private final Set<CompletableFuture<Void>> unfinished = ConcurrentHashMap.newKeySet();
 
     /** @param failed counts failed writes */
-    PendingWrites(Counter failed) {
+    PendingWrites(Counter failed, LongSupplier nanoClock) {
         this.failed = failed;
+        this.warnings = LogThrottle.everyTenSeconds(nanoClock);
     }
 
     /** @param what description for the log */
@@ -35,7 +39,9 @@ public final class PendingWrites {
                 done.complete(null);
             } else {
                 failed.increment();
-                LOG.warn("{} not stored", what, fault);
+                if (warnings.isDue()) { // without the metadata, the writes of all clients fail together
+                    LOG.warn("{} not stored; {} others since the last such line", what, warnings.suppressed(), fault);
+                }
                 done.completeExceptionally(fault);
             }
         });

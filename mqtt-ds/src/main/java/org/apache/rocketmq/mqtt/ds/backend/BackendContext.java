@@ -27,7 +27,7 @@ record BackendContext(
         BackendMessageHandler directHandler,
         PullTerms pullTerms) {
 
-    /** How queues are pulled. Warnings are limited by broker, since an outage concerns all its queues. */
+    /** How queues are pulled. Warnings are limited by broker or by kind, since an outage concerns many queues. */
     record PullTerms(
             long holdMillis,
             Meters.Counter pulls,

@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
+import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,6 +20,7 @@ final class CheckpointSaver {
     private final String duty;
     private final Bookmarks bookmarks;
     private final Executor owner;
+    private final LogThrottle warnings; // shared, since an outage of the metadata concerns all shards
     private boolean saving;
 
     CheckpointSaver(
@@ -26,12 +28,14 @@ final class CheckpointSaver {
             ShardAssignment assignment,
             String duty,
             Bookmarks bookmarks,
-            Executor owner) {
+            Executor owner,
+            LogThrottle warnings) {
         this.checkpoints = checkpoints;
         this.assignment = assignment;
         this.duty = duty;
         this.bookmarks = bookmarks;
         this.owner = owner;
+        this.warnings = warnings;
     }
 
     void save() {
@@ -54,7 +58,7 @@ final class CheckpointSaver {
                         (done, fault) -> {
                             if (fault == null) {
                                 checkpoints.saved(changes);
-                            } else {
+                            } else if (warnings.isDue(CheckpointSaver.class)) {
                                 LOG.warn("duty={} position not stored: {}", duty, fault.toString());
                             }
                             return null;

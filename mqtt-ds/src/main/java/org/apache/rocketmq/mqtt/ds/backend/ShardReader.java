@@ -62,7 +62,13 @@ final class ShardReader implements ShardAssignment {
         this.subscribed = context.subscribed();
         this.inShard = inShard;
         this.sure = sure;
-        this.saver = new CheckpointSaver(checkpoints, this, duty, context.bookmarks(), context.owner());
+        this.saver = new CheckpointSaver(
+                checkpoints,
+                this,
+                duty,
+                context.bookmarks(),
+                context.owner(),
+                context.pullTerms().warnings());
         ShardContext shard = new ShardContext(
                 OwnMessageSkipper.at(
                         context.cluster().calls(), context.pullTerms().holdMillis(), context.scheduler()),
@@ -99,7 +105,12 @@ final class ShardReader implements ShardAssignment {
                 .thenAcceptAsync(this::begin, context.owner())
                 .whenComplete((begun, fault) -> {
                     if (fault != null) {
-                        LOG.warn("duty={} messages of backend services are not read yet: {}", duty, fault.toString());
+                        if (context.pullTerms().warnings().isDue(ShardReader.class)) {
+                            LOG.warn(
+                                    "duty={} messages of backend services are not read yet: {}",
+                                    duty,
+                                    fault.toString());
+                        }
                         context.scheduler().after(PAUSE_MILLIS, this::begin);
                     }
                 });

@@ -116,7 +116,8 @@ public final class TopicFollower implements Duty {
 
         private final BooleanSupplier sure;
         private final ShardCheckpoints checkpoints = new ShardCheckpoints();
-        private final CheckpointSaver saver = new CheckpointSaver(checkpoints, this, duty(), bookmarks, owner);
+        private final CheckpointSaver saver =
+                new CheckpointSaver(checkpoints, this, duty(), bookmarks, owner, pullTerms.warnings());
         private final TopicReaders readers;
         private List<RepeatingTask> tasks = List.of();
         private volatile boolean over;

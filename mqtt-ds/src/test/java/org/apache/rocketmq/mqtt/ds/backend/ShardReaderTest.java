@@ -3,16 +3,24 @@ package org.apache.rocketmq.mqtt.ds.backend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.TestSettings;
@@ -20,8 +28,9 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
-/** Forgetting of topics without subscriptions. The cluster is not connected. */
+/** Forgetting of topics without subscriptions, and failed saves. The cluster is not connected. */
 final class ShardReaderTest {
 
     private static final String CHECKPOINT = "feed/routed/t/broker-a/0";
@@ -84,6 +93,36 @@ final class ShardReaderTest {
         assertThat(saved()).containsEntry(CHECKPOINT, 7L);
     }
 
+    @Test
+    void logsAnOutageOfTheMetadataOnceAMinuteForAllShards() {
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.list = new CopyOnWriteArrayList<>(); // other tests log at the same time
+        lines.start();
+        Logger logger = (Logger) LoggerFactory.getLogger(CheckpointSaver.class);
+        logger.addAppender(lines);
+        try {
+            AtomicLong clock = new AtomicLong();
+            LogThrottle warnings = new LogThrottle(clock::get);
+            bookmarks.isAway = true;
+            for (int shard = 0; shard < 5; shard++) {
+                clock.set(TimeUnit.SECONDS.toNanos(shard * 15L));
+                ShardCheckpoints checkpoints = new ShardCheckpoints();
+                checkpoints.restore(Map.of(CHECKPOINT, new AtomicLong(7)));
+                new CheckpointSaver(
+                                checkpoints, new FakeAssignment(), "away/" + shard, bookmarks, Runnable::run, warnings)
+                        .save();
+                assertThat(checkpoints.unsaved()).containsEntry(CHECKPOINT, 7L);
+            }
+        } finally {
+            logger.detachAppender(lines);
+        }
+
+        assertThat(lines.list)
+                .extracting(line -> String.valueOf(line.getArgumentArray()[0]))
+                .filteredOn(duty -> duty.startsWith("away/"))
+                .containsExactly("away/0", "away/4");
+    }
+
     private ShardReader begun() {
         starts.agree("routed", "t", new StartPoint(Map.of("broker-a", 5L)))
                 .toCompletableFuture()
@@ -121,6 +160,7 @@ final class ShardReaderTest {
     /** The test decides whether conditional writes succeed. */
     private final class ConditionalBookmarks implements Bookmarks {
         private CompletableFuture<Boolean> answer = CompletableFuture.completedFuture(true);
+        private boolean isAway;
 
         @Override
         public CompletionStage<Map<String, Long>> load(String prefix) {
@@ -129,7 +169,9 @@ final class ShardReaderTest {
 
         @Override
         public CompletionStage<Void> save(String duty, Map<String, Long> entries) {
-            return metadata.save(duty, entries);
+            return isAway
+                    ? CompletableFuture.failedStage(new GatewayException(Category.RETRY, "no majority"))
+                    : metadata.save(duty, entries);
         }
 
         @Override

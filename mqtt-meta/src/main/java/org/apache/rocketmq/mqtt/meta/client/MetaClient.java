@@ -13,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.Host;
@@ -21,6 +20,7 @@ import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Command;
@@ -66,7 +66,7 @@ final class MetaClient implements AutoCloseable {
 
     private static final long EXPIRY_CHECK_MILLIS = 500;
     private static final long RETRY_MILLIS = 100;
-    private static final long WARN_MILLIS = 10_000;
+    private static final long FATAL_RETRY_MILLIS = 10_000;
 
     private final Host host;
     private final Transport transport;
@@ -76,6 +76,7 @@ final class MetaClient implements AutoCloseable {
     private final Scheduler scheduler;
     private final Scheduler.RepeatingTask expiryCheck;
     private final ExecutorService thread;
+    private final LogThrottle warnings;
     private final Counter entries;
     private final Counter refused;
     private final Counter retries;
@@ -94,7 +95,7 @@ final class MetaClient implements AutoCloseable {
     private final EntrySize entrySize = new EntrySize();
     private long sentAt;
     private long sequence;
-    private long warnedAt;
+    private long lateSinceWarning;
 
     /**
      * @param sender unique name of this client, never used before
@@ -110,7 +111,7 @@ final class MetaClient implements AutoCloseable {
             Host host) {
         this.host = host;
         this.thread = host.newPool("mqtt-meta-client", 1, Integer.MAX_VALUE);
-        this.warnedAt = host.nanos() - TimeUnit.MILLISECONDS.toNanos(WARN_MILLIS);
+        this.warnings = LogThrottle.everyTenSeconds(host::nanos);
         this.transport = transport;
         this.sender = sender;
         this.patience = patience;
@@ -296,7 +297,7 @@ final class MetaClient implements AutoCloseable {
                 failure.accept(fault);
             }
             logUnanswered(fault);
-            scheduler.after(isFatal ? WARN_MILLIS : RETRY_MILLIS, () -> onThread(() -> attempt(entry)));
+            scheduler.after(isFatal ? FATAL_RETRY_MILLIS : RETRY_MILLIS, () -> onThread(() -> attempt(entry)));
             return;
         }
         List<PendingCommand> answered = batch;
@@ -317,9 +318,7 @@ final class MetaClient implements AutoCloseable {
 
     /** Logs a warning at intervals, because the metadata can be unreachable for a long time. */
     private void logUnanswered(@Nullable Throwable fault) {
-        long now = host.nanos();
-        if (now - warnedAt >= TimeUnit.MILLISECONDS.toNanos(WARN_MILLIS)) {
-            warnedAt = now;
+        if (warnings.isDue(Entry.class)) {
             LOG.warn(
                     "no answer to an entry, it is repeated until there is one sequence={}: {}",
                     sequence,
@@ -341,7 +340,11 @@ final class MetaClient implements AutoCloseable {
                 .filter(pending -> pending.isLate(before) && !pending.outcome().isDone())
                 .forEach(late::add);
         if (!late.isEmpty()) {
-            LOG.warn("commands not answered in time count={} sender={}", late.size(), sender);
+            lateSinceWarning += late.size();
+            if (warnings.isDue(Command.class)) {
+                LOG.warn("commands not answered in time count={} sender={}", lateSinceWarning, sender);
+                lateSinceWarning = 0;
+            }
             fail(
                     late,
                     "no answer from the metadata in " + patience.toMillis()

@@ -4,6 +4,10 @@ package org.apache.rocketmq.mqtt.meta.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -27,6 +32,7 @@ import org.apache.rocketmq.mqtt.meta.command.Entry;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 final class MetaClientTest {
 
@@ -200,6 +206,38 @@ final class MetaClientTest {
             assertThat(log.entries.get(1)).isEqualTo(log.entries.get(0));
             done(next);
         }
+    }
+
+    @Test
+    void logsLateCommandsOnceInTenSecondsWithTheirNumber() {
+        AtomicLong nanos = new AtomicLong();
+        Host host = (Host) Proxy.newProxyInstance(
+                Host.class.getClassLoader(),
+                new Class<?>[] {Host.class},
+                (proxy, method, arguments) ->
+                        method.getName().equals("nanos") ? nanos.get() : method.invoke(Host.system(), arguments));
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.list = new CopyOnWriteArrayList<>(); // other tests log at the same time
+        lines.start();
+        Logger logger = (Logger) LoggerFactory.getLogger(MetaClient.class);
+        logger.addAppender(lines);
+        try (MetaClient hasty =
+                new MetaClient(log, "in-outage", Duration.ZERO, failures::add, meters, scheduler, host)) {
+            for (int second : List.of(0, 1, 9, 10)) {
+                nanos.set(TimeUnit.SECONDS.toNanos(second));
+                assertThat(catchThrowable(() -> done(hasty.send(bookmark(second)))))
+                        .hasMessageContaining("no answer from the metadata");
+            }
+        } finally {
+            logger.detachAppender(lines);
+        }
+
+        assertThat(lines.list)
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .filteredOn(line -> line.contains("in-outage"))
+                .containsExactly(
+                        "commands not answered in time count=1 sender=in-outage",
+                        "commands not answered in time count=3 sender=in-outage");
     }
 
     @Test
