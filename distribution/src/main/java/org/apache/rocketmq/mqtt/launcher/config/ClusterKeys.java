@@ -9,6 +9,11 @@ import org.apache.rocketmq.mqtt.meta.command.Homes;
 
 /** How several gateways work together. */
 final class ClusterKeys {
+    static final int SECRET_LENGTH = 16;
+
+    /** Nodes derive a key from the secret, against which every host that reaches them can test guesses. */
+    static final int NODE_SECRET_LENGTH = 32;
+
     private ClusterKeys() {}
 
     static final KeyGroup GATEWAYS = new KeyGroup(SERVICE, "Cluster of gateways");
@@ -22,9 +27,14 @@ final class ClusterKeys {
                     "metaGroups", "", Syntax.groupsOrNone(Homes.MOST_GROUPS - 1))
             .describe(
                     "Members of further metadata groups, which share the sessions and retained messages; groups can be appended, but never removed; see docs/operation/metadata-groups.md.");
-    static final Key<String> SECRET = GATEWAYS.secret("clusterSecret", Syntax.longTextOrNone(16))
+    static final Key<String> SECRET = GATEWAYS.secret(
+                    "clusterSecret",
+                    new Syntax<>(
+                            "at least " + SECRET_LENGTH + " characters, or " + NODE_SECRET_LENGTH
+                                    + " with clusterNodes",
+                            Syntax.longTextOrNone(SECRET_LENGTH).parser()))
             .describe(
-                    "Secret that all gateways of the cluster share; needed with `metaAddr`, and with `clusterNodes`, which requires 32 characters.");
+                    "Secret that all gateways of the cluster share, such as the output of `openssl rand -hex 32`; needed with `metaAddr` or `clusterNodes`.");
     static final Key<String> NODE_NAME = GATEWAYS.key("nodeName", "", Syntax.nodeName())
             .describe("Unique name of this gateway; empty: generated at the first start and kept in `nodeDirectory`.");
     static final Key<HostAndPort> PEER_ADDRESS = GATEWAYS.key("peerAddress", "", Syntax.hostAndPortOrNone())
@@ -73,5 +83,5 @@ final class ClusterKeys {
     static final Key<Boolean> REFUSE_EXAMPLE_SECRETS = INSTALLATION
             .key("refuseExampleSecrets", "false", Syntax.flag())
             .describe(
-                    "Whether a secret from an example, such as `change-me`, stops the start; the shipped `conf/service.conf` sets `true`.");
+                    "Whether a secret from an example, such as `change-me`, stops the start; the shipped `conf/service.conf` sets `true`, which is also the default with `clusterNodes`.");
 }

@@ -10,9 +10,6 @@ import org.apache.rocketmq.mqtt.cs.peer.PeerSettings;
 /** Reads how this gateway and the other gateways of its cluster reach each other. */
 final class ClusterSettings {
 
-    /** Nodes derive a key from the secret, against which every host that reaches them can test guesses. */
-    private static final int NODE_SECRET_LENGTH = 32;
-
     private ClusterSettings() {}
 
     /** Empty if this gateway is alone. */
@@ -47,14 +44,13 @@ final class ClusterSettings {
     /** It is a fault if it is empty, or too short for nodes. */
     static String secret(Validation checked) {
         String secret = checked.get(ClusterKeys.SECRET);
-        boolean isOfNodes = !checked.get(ClusterKeys.NODES).isEmpty();
-        String expected = (isOfNodes
-                        ? "at least " + NODE_SECRET_LENGTH + " characters"
-                        : ClusterKeys.SECRET.syntax().expectation())
-                + ", the same for all gateways, because " + membersKey(checked).name() + " is set";
+        int least =
+                checked.get(ClusterKeys.NODES).isEmpty() ? ClusterKeys.SECRET_LENGTH : ClusterKeys.NODE_SECRET_LENGTH;
+        String expected = "at least " + least + " characters, the same for all gateways, because "
+                + membersKey(checked).name() + " is set";
         if (secret.isEmpty()) {
             checked.missing(ClusterKeys.SECRET, expected);
-        } else if (isOfNodes && secret.length() < NODE_SECRET_LENGTH) {
+        } else if (secret.length() < least) {
             checked.fault(ClusterKeys.SECRET, "(secret)", expected);
         }
         return secret;
@@ -72,7 +68,7 @@ final class ClusterSettings {
             checked.fault(
                     ClusterKeys.PEER_ADDRESS,
                     "not set, and this host has only loopback addresses",
-                    ClusterKeys.PEER_ADDRESS.syntax().expectation() + ", as the other gateways reach this one");
+                    "host or host:port, as the other gateways reach this one");
         }
         return found;
     }

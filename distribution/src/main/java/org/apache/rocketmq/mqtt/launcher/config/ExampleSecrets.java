@@ -20,7 +20,10 @@ final class ExampleSecrets {
     private ExampleSecrets() {}
 
     static void check(Validation checked) {
-        if (!checked.get(ClusterKeys.REFUSE_EXAMPLE_SECRETS)) {
+        boolean isRefused = checked.isSet(ClusterKeys.REFUSE_EXAMPLE_SECRETS)
+                ? checked.get(ClusterKeys.REFUSE_EXAMPLE_SECRETS)
+                : !checked.get(ClusterKeys.NODES).isEmpty();
+        if (!isRefused) {
             return;
         }
         for (Key<?> key : Keys.ALL) {

@@ -45,7 +45,8 @@ final class ClusterSettingsTest {
     @Test
     void secretIsLongAndNeverShown() {
         assertThat(faults(Map.of("MQTT_CLUSTER_SECRET", "fifteen letters")))
-                .containsExactly("environment: MQTT_CLUSTER_SECRET: (secret) (expected: at least 16 characters)");
+                .containsExactly(
+                        "environment: MQTT_CLUSTER_SECRET: (secret) (expected: at least 16 characters, or 32 with clusterNodes)");
         assertThat(load(Map.of())).asString().doesNotContain(SECRET);
         assertThat(peers(Map.of()).secret()).isEqualTo(SECRET);
     }

@@ -36,6 +36,8 @@ final class NodeListTest {
                 "MQTT_MEMBERS_ADDRESS | 127.0.0.1:8081 | only one of the two",
                 "MQTT_CLUSTER_SECRET | '' | because clusterNodes is set",
                 "MQTT_CLUSTER_SECRET | a secret for the test of a node | (secret) (expected: at least 32 characters",
+                "MQTT_CLUSTER_SECRET | secret | or 32 with clusterNodes",
+                "MQTT_CLUSTER_SECRET | change-me-to-the-output-of-that-command | a public secret from an example",
                 "MQTT_META_GROUPS | 127.0.0.1:8084 | true, because clusterNodes and metaGroups",
                 "MQTT_CLUSTER_NODES | 127.0.0.1,127.0.0.1:8081 | each once",
                 "MQTT_CLUSTER_NODES | 127.0.0.1,,127.0.0.2 | host or host:port",
