@@ -82,6 +82,7 @@ start_nodes() {
     prepare
     mkdir -p "$TRIAL_NODES" || die "cannot write to $DATA"
     [ -s "$TRIAL_NODES/secret" ] || (umask 077 && od -An -N32 -tx1 /dev/urandom | tr -d ' \n' >"$TRIAL_NODES/secret")
+    say "starting RocketMQ and $NODES nodes; the logs of the nodes are in $TRIAL_NODES/*/logs"
     STARTED=''
     start_embedded
     PID=$STARTED
@@ -99,7 +100,6 @@ start_nodes() {
     deadline=$(($(now) + ${MQTT_START_TIMEOUT:-60}))
     each_node "$NODES" await_node
     ln -sf "$TRIAL_NODES/1/run/gateway.ready" "$(ready_file gateway)" # for bin/mqttctl
-    say "each node has its home, with its logs, in $TRIAL_NODES"
 }
 
 stop_node() { at_node stop | sed "s/^/node $node: /"; }
