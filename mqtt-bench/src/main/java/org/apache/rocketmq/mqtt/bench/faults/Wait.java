@@ -24,7 +24,11 @@ public final class Wait {
 
     /** The same for a condition that is costly to check. */
     public static void until(String what, double pauseSeconds, Condition condition) throws IOException {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS);
+        within(SECONDS, what, pauseSeconds, condition);
+    }
+
+    public static void within(int seconds, String what, double pauseSeconds, Condition condition) throws IOException {
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         String reason;
         do {
             try {
@@ -37,6 +41,6 @@ public final class Wait {
             }
             Pacer.sleep(pauseSeconds);
         } while (System.nanoTime() - end < 0);
-        throw new IOException("waited " + SECONDS + " s until " + what + reason);
+        throw new IOException("waited " + seconds + " s until " + what + reason);
     }
 }

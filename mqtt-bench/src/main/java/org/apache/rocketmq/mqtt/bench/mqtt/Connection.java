@@ -9,6 +9,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -293,6 +294,15 @@ public final class Connection extends ByteToMessageDecoder {
                 ctx.flush();
                 events.flushed();
             });
+        }
+    }
+
+    /** TLS sends what is written at the end of a read, without waiting for the flush. */
+    @Override
+    public void channelReadComplete(ChannelHandlerContext ctx) throws Exception {
+        super.channelReadComplete(ctx);
+        if (flushDue && ctx.pipeline().get(SslHandler.class) != null) {
+            events.flushed();
         }
     }
 

@@ -89,7 +89,11 @@ final class GivenNodes implements FleetServers {
     public void restart(int node) throws IOException, InterruptedException {
         run("start-command", node);
         InetSocketAddress address = nodes.get(node).address();
-        Wait.until(address + " accepts connections after --start-command", () -> Processes.accepts(address));
+        Wait.within(
+                Processes.START_SECONDS,
+                address + " accepts connections after --start-command",
+                1,
+                () -> Processes.accepts(address));
     }
 
     private void run(String command, int node) throws IOException, InterruptedException {

@@ -31,7 +31,9 @@ final class Processes implements AutoCloseable {
     /** With this option of the JVM, no script writes an archive of classes during the work. */
     static final String NO_ARCHIVE = " -Xshare:auto";
 
-    private static final int START_SECONDS = 120;
+    /** A node that returns to a saturated host needs minutes. */
+    static final int START_SECONDS = 300;
+
     private static final int STOP_SECONDS = 60;
     private static final int CONNECT_MILLIS = 5_000;
 
@@ -117,7 +119,16 @@ final class Processes implements AutoCloseable {
         List<String> command = List.of(script.toString(), "start", "--foreground");
         String numbered = newestFirst.size() + "-" + name;
         Process process = launch(numbered, command, all);
-        return () -> awaitReady(numbered, process, () -> Files.exists(ready));
+        return () -> awaitReady(numbered, process, () -> saysReady(ready));
+    }
+
+    /** A node also writes this file while it waits for the others, or catches up with them. */
+    static boolean saysReady(Path file) {
+        try {
+            return Files.exists(file) && Files.readString(file).startsWith("ready");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Waits for a process that is expected to end, and returns its exit code. */

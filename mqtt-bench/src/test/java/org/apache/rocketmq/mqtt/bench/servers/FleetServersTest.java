@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.rocketmq.mqtt.bench.faults.FreePorts;
@@ -37,6 +38,16 @@ final class FleetServersTest {
                 .isInstanceOf(UsageException.class)
                 .hasMessageStartingWith(error);
         assertThat(work).isEmptyDirectory();
+    }
+
+    @Test
+    void aNodeThatCatchesUpIsNotBack(@TempDir Path work) throws Exception {
+        Path file = work.resolve("gateway.ready");
+        assertThat(Processes.saysReady(file)).isFalse();
+        assertThat(Processes.saysReady(Files.writeString(file, "waiting: behind the leader\n")))
+                .isFalse();
+        assertThat(Processes.saysReady(Files.writeString(file, "ready: mqtt tcp://127.0.0.1:1883\n")))
+                .isTrue();
     }
 
     @Test
