@@ -75,7 +75,7 @@ final class ConfigurationExamplesTest {
     @MethodSource("examples")
     void isAccepted(Page.Block example, @TempDir Path conf) throws IOException {
         String file = example.lines().get(0).replaceFirst(FILE, "");
-        write(conf.resolve(file), example.content());
+        write(conf.resolve(file), example.content().replace("=change-me", "=a-secret")); // as the reader must
         Map<String, String> environment = new HashMap<>(ENVIRONMENT);
         if (!example.content().matches("(?s).*\n(auth|username)=.*")) {
             environment.put("MQTT_AUTH", "anonymous");
