@@ -17,8 +17,8 @@ import java.util.Optional;
 /**
  * Passes whole packets to the decoder of the client library. The library ends the connection at a PUBLISH that is not
  * valid, and the server sends that again on each connection. So the screen replaces it by a valid one, with the reason in a
- * user property. It also corrects a PUBACK whose reason code is not valid, because each end of the connection repeats the
- * messages on their way. The connection's thread owns it.
+ * user property. It also corrects an invalid reason code in a PUBACK. Otherwise the library would disconnect, and
+ * unacknowledged messages would be sent twice. The connection's thread owns it.
  */
 final class PacketScreen extends ByteToMessageDecoder {
     /** The name of the library's handler. */
