@@ -241,7 +241,7 @@ spec:
       initContainers:
         # The volume "run" hides the image's archive of classes, with which Java starts faster.
         - name: classes
-          image: "rocketmq-mqtt:2.0.0"
+          image: "rocketmq-mqtt:2.1.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -258,7 +258,7 @@ spec:
             - {name: run, mountPath: /mnt}
       containers:
         - name: member
-          image: "rocketmq-mqtt:2.0.0"
+          image: "rocketmq-mqtt:2.1.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -361,7 +361,7 @@ spec:
       initContainers:
         # The volume "run" hides the image's archive of classes, with which Java starts faster.
         - name: classes
-          image: "rocketmq-mqtt:2.0.0"
+          image: "rocketmq-mqtt:2.1.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -378,7 +378,7 @@ spec:
             - {name: run, mountPath: /mnt}
         # A gateway must not be newer than a member, so it waits until an upgrade has reached all members.
         - name: members-first
-          image: "rocketmq-mqtt:2.0.0"
+          image: "rocketmq-mqtt:2.1.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -409,7 +409,7 @@ spec:
               valueFrom: {secretKeyRef: {name: "rocketmq-mqtt", key: adminToken}}
       containers:
         - name: gateway
-          image: "rocketmq-mqtt:2.0.0"
+          image: "rocketmq-mqtt:2.1.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -544,7 +544,7 @@ spec:
           labelSelector: {matchLabels: {app: mqtt-front}}
       containers:
         - name: front
-          image: "rocketmq-mqtt:2.0.0"
+          image: "rocketmq-mqtt:2.1.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false

@@ -137,7 +137,7 @@ spec:
       initContainers:
         # The volume "run" hides the image's archive of classes, with which Java starts faster.
         - name: classes
-          image: "rocketmq-mqtt:2.0.0"
+          image: "rocketmq-mqtt:2.1.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -154,7 +154,7 @@ spec:
             - {name: run, mountPath: /mnt}
       containers:
         - name: gateway
-          image: "rocketmq-mqtt:2.0.0"
+          image: "rocketmq-mqtt:2.1.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
