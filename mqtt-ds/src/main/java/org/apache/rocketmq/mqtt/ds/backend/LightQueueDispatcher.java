@@ -23,6 +23,7 @@ import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
+import org.apache.rocketmq.mqtt.ds.format.InnerBatches;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Source;
@@ -65,7 +66,7 @@ public final class LightQueueDispatcher {
                 BooleanSupplier wanted);
     }
 
-    /** @param indexed whether brokers add the messages of a topic to light queues */
+    /** @param indexed whether all brokers add the messages of a topic to light queues */
     public LightQueueDispatcher(
             CopyStore store,
             ReferenceStore references,
@@ -89,9 +90,7 @@ public final class LightQueueDispatcher {
      */
     Set<QueueName> lacking(MessageExt stored, Broker broker, boolean direct, Set<QueueName> matching) {
         boolean isHidden = !broker.countsEntriesOf(stored);
-        Set<String> containing = !isHidden && broker.capabilities().hasLightQueues() && indexed.test(stored.getTopic())
-                ? MessageCodec.indexedQueues(stored)
-                : Set.of();
+        Set<String> containing = !isHidden && isIndexed(stored, broker) ? MessageCodec.indexedQueues(stored) : Set.of();
         Set<QueueName> lacking = new LinkedHashSet<>(matching);
         for (String name : MessageCodec.queueNames(stored)) {
             QueueName queue = MessageCodec.isDirectQueue(name) == direct ? MessageCodec.queueName(name) : null;
@@ -103,6 +102,12 @@ public final class LightQueueDispatcher {
             }
         }
         return lacking;
+    }
+
+    private boolean isIndexed(MessageExt stored, Broker broker) {
+        return broker.capabilities().hasLightQueues()
+                && (indexed.test(stored.getTopic())
+                        || (broker.fillsQueuesFromBatchTopics() && !InnerBatches.isPart(stored)));
     }
 
     public void observe(Consumer<TopicName> listener) {

@@ -302,6 +302,11 @@ public final class Broker {
         return !hasQueuesInRocksDb;
     }
 
+    /** With RocksDB, a single message in a topic for batches enters the light queues that it names. */
+    public boolean fillsQueuesFromBatchTopics() {
+        return hasQueuesInRocksDb;
+    }
+
     /** With {@code duplicationEnable}, the master indexes only what a plug-in has confirmed, and does not report how much. */
     public boolean indexesAfterPlugIn() {
         return hasDuplication;
