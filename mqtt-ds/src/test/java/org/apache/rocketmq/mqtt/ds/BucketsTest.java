@@ -34,8 +34,10 @@ import org.apache.rocketmq.mqtt.embedded.SharedRocketMq;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
 /** Two gateways beside a broker with so little room for light queues that they use buckets from the first message on. */
+@DisabledIfSystemProperty(named = "embedded.rocksdb", matches = "true") // maxFileLightQueues limits only files
 final class BucketsTest {
 
     /** More than a queue needs to be busy. */

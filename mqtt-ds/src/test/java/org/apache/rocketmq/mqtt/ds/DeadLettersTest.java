@@ -33,6 +33,7 @@ import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
  * Messages that consumer groups give up. RocketMQ 5.5 stores their copies at offsets of light queues where later
  * messages belong.
  */
+@DisabledIfSystemProperty(named = "embedded.rocksdb", matches = "true") // only light queues in files get these copies
 final class DeadLettersTest {
 
     private static final EmbeddedRocketMq ROCKETMQ = SharedRocketMq.get();
@@ -62,7 +63,6 @@ final class DeadLettersTest {
     }
 
     @Test
-    @DisabledIfSystemProperty(named = "embedded.rocksdb", matches = "true") // only files need the filler
     void deliversTheMessageAfterADeadLetter() throws Exception {
         Subscriber subscriber = GATEWAY.subscribe(topic + "/x");
         long before = GATEWAY.meters.count("mqtt_queue_fillers");

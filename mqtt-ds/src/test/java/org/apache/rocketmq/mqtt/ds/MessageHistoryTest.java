@@ -44,6 +44,7 @@ import org.apache.rocketmq.mqtt.embedded.SharedRocketMq;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
 /** Finds messages by time at a real broker. */
 final class MessageHistoryTest {
@@ -353,6 +354,7 @@ final class MessageHistoryTest {
     }
 
     @Test
+    @DisabledIfSystemProperty(named = "embedded.rocksdb", matches = "true") // maxFileLightQueues limits only files
     void readsAQueueTogetherWithItsBucket() throws Exception {
         String bucket = LmqNames.bucketOf(queueOf(topic).value());
         String neighbour = IntStream.iterate(0, number -> number + 1)
