@@ -31,6 +31,11 @@
     <property name="message" value="the Host as"/>
     <property name="files" value="mqtt.launcher\b|\b(Api|ApiPorts|History|Will|UnreadMessages|ReplyProofs|Ports|AuthenticatorChain|ClientLoops|MqttServer|DataServer|Cluster|InterruptedSends|Metadata)\.java$"/>
   </module>
+  <!-- Deprecated signatures without a Host, for plug-ins of format 3: -->
+  <module name="SuppressionSingleFilter">
+    <property name="message" value="the Host as"/>
+    <property name="files" value="\b(Permissions|DeliveryMeters|EventLoopDelivery|GroupMessage|OverloadMonitor|ConnectionRegistry|NodeServices|SessionMeters|EventPublisher)\.java$"/>
+  </module>
 
   <module name="TreeWalker">
     <module name="ImportControl">

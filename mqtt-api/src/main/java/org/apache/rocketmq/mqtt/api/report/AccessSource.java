@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.jspecify.annotations.Nullable;
 
@@ -31,22 +32,46 @@ public interface AccessSource {
     }
 
     /** @throws IllegalArgumentException with the lines that keep this text from being stored as rules */
-    void checkRules(String text);
+    default void checkRules(String text) {
+        throw new IllegalArgumentException("the plug-in for access cannot check rules");
+    }
 
     /** By the key of a file: a text that is equal on gateways which use the same contents. */
-    Map<String, String> fileDigests();
+    default Map<String, String> fileDigests() {
+        return Map.of();
+    }
 
     /**
-     * The rule that decides a request; null if none matches, or if no file of rules decides.
+     * The rule that decides a request; null if none matches, or if no file of rules decides. A class implements either
+     * this method or the two deprecated ones.
      *
      * @param action with the topic, as for {@code Authorizer.ruleAgainst}
      */
-    @Nullable
-    Rule ruleFor(Person client, String action, String topic, Qos qos);
+    default @Nullable Rule ruleFor(Person client, String action, String topic, Qos qos) {
+        return switch (action) {
+            case "publish", "retain", "will", "delayed" -> ruleFor(client, false, topic, qos, action.equals("retain"));
+            case "subscribe" -> ruleFor(client, true, topic, qos, false);
+            case "replay" -> replayRuleFor(client, new TopicFilter(topic), qos);
+            default -> null;
+        };
+    }
+
+    /** @deprecated use {@link #ruleFor(Person, String, String, Qos)} */
+    @Deprecated
+    default @Nullable Rule ruleFor(Person client, boolean isSubscription, String topic, Qos qos, boolean retain) {
+        return ruleFor(client, isSubscription ? "subscribe" : retain ? "retain" : "publish", topic, qos);
+    }
+
+    /** @deprecated use {@link #ruleFor(Person, String, String, Qos)} */
+    @Deprecated
+    default @Nullable Rule replayRuleFor(Person client, TopicFilter filter, Qos qos) {
+        return ruleFor(client, "replay", filter.value(), qos);
+    }
 
     /** The same among the rules of the client's login, which are asked first: its place and its text. */
-    @Nullable
-    String loginRuleFor(Person client, String action, String topic, Qos qos);
+    default @Nullable String loginRuleFor(Person client, String action, String topic, Qos qos) {
+        return null;
+    }
 
     /** Null if clients do not authenticate by a file of users. */
     @Nullable
@@ -61,7 +86,13 @@ public interface AccessSource {
             String url,
             String clientCertificates,
             boolean hasProxyProtocol,
-            @Nullable String tenant) {}
+            @Nullable String tenant) {
+
+        /** A listener that is not the entrance of a tenant. */
+        public Listener(String name, String url, String clientCertificates, boolean hasProxyProtocol) {
+            this(name, url, clientCertificates, hasProxyProtocol, null);
+        }
+    }
 
     /**
      * A certificate in a file of the configuration.
@@ -108,7 +139,10 @@ public interface AccessSource {
         }
     }
 
-    /** The users of {@code auth=file}. The methods throw an {@link IllegalArgumentException} for an invalid user. */
+    /**
+     * The users of {@code auth=file}. The methods throw an {@link IllegalArgumentException} for an invalid user. A class
+     * implements either the deprecated methods or those that replace them.
+     */
     interface Users {
         /** Those of the file, in any order. */
         List<String> names();
@@ -118,15 +152,39 @@ public interface AccessSource {
          *
          * @param stored the value in the metadata
          */
-        String hashOf(String name, String password, boolean isForScram, @Nullable String stored);
+        default String hashOf(String name, String password, boolean isForScram, @Nullable String stored) {
+            return hashOf(name, password, isForScram);
+        }
 
-        void check(String name, String hash);
+        /** @deprecated use {@link #hashOf(String, String, boolean, String)} */
+        @Deprecated
+        default String hashOf(String name, String password, boolean isForScram) {
+            return hashOf(name, password, isForScram, null);
+        }
+
+        default void check(String name, String hash) {
+            throw new IllegalArgumentException("the plug-in for access cannot check hashes");
+        }
 
         /**
          * Returns, when the change applies, whether the file had the user.
          *
          * @param hash null deletes the user
          */
-        boolean changeFile(String name, @Nullable String hash);
+        default boolean changeFile(String name, @Nullable String hash) {
+            return hash == null ? delete(name) : put(name, hash);
+        }
+
+        /** @deprecated use {@link #changeFile} */
+        @Deprecated
+        default boolean put(String name, String hash) {
+            return changeFile(name, hash);
+        }
+
+        /** @deprecated use {@link #changeFile} */
+        @Deprecated
+        default boolean delete(String name) {
+            return changeFile(name, null);
+        }
     }
 }

@@ -81,6 +81,13 @@ public final class Permissions {
         DELETE
     }
 
+    /** @deprecated use the constructor that takes a host */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
+    public Permissions(ClientLimits limits, Authorizer authorizer, ClientEvents clientEvents, Meters meters) {
+        this(Host.system(), limits, authorizer, ReplyProofs.local(), clientEvents, meters);
+    }
+
     public Permissions(
             Host host,
             ClientLimits limits,

@@ -57,7 +57,7 @@ public interface InboundFlow {
     }
 
     /** From now on, each message waits for its turn. */
-    void waitFor(PublishTurns turns);
+    default void waitFor(PublishTurns turns) {}
 
     /** From now on, the topics and filters of packets are names in this tenant. */
     default void enter(Tenant tenant) {}

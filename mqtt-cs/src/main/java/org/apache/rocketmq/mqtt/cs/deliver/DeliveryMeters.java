@@ -22,7 +22,7 @@ public final class DeliveryMeters {
     final Counter expiredAtBroker;
     final Counter retainedReplaced;
     private final Counter missedWhileAway;
-    private final Counter expired;
+    public final Counter expired;
     private final Counter tooOld;
     private final Counter tooMany;
     private final Counter superseded;
@@ -51,6 +51,13 @@ public final class DeliveryMeters {
     final Gauge cursorsBehind;
     final Gauge inflight;
     private final List<Counter> delivered;
+
+    /** @deprecated use the constructor that takes a host */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
+    public DeliveryMeters(Meters meters) {
+        this(Host.system(), meters);
+    }
 
     public DeliveryMeters(Host host, Meters meters) {
         this.orderGivenUpLog = LogThrottle.everyTenSeconds(host::nanos);

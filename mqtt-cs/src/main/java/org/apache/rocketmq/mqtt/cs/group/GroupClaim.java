@@ -39,7 +39,9 @@ public interface GroupClaim {
     void acquire(Consumer<@Nullable Acquired> onDone, Consumer<Throwable> onFailure);
 
     /** After {@link #acquire}: false as soon as this gateway knows of a later claim, before the session is told. */
-    boolean isCurrent();
+    default boolean isCurrent() {
+        return true;
+    }
 
     /** Gives the claim up before its session has begun. */
     void cancel();

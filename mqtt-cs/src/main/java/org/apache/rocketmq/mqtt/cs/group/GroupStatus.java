@@ -10,7 +10,7 @@ import org.apache.rocketmq.mqtt.cs.LogText;
  * @param members on all gateways
  * @param unfinished messages that members have, or wait for, and have not acknowledged
  * @param estimate of the backlog, for the rate of arrivals
- * @param backlog messages behind the unfinished ones
+ * @param waiting messages behind the unfinished ones
  * @param oldestMillis age of the oldest unfinished message; 0 if there is none
  */
 public record GroupStatus(
@@ -18,13 +18,40 @@ public record GroupStatus(
         int members,
         int unfinished,
         long estimate,
-        Count backlog,
+        Count waiting,
         long oldestMillis,
         double arrivingPerSecond,
         double finishedPerSecond) {
 
     /** The rates follow a change within about so many seconds. */
     private static final int SMOOTHING = 10;
+
+    /** @deprecated use the constructor that takes an estimate */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
+    public GroupStatus(
+            GroupName name,
+            int members,
+            int unfinished,
+            long backlog,
+            long oldestMillis,
+            double arrivingPerSecond,
+            double finishedPerSecond) {
+        this(
+                name,
+                members,
+                unfinished,
+                backlog,
+                Count.exactly(backlog),
+                oldestMillis,
+                arrivingPerSecond,
+                finishedPerSecond);
+    }
+
+    /** The number of {@link #waiting} messages, or its known bound. */
+    public long backlog() {
+        return waiting.value();
+    }
 
     static GroupStatus idle(GroupName name) {
         return new GroupStatus(name, 0, 0, 0, Count.UNKNOWN, 0, 0, 0);
@@ -52,12 +79,12 @@ public record GroupStatus(
     }
 
     GroupStatus withoutArrivals() {
-        return new GroupStatus(name, members, unfinished, estimate, backlog, oldestMillis, 0, finishedPerSecond);
+        return new GroupStatus(name, members, unfinished, estimate, waiting, oldestMillis, 0, finishedPerSecond);
     }
 
     /** Takes the result of a recent count at the brokers if the memory lacks messages. */
     GroupStatus completedBy(Count counted) {
-        return backlog.isOpen() && (!counted.isOpen() || counted.atLeast() > backlog.atLeast())
+        return waiting.isOpen() && (!counted.isOpen() || counted.atLeast() > waiting.atLeast())
                 ? new GroupStatus(
                         name,
                         members,
@@ -77,13 +104,13 @@ public record GroupStatus(
     /** A line for the page {@code /status}. */
     public String text() {
         return "group " + LogText.of(name.toString()) + " members=" + members + " unfinished=" + unfinished + " backlog"
-                + relation() + backlog.value() + " oldest=" + oldestMillis + "ms";
+                + relation() + waiting.value() + " oldest=" + oldestMillis + "ms";
     }
 
     private String relation() {
-        if (backlog.isExact()) {
+        if (waiting.isExact()) {
             return "=";
         }
-        return backlog.isOpen() ? ">=" : "<=";
+        return waiting.isOpen() ? ">=" : "<=";
     }
 }

@@ -42,10 +42,10 @@ public final class SharedGroups {
         meters.gauge("mqtt_shared_groups", () -> status().size());
         meters.gauge("mqtt_shared_members", () -> sum(GroupStatus::members));
         meters.gauge("mqtt_shared_unfinished", () -> sum(GroupStatus::unfinished));
-        meters.gauge("mqtt_shared_backlog", () -> sum(group -> group.backlog().atLeast()));
+        meters.gauge("mqtt_shared_backlog", () -> sum(group -> group.waiting().atLeast()));
         meters.gauge(
                 "mqtt_shared_backlog_inexact",
-                () -> sum(group -> group.backlog().isExact() ? 0 : 1));
+                () -> sum(group -> group.waiting().isExact() ? 0 : 1));
         meters.gauge(
                 "mqtt_shared_oldest_ms",
                 () -> status().stream()

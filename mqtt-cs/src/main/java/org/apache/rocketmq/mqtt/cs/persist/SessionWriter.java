@@ -20,6 +20,7 @@ import org.apache.rocketmq.mqtt.common.model.StartPoint;
 public interface SessionWriter {
 
     /** For clean sessions: writes nothing, and each flush is complete at once. */
+    @SuppressWarnings("ClassInitializationDeadlock") // only this field initializes that class
     SessionWriter NONE = CleanSessionWriter.INSTANCE;
 
     /** How far a session has read one light queue at one broker. Event loop only. */
@@ -54,9 +55,9 @@ public interface SessionWriter {
      *
      * @param isFirst whether the session has no position of this name at present
      */
-    void retainedProgressed(QueueName name, RetainedPosition position, boolean isFirst);
+    default void retainedProgressed(QueueName name, RetainedPosition position, boolean isFirst) {}
 
-    void retainedEnded(QueueName name);
+    default void retainedEnded(QueueName name) {}
 
     /**
      * Writes after the tasks that wait on the event loop, so that the packets of one read share a write. Completes on the
@@ -69,6 +70,18 @@ public interface SessionWriter {
      * before.
      */
     void flush(Runnable onStored);
+
+    /** @deprecated use {@link #flush()} */
+    @Deprecated
+    default CompletionStage<Void> flushSoon() {
+        return flush();
+    }
+
+    /** @deprecated use {@link #flush()} */
+    @Deprecated
+    default CompletionStage<Void> flushAll() {
+        return flush();
+    }
 
     /**
      * Whether a message that was written as {@link SessionChange.Taken} belongs to this session now. To be called once,

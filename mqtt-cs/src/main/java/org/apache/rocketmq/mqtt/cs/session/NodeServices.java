@@ -52,6 +52,13 @@ public record NodeServices(
         return of(host, settings, ports, DevicePorts.NONE, AutoSubscriptions.NONE);
     }
 
+    /** @deprecated use the method that takes a host */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
+    public static NodeServices of(ConnectSettings settings, Ports ports) {
+        return of(Host.system(), settings, ports);
+    }
+
     public static NodeServices of(
             Host host,
             ConnectSettings settings,

@@ -101,6 +101,19 @@ public final class Cluster implements AutoCloseable {
                 meters);
     }
 
+    /** @deprecated use the constructor that takes a host */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
+    public Cluster(
+            List<String> nameServers,
+            ClusterAccess access,
+            int maxFileLightQueues,
+            Bookmarks bookmarks,
+            Scheduler scheduler,
+            Meters meters) {
+        this(Host.system(), Network.system(), nameServers, access, maxFileLightQueues, bookmarks, scheduler, meters);
+    }
+
     /** @param bookmarks stores the state of the commit logs, the created topics and light queues, for all nodes */
     public Cluster(
             Host host,

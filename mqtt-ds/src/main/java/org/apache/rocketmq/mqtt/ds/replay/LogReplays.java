@@ -78,6 +78,30 @@ public final class LogReplays implements Replays, AutoCloseable {
         meters.gauge("mqtt_replays", open::get);
     }
 
+    /** @deprecated use the constructor that shares the memory budget of the gateway */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
+    public LogReplays(
+            Cluster cluster,
+            ParentTopics parents,
+            boolean hasPrivateP2p,
+            BooleanSupplier allSupport,
+            ReplaySettings settings,
+            LongSupplier liveMessages,
+            Scheduler scheduler,
+            Meters meters) {
+        this(
+                cluster,
+                parents,
+                hasPrivateP2p,
+                allSupport,
+                settings,
+                MemoryBudget.ofGateway(Runtime.getRuntime().maxMemory() / 8, meters),
+                liveMessages,
+                scheduler,
+                meters);
+    }
+
     @Override
     public CompletionStage<ReplayPosition> start(TopicFilter topics, String from) {
         if (!allSupport.getAsBoolean()) {
