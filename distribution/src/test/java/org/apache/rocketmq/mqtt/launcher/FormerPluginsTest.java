@@ -13,14 +13,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.file.FormerList;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.context.annotation.Bean;
 
 /**
@@ -34,20 +38,32 @@ final class FormerPluginsTest {
             "common.runtime.Scheduler.every(long, Runnable): Scheduler$RepeatingTask",
             "common.port.RetainedStore.put(Message, RetainedStore$Origin): CompletionStage<Long>");
 
+    /** These have been abstract since their interfaces exist. They need internal types, so no list has them. */
+    private static final List<String> WITH_INTERNAL_TYPES =
+            List.of("cs.bridge.RemoteClient.connect(", "cs.deliver.ReceiptReporter$Sink.report(");
+
+    private static final Pattern TYPE = Pattern.compile("(\\S+) is (a class|an interface)");
+
+    /** In the order of their age. The list of a release leaves out what an earlier list has. */
+    static List<String> releases() throws IOException {
+        return FormerList.read("releases.txt");
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"plugins-of-a5cdf23.txt", "plugins-of-d44a9946.txt"})
-    void typesAndBeansAreKept(String list) throws Exception {
-        Collection<String> lines = offered();
-        PublicTypes retyped = new PublicTypes();
+    @MethodSource("releases")
+    void typesAndBeansAreKept(String release) throws Exception {
+        PublicTypes types = typesWith(promisedBy(release));
+        Set<String> lines = beanLines();
         for (FormerBeans.Retyped<?, ?> bean : FormerBeans.RETYPED) {
             lines.add(bean(bean.name(), "is a", bean.former()));
             lines.add(bean(bean.name(), "may be a", bean.former()));
-            retyped.add(bean.former());
+            types.add(bean.former());
         }
-        lines.addAll(retyped.members());
+        lines.addAll(types.members());
 
         FormerList.assertKept(
-                list, lines.stream().flatMap(FormerPluginsTest::withStalls).toList());
+                listOf(release),
+                lines.stream().flatMap(FormerPluginsTest::withStalls).collect(Collectors.toSet()));
     }
 
     /** A parameter of the type {@code PauseDetector} accepts its subclass. */
@@ -57,25 +73,63 @@ final class FormerPluginsTest {
 
     /** A new method of an interface needs a default, because existing classes do not implement it. */
     @ParameterizedTest
-    @ValueSource(strings = {"plugins-of-a5cdf23.txt", "plugins-of-d44a9946.txt"})
-    void interfacesHaveNoNewAbstractMethods(String list) throws Exception {
-        Set<String> former = Set.copyOf(FormerList.read(list));
+    @MethodSource("releases")
+    void interfacesHaveNoNewAbstractMethods(String release) throws Exception {
+        Set<String> former = promisedBy(release);
+        Set<String> formerTypes = typesIn(former);
 
-        assertThat(types().toImplement().stream()
-                        .filter(method -> isOfFormerType(method, former))
-                        .filter(method -> !WITH_OTHER_RESULT.contains(method)))
-                .as("abstract methods without a default")
-                .isSubsetOf(former);
+        assertThat(typesWith(former).toImplement().stream()
+                        .filter(method -> formerTypes.contains(typeOf(method)))
+                        .filter(method -> !former.contains(method) && !WITH_OTHER_RESULT.contains(method))
+                        .filter(method -> WITH_INTERNAL_TYPES.stream().noneMatch(method::startsWith)))
+                .as("new abstract methods without a default")
+                .isEmpty();
     }
 
-    private static boolean isOfFormerType(String method, Set<String> former) {
-        String type = method.substring(0, method.lastIndexOf('.', method.indexOf('(')) + 1);
-        return former.stream().anyMatch(each -> each.startsWith(type));
+    private static String typeOf(String method) {
+        return method.substring(0, method.lastIndexOf('.', method.indexOf('(')));
+    }
+
+    private static String listOf(String release) {
+        return "plugins-of-" + release + ".txt";
+    }
+
+    private static Set<String> promisedBy(String release) throws IOException {
+        List<String> releases = releases();
+        Set<String> lines = new HashSet<>();
+        for (String each : releases.subList(0, releases.indexOf(release) + 1)) {
+            lines.addAll(FormerList.read(listOf(each)));
+        }
+        return lines;
+    }
+
+    private static Set<String> typesIn(Set<String> lines) {
+        return lines.stream()
+                .map(TYPE::matcher)
+                .filter(Matcher::matches)
+                .map(line -> line.group(1))
+                .collect(Collectors.toSet());
+    }
+
+    /** A promised type is also kept if no bean leads to it any longer. */
+    private static PublicTypes typesWith(Set<String> promised)
+            throws IOException, URISyntaxException, ClassNotFoundException {
+        PublicTypes types = types();
+        for (String name : typesIn(promised)) {
+            types.add(name);
+        }
+        return types;
+    }
+
+    static Collection<String> offered() throws IOException, URISyntaxException, ClassNotFoundException {
+        Set<String> lines = beanLines();
+        lines.addAll(types().members());
+        return lines;
     }
 
     /** An extension can take a bean as any type that it "is", and replace it by what it "may be". */
-    static Collection<String> offered() throws IOException, URISyntaxException, ClassNotFoundException {
-        Set<String> lines = new TreeSet<>(types().members());
+    private static Set<String> beanLines() {
+        Set<String> lines = new TreeSet<>();
         for (Method method : beans()) {
             lines.add("bean " + method.getName());
             for (Class<?> type = method.getReturnType();

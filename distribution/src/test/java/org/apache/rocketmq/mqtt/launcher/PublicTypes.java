@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Lists the public members of types, and of all types of this project that these members use. Each member has one line. */
 final class PublicTypes {
@@ -35,51 +36,68 @@ final class PublicTypes {
     }
 
     PublicTypes add(Type type) {
-        if (type instanceof ParameterizedType generic) {
-            add(generic.getRawType());
-            addAll(generic.getActualTypeArguments());
-        } else if (type instanceof WildcardType wildcard) {
-            addAll(wildcard.getUpperBounds());
-            addAll(wildcard.getLowerBounds());
-        } else if (type instanceof GenericArrayType array) {
-            add(array.getGenericComponentType());
-        } else if (type instanceof Class<?> found) {
-            Class<?> plain = found.isArray() ? found.getComponentType() : found;
-            if (isOffered(plain) && types.add(plain.getName())) {
-                addMembers(plain);
+        classesIn(type).filter(PublicTypes::isOffered).forEach(found -> {
+            if (types.add(found.getName())) {
+                addMembers(found);
             }
-        }
+        });
         return this;
+    }
+
+    /** Adds a type by the name that its lines have. */
+    void add(String name) throws ClassNotFoundException {
+        add(Class.forName(OURS + name, false, PublicTypes.class.getClassLoader()));
     }
 
     /** Whether this is a type of the project that plug-ins can name. */
     static boolean isOffered(Class<?> type) {
+        Class<?> outer = type.getDeclaringClass();
         return type.getName().startsWith(OURS)
                 && Modifier.isPublic(type.getModifiers())
-                && !type.getName().contains(".internal.");
+                && !type.getName().contains(".internal.")
+                && (outer == null || isOffered(outer));
     }
 
-    private void addAll(Type... more) {
-        Arrays.stream(more).forEach(this::add);
+    private static boolean usesInternalType(Type... signature) {
+        return classesIn(signature).anyMatch(type -> type.getName().startsWith(OURS) && !isOffered(type));
+    }
+
+    private static Stream<Class<?>> classesIn(Type... signature) {
+        return Arrays.stream(signature).flatMap(type -> {
+            if (type instanceof ParameterizedType generic) {
+                return Stream.concat(classesIn(generic.getRawType()), classesIn(generic.getActualTypeArguments()));
+            } else if (type instanceof WildcardType wildcard) {
+                return Stream.concat(classesIn(wildcard.getUpperBounds()), classesIn(wildcard.getLowerBounds()));
+            } else if (type instanceof GenericArrayType array) {
+                return classesIn(array.getGenericComponentType());
+            } else if (type instanceof Class<?> found) {
+                return found.isArray() ? classesIn(found.getComponentType()) : Stream.<Class<?>>of(found);
+            }
+            return Stream.empty();
+        });
     }
 
     private void addMembers(Class<?> type) {
-        // Two results of a bean implement Answer. Its other types are the protocol of the metadata, which no bean
-        // shows.
-        Arrays.stream(type.getGenericInterfaces())
-                .filter(parent -> !parent.getTypeName().equals(OURS + "meta.command.Answer"))
-                .forEach(this::add);
-        addAll(type.getClasses());
+        Arrays.stream(type.getClasses()).forEach(this::add);
         members.add(name(type) + (type.isInterface() ? " is an interface" : " is a class"));
+        Class<?> base = type.getSuperclass();
+        if (base != null && base != Object.class && base != Record.class) {
+            addMember(name(type) + " extends " + shown(base), base);
+        }
         for (Type parent : type.getGenericInterfaces()) {
-            members.add(name(type) + " is a " + shown(parent));
+            String line = name(type) + " is a " + shown(parent);
+            if (parent.getTypeName().equals(OURS + "meta.command.Answer")) {
+                members.add(line); // its other types are promised only if a method leads to them
+            } else {
+                addMember(line, parent);
+            }
         }
         for (Constructor<?> constructor : type.getConstructors()) {
-            members.add(name(type) + shown(constructor.getGenericParameterTypes()));
-            addAll(constructor.getGenericParameterTypes());
+            Type[] parameters = constructor.getGenericParameterTypes();
+            addMember(name(type) + shown(parameters), parameters);
         }
         for (Field field : type.getFields()) {
-            if (isOffered(field.getDeclaringClass())) {
+            if (field.getDeclaringClass().getName().startsWith(OURS) && !usesInternalType(field.getGenericType())) {
                 members.add(name(type) + "." + field.getName() + ": " + shown(field.getGenericType()));
             }
         }
@@ -93,12 +111,23 @@ final class PublicTypes {
     private void addMethod(Class<?> type, Method method) {
         String line = name(type) + "." + method.getName() + shown(method.getGenericParameterTypes()) + ": "
                 + shown(method.getGenericReturnType());
-        members.add(line);
+        Type[] signature = Stream.concat(
+                        Stream.of(method.getGenericReturnType()), Stream.of(method.getGenericParameterTypes()))
+                .toArray(Type[]::new);
+        addMember(line, signature);
         if (Modifier.isAbstract(method.getModifiers()) && !type.isSealed()) {
             toImplement.add(line);
+        } else if (method.isDefault() && type.isInterface()) {
+            addMember(line + " has a default", signature);
         }
-        addAll(method.getGenericParameterTypes());
-        add(method.getGenericReturnType());
+    }
+
+    /** A member that needs an internal type is not promised, because that type can change with each release. */
+    private void addMember(String line, Type... signature) {
+        if (!usesInternalType(signature)) {
+            members.add(line);
+        }
+        Arrays.stream(signature).forEach(this::add);
     }
 
     static String name(Class<?> type) {
