@@ -29,6 +29,9 @@ final class Peering implements AutoCloseable {
                         .orElse(set))
                 .map(set -> new PeerConnections(host, network, set, meters))
                 .orElse(null);
+        if (links == null) { // dashboards expect this metric also from a single gateway
+            Meters.Counter unused = meters.counter("mqtt_peer_requests");
+        }
     }
 
     /**

@@ -8,7 +8,10 @@ import java.util.List;
 import org.apache.rocketmq.mqtt.common.file.FormerList;
 import org.junit.jupiter.api.Test;
 
-/** Alarms and dashboards for earlier builds keep working. */
+/**
+ * Alarms and dashboards for earlier builds keep working. This test only finds the metrics in the source code;
+ * {@code FormerMonitoringTest} checks that a running gateway serves them.
+ */
 final class FormerMetricsTest {
 
     @Test
