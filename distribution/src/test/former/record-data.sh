@@ -3,8 +3,9 @@
 #
 # usage: record-data.sh CHECKOUT FILE.zip
 #
-# Writes a test resource for FormerDataTest: configuration and data of a gateway and its embedded RocketMQ, as a build stores them. CHECKOUT is a
-# work tree of that build, made with "mvn package -DskipTests". This one must have compiled tests ("mvn test-compile"). Needs zip.
+# Writes a test resource for FormerDataTest: configuration and data of a gateway and its embedded RocketMQ, as a build stores them. From
+# format 4 on, it also has a backup. CHECKOUT is a work tree of that build, made with ./build.sh or "mvn package -DskipTests". This one
+# must have compiled tests ("mvn test-compile"). Needs zip.
 # PORTS may name four free ports.
 
 OLD=$(CDPATH='' cd -P "${1:?a checkout}" && pwd -P) &&
@@ -50,15 +51,57 @@ fi
 # shellcheck disable=SC2046,SC2086
 set -- ${PORTS:-$("$OLD/mqtt-bench/bench.sh" ports 4)}
 export MQTT_MQTT_PORT="$1" MQTT_EXPORTER_PORT="$2" MQTT_EMBEDDED_NAMESRV_PORT="$3" MQTT_EMBEDDED_BROKER_PORT="$4"
+WRITERS=$NEW/distribution/target/test-classes:$NEW/mqtt-cs/target/test-classes:$NEW/mqtt-common/target/classes
+
+# Builds with tenants have format 4.
+FLEETS=''
+if [ -n "$MQTT5" ] && "$DIST/bin/mqttctl" help | grep -q 'tenants add'; then FLEETS=yes; fi
+
+# write_fleet STEP [PORT]
+write_fleet() {
+    java -cp "$WRITERS:$DIST/lib/*" org.apache.rocketmq.mqtt.launcher.e2e.FormerFleetWriter "$MQTT_MQTT_PORT" "$@" || exit 1
+}
+
+ctl() { "$DIST/bin/mqttctl" "$@" --yes || exit 1; }
+
+if [ -n "$FLEETS" ]; then
+    # Only a broker with light queues in files needs buckets. compatibleWith=2 starts such a broker, and it outlives that gateway.
+    export MQTT_AMQP_PORT=off
+    MQTT_COMPATIBLE_WITH=2 "$DIST/bin/mqtt.sh" start --embedded || exit 1
+    read -r gateway <"$WORK/run/gateway.pid" && kill "$gateway" || exit 1
+    while kill -0 "$gateway" 2>/dev/null; do sleep 0.1; done
+    MQTT_MAX_FILE_LIGHT_QUEUES=100 "$DIST/bin/mqtt.sh" start --embedded || exit 1
+    write_fleet buckets "$MQTT_EXPORTER_PORT"
+    "$DIST/bin/mqtt.sh" stop || exit 1
+    export MQTT_AMQP_PORT=0
+fi
 "$DIST/bin/mqtt.sh" start --embedded || exit 1
+
+if [ -n "$FLEETS" ]; then
+    ctl tenants add acme --serverNames acme.example.com
+    ctl tenants limit acme sessions 1
+    ctl tenants limit acme message_rate 2000
+    ctl --tenant acme users add anna secret
+    printf 'allow both user=anna topic=data/#\ndeny both\n' >"$WORK/rules"
+    ctl --tenant acme rules set "$WORK/rules"
+    ctl tenants add idle
+    ctl --tenant idle users add anna secret
+    ctl tenants suspend idle
+    ctl users add carol secret
+    echo 'allow both user=carol topic=carol/#' >"$WORK/rules"
+    ctl rules set "$WORK/rules"
+    ctl quotas set carol sessions 1
+    ctl operators add olga 'the password of olga' --role operator
+    ctl forwards save audit "http://127.0.0.1:$MQTT_EXPORTER_PORT/unused" 'unused/#' --mode binary
+    write_fleet sessions "$(sed -n 's/.*amqp:\/\/[0-9.]*:\([0-9]*\).*/\1/p' "$WORK/run/gateway.ready")"
+fi
 
 # serve MESSAGE: from a backend service
 serve() {
     "$DIST/bin/example.sh" RocketMqProducer --namesrv "127.0.0.1:$MQTT_EMBEDDED_NAMESRV_PORT" --topic data --mqtt-topic data/x --payload "$1" || exit 1
 }
 
-java -cp "$NEW/distribution/target/test-classes:$NEW/mqtt-cs/target/test-classes:$NEW/mqtt-common/target/classes" \
-    org.apache.rocketmq.mqtt.launcher.e2e.FormerDataWriter "$MQTT_MQTT_PORT" "$MQTT5" >"$WORK/writer.out" &
+java -cp "$WRITERS" org.apache.rocketmq.mqtt.launcher.e2e.FormerDataWriter "$MQTT_MQTT_PORT" "$MQTT5" >"$WORK/writer.out" &
 WRITER=$!
 until grep -q stored "$WORK/writer.out"; do
     kill -0 "$WRITER" 2>/dev/null || die "the clients failed (above)"
@@ -71,8 +114,10 @@ if [ -n "$MQTT5" ]; then
         "$DIST/bin/mqttctl" tokens create grafana --role viewer -o jsonl >"$WORK/token.json" || exit 1
     sed 's/.*"token":"\([^"]*\)".*/\1/' "$WORK/token.json" >"$WORK/viewer-token"
 fi
+[ -z "$FLEETS" ] || write_fleet delayed
 serve 7
 sleep 5 # the gateway files the message for its subscribers, and writes acknowledgements once a second
+[ -z "$FLEETS" ] || "$DIST/bin/mqtt.sh" backup "$WORK/backup.zip" || exit 1
 
 read -r gateway <"$WORK/run/gateway.pid" && kill -9 "$gateway" || die "the gateway did not run until the end"
 serve 8
@@ -82,4 +127,4 @@ WRITER=''
 
 mkdir "$WORK/rocketmq" && mv "$WORK/data/rocketmq" "$WORK/rocketmq/data" && rm -rf "$WORK/rocketmq/data/logs" || exit 1
 rm -f "$FILE"
-cd "$WORK" && zip -q -r -9 "$FILE" conf data rocketmq ${MQTT5:+viewer-token} && ls -l "$FILE"
+cd "$WORK" && zip -q -r -9 "$FILE" conf data rocketmq ${MQTT5:+viewer-token} ${FLEETS:+backup.zip} && ls -l "$FILE"

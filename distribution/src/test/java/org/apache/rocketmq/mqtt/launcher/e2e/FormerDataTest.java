@@ -19,6 +19,7 @@ import org.apache.rocketmq.mqtt.common.file.FormerFolder;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.auth.ScramClient;
 import org.apache.rocketmq.mqtt.embedded.EmbeddedProcess;
+import org.apache.rocketmq.mqtt.launcher.FormerBackup;
 import org.apache.rocketmq.mqtt.launcher.Gateway;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
 import org.apache.rocketmq.mqtt.launcher.e2e.PacketClient.Packet;
@@ -26,10 +27,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.util.FileSystemUtils;
 
 /**
  * Opens metadata and messages that an earlier build stored, and delivers all waiting messages. The earlier gateway was
- * killed while clients were connected. {@link FormerDataWriter} and {@link FormerMqtt5Writer} created the data.
+ * killed while clients were connected. {@link FormerDataWriter}, {@link FormerMqtt5Writer} and
+ * {@link FormerFleetWriter} created the data.
  */
 final class FormerDataTest {
 
@@ -57,6 +60,30 @@ final class FormerDataTest {
             groups.backUpAndRestore();
             open(home, groups.keys(), gateway -> hasDataOfLaterReleases(gateway, home));
         }
+    }
+
+    @Test
+    void opensAllDataOfEca2db2a(@TempDir Path home) throws Exception {
+        FormerFolder.unpack("/former/data-of-eca2db2a.zip", home);
+        openFormat4(home);
+    }
+
+    @Test
+    void restoresABackupOfEca2db2a(@TempDir Path home) throws Exception {
+        FormerFolder.unpack("/former/data-of-eca2db2a.zip", home);
+        FileSystemUtils.deleteRecursively(home.resolve("conf"));
+        FileSystemUtils.deleteRecursively(home.resolve("data"));
+
+        assertThat(FormerBackup.restore(home.resolve("backup.zip"), home)).isNotEmpty();
+
+        openFormat4(home);
+    }
+
+    private void openFormat4(Path home) throws Exception {
+        open(home, Map.of("MQTT_AMQP_PORT", "0"), gateway -> {
+            hasDataOfLaterReleases(gateway, home);
+            new FormerFleetChecks(gateway, home).run();
+        });
     }
 
     private void hasDataOfLaterReleases(Gateway gateway, Path home) throws Exception {
