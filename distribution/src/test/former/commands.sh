@@ -9,7 +9,7 @@
 ROOT=$(CDPATH='' cd -P "$1" && pwd -P) || exit 1
 WORK=$(mktemp -d "${TMPDIR:-/tmp}/commands.XXXXXX") || exit 1
 trap 'rm -rf "$WORK"' EXIT
-mkdir -p "$WORK/bin" "$WORK/conf" "$WORK/lib-embedded" "$WORK/java/bin" && cp "$ROOT"/distribution/bin/*.sh "$WORK/bin" || exit 1
+mkdir -p "$WORK/bin" "$WORK/conf" "$WORK/lib-embedded" "$WORK/java/bin" && cp "$ROOT"/distribution/bin/* "$WORK/bin" || exit 1
 
 # It becomes ready and ends on a signal as Java does. With JAVA_FAILS it ends with that exit code.
 cat >"$WORK/java/bin/java" <<'END'
@@ -39,6 +39,11 @@ try() {
     echo "$state: $script${*:+ $*}: exit code $?"
 }
 
+# The same for a command that some releases lack: it is listed only if it succeeds.
+try_if_offered() {
+    try "$@" | grep ': exit code 0$'
+}
+
 # A script that stays, as in a container, ends when it is told to.
 try_foreground() {
     "$WORK/bin/$1" start --foreground >"$WORK/output" 2>&1 </dev/null &
@@ -63,6 +68,7 @@ try_all() {
         try running "$1" $words
     done
     try_foreground "$1" "$2"
+    try_if_offered stopped "$1" --version
 }
 
 try_all mqtt.sh gateway
@@ -70,15 +76,28 @@ for words in 'start --embedded' 'restart --embedded' stop 'passwd -f users -d --
     # shellcheck disable=SC2086
     try embedded mqtt.sh $words
 done
+for words in 'start --embedded --nodes 3' status ready stop; do
+    # shellcheck disable=SC2086
+    try_if_offered nodes mqtt.sh $words
+done
 try_all meta.sh meta
+[ ! -f "$WORK/bin/front.sh" ] || try_all front.sh front
+for words in 'mqtt.sh check' 'mqtt.sh backup FILE' 'mqtt.sh restore FILE' 'meta.sh backup FILE' \
+    'meta.sh restore FILE' 'meta.sh members' 'mqttctl status' 'mqttctl --version' 'mqadmin clusterList' 'example.sh --version'; do
+    # shellcheck disable=SC2086
+    try_if_offered stopped $words
+done
 try stopped example.sh
-for program in MqttPublisher MqttSubscriber RocketMqProducer RocketMqConsumer; do
+for program in $(sed 's/\[.*//' "$WORK/output" | grep -oE '[A-Z][a-z]+[A-Z][A-Za-z]+'); do
     try stopped example.sh "$program" --help
 done
 
-for script in quickstart.sh mqtt-bench/bench.sh mqtt-bench/kill.sh mqtt-bench/faults.sh; do
+for script in build.sh quickstart.sh $(cd "$ROOT" && find mqtt-bench/*.sh -perm -100); do
+    [ -f "$ROOT/$script" ] || continue
     sh "$ROOT/$script" --help >"$WORK/output" 2>&1
     echo "stopped: $script --help: exit code $?"
 done
 
-grep -ohE '\$\{?(MQTT_[A-Z_]+|JAVA_HOME|JAVA_OPTS)(:-[^}]+)?' "$ROOT"/distribution/bin/*.sh "$ROOT"/mqtt-bench/bench.sh | sed 's/^[${]*/variable /; s/:-/=/' | sort -u
+grep -ohE '\$\{?(MQTT_[A-Z_]+|JAVA_HOME|JAVA_OPTS)(:-[^}]+)?' "$ROOT"/distribution/bin/* "$ROOT"/mqtt-bench/bench.sh |
+    sed 's/^[${]*/variable /; s/:-/=/' |
+    sed -e 's/=\$.*//' -e 's/=1$//' | sort -u # a computed value is no default, nor is the 1 that lets a check pass

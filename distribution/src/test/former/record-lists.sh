@@ -4,36 +4,46 @@
 # usage: record-lists.sh CHECKOUT
 #
 # Adds what a build offers to programs outside to the lists in src/test/resources/former/, which later builds are tested with. CHECKOUT is a
-# work tree of that build, made with "mvn package -DskipTests". This one must have compiled tests ("mvn test-compile").
+# work tree of that build, 2.0.0 or later, built with ./build.sh. This one must have compiled tests ("mvn test-compile").
+# PORTS may name four free ports.
 
 OLD=$(CDPATH='' cd -P "${1:?a checkout}" && pwd -P) && NEW=$(CDPATH='' cd -P "$(dirname "$0")/../../../.." && pwd -P) || exit 1
 
-# add MODULE LIST: items of the standard input that the list does not have yet
-add() {
-    list=$NEW/$1/src/test/resources/former/$2
+LIBRARIES="$OLD/distribution/target/rocketmq-mqtt/lib/*:$OLD/distribution/target/rocketmq-mqtt/lib-example/*"
+
+# record MODULE LIST COMMAND...: adds the items that the command prints and the list does not have yet
+record() {
+    module=$1 list=$NEW/$1/src/test/resources/former/$2
+    shift 2
+    items=$("$@") && [ -n "$items" ] || { echo "record-lists.sh: no items for $list" >&2; exit 1; }
     touch "$list"
-    while IFS= read -r item; do
-        grep -qxF -e "$item" "$list" || grep -qF -e "# $item: " "$list" || printf '%s\n' "$item" >>"$list"
-    done
+    printf '%s\n' "$items" | awk 'FILENAME == ARGV[1] { if (/^# /) comments[$0]; else known[$0]; next }
+        { for (comment in comments) if (index(comment, "# " $0 ": ") == 1) next }
+        !($0 in known) { known[$0]; print >>ARGV[1] }' "$list" - || exit 1
 }
 
-# offered MODULE TEST CLASSPATH: what a test class of this checkout finds in the other one
+# offered TEST: what a test class of the module in this checkout finds in the other one
 offered() {
-    (cd "$OLD/$1" && java -cp "$3:$NEW/$1/target/test-classes:$NEW/mqtt-common/target/test-classes" \
-        org.apache.rocketmq.mqtt.common.file.FormerList "org.apache.rocketmq.mqtt.$2") || exit 1
+    cd "$OLD/$module" && java -cp "$LIBRARIES:$NEW/$module/target/test-classes:$NEW/mqtt-common/target/test-classes" \
+        org.apache.rocketmq.mqtt.common.file.FormerList "org.apache.rocketmq.mqtt.$1"
 }
 
-LIBRARIES="$OLD/distribution/target/rocketmq-mqtt/lib/*"
-offered distribution launcher.config.FormerKeysTest "$LIBRARIES" | add distribution keys.txt
-offered distribution launcher.config.FormerValuesTest "$LIBRARIES" | add distribution values.txt
-offered distribution launcher.FormerPropertiesTest "$LIBRARIES" | add distribution message-properties.txt
-offered distribution launcher.admin.FormerPagesTest "$LIBRARIES" | add distribution pages.txt
-offered distribution launcher.docs.FormerMetricsTest "$LIBRARIES" | add distribution metrics.txt
-if [ -d "$OLD/mqtt-api" ]; then
-    offered mqtt-api api.resource.FormerApiTest "$LIBRARIES" | add mqtt-api api.txt
-    offered mqtt-api api.ctl.FormerCommandsTest "$LIBRARIES" | add mqtt-api mqttctl.txt
-    offered mqtt-ds ds.event.FormerEventsTest "$LIBRARIES" | add mqtt-ds events.txt
-fi
-offered mqtt-example example.FormerArgumentsTest "$OLD/distribution/target/rocketmq-mqtt/lib-example/*" | add mqtt-example arguments.txt
-sh "$NEW/distribution/src/test/former/commands.sh" "$OLD" | add distribution commands.txt
-sed -n 's/^    .*mqtt-bench\/\([a-z]*\.sh\)/\1/p' "$OLD"/README.md "$OLD"/docs/*.md | sed 's/  *(.*//' | add mqtt-bench commands.txt
+# The commands in the indented blocks of all pages. A command may continue on the next line, or be quoted for "sh -c".
+benchmark_commands() {
+    find "$OLD"/README.md "$OLD"/docs -name '*.md' | sort | while IFS= read -r page; do
+        awk '{ if (sub(/ *\\$/, "")) printf "%s ", $0; else print }' "$page"
+    done | sed -n -e "/ sh -c '/s/'\$//" -e 's/^    .*mqtt-bench\/\([a-z]*\.sh\)/\1/p' | sed 's/  *(.*//; s/   */ /g'
+}
+
+record distribution keys.txt offered launcher.config.FormerKeysTest
+record distribution values.txt offered launcher.config.FormerValuesTest
+record distribution message-properties.txt offered launcher.FormerPropertiesTest
+record distribution pages.txt offered launcher.admin.FormerPagesTest
+record distribution metrics.txt offered launcher.docs.FormerMetricsTest
+record distribution served.txt sh "$NEW/distribution/src/test/former/record-served.sh" "$OLD"
+record distribution commands.txt sh "$NEW/distribution/src/test/former/commands.sh" "$OLD"
+record mqtt-api api.txt offered api.resource.FormerApiTest
+record mqtt-api mqttctl.txt offered api.ctl.FormerCommandsTest
+record mqtt-ds events.txt offered ds.event.FormerEventsTest
+record mqtt-example arguments.txt offered example.FormerArgumentsTest
+record mqtt-bench commands.txt benchmark_commands

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.common.file;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.PrintStream;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,10 +44,12 @@ public final class FormerList {
      * Prints the items of the build on the class path: the result of the static method {@code offered} of a test class.
      */
     public static void main(String[] args) throws ReflectiveOperationException {
+        PrintStream items = System.out;
+        System.setOut(System.err); // log lines must not become items
         Method offered = Class.forName(args[0]).getDeclaredMethod("offered");
         offered.setAccessible(true);
         for (Object item : (Collection<?>) offered.invoke(null)) {
-            System.out.println(item);
+            items.println(item);
         }
         System.exit(0);
     }
