@@ -26,15 +26,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A name server and a broker of any RocketMQ release, each in its own process. After {@link #kill}, {@link #start} uses
- * the same data and ports. RocketMQ 4.9 listens on all addresses of the host; this cannot be changed. For one thread.
+ * the same data and ports. RocketMQ 4.9, a controller and the port for replication listen on all addresses of the host;
+ * this cannot be changed. For one thread.
  */
 final class RocketMqProcess implements RocketMqUnderTest.Killable {
 
     private static final int PATIENCE_SECONDS = 60;
     private static final int PORTS_BELOW_THE_BROKERS = 2;
 
-    /** Options that RocketMQ 4.9 needs with Java 17 and later. */
+    /** Options that RocketMQ 4.9 and the controller need with Java 17 and later. */
     private static final List<String> JVM = List.of(
+            "--add-opens=java.base/java.lang=ALL-UNNAMED",
             "--add-opens=java.base/java.nio=ALL-UNNAMED",
             "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
             "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED",
@@ -57,18 +59,54 @@ final class RocketMqProcess implements RocketMqUnderTest.Killable {
      * @param properties {@code key=value}, for the broker; they replace the defaults below
      */
     RocketMqProcess(Path libraries, Path folder, String... properties) throws IOException {
-        this(libraries, folder, FreePorts.one(), List.of(properties));
+        this(libraries, folder, FreePorts.one(), List.of(), List.of(properties));
+    }
+
+    /**
+     * Returns a broker of RocketMQ 5 in controller mode, whose name server contains the controller.
+     *
+     * @param controller {@code host:port} for the controller
+     */
+    static RocketMqProcess withController(Path libraries, Path folder, String controller) throws IOException {
+        List<String> ofNameServer = List.of(
+                "enableControllerInNamesrv=true",
+                "controllerDLegerGroup=controllers",
+                "controllerDLegerPeers=n0-" + controller,
+                "controllerDLegerSelfId=n0",
+                "controllerStorePath=" + folder.resolve("controller"),
+                "mappedFileSize=1048576");
+        return new RocketMqProcess(libraries, folder, FreePorts.one(), ofNameServer, controllerMode(controller));
+    }
+
+    /** The settings of RocketMQ's conf/controller/quick-start. The controller assigns the ID and the role. */
+    private static List<String> controllerMode(String controller) {
+        return List.of(
+                "enableControllerMode=true",
+                "controllerAddr=" + controller,
+                "allAckInSyncStateSet=true",
+                "brokerId=-1",
+                "brokerRole=SLAVE");
     }
 
     /** Returns a slave of this broker. The master and its name server must be running. */
     RocketMqProcess slave() throws IOException {
-        RocketMqProcess slave = new RocketMqProcess(
-                libraries, folder.resolve("slave"), nameServerPort, List.of("brokerRole=SLAVE", "brokerId=1"));
+        return slave(List.of("brokerRole=SLAVE", "brokerId=1"));
+    }
+
+    /** Returns a slave that the controller can elect. The master and its name server must be running. */
+    RocketMqProcess electableSlave(String controller) throws IOException {
+        return slave(controllerMode(controller));
+    }
+
+    private RocketMqProcess slave(List<String> properties) throws IOException {
+        RocketMqProcess slave =
+                new RocketMqProcess(libraries, folder.resolve("slave"), nameServerPort, List.of(), properties);
         slave.nameServer = nameServer;
         return slave;
     }
 
-    private RocketMqProcess(Path libraries, Path folder, int nameServerPort, List<String> properties)
+    private RocketMqProcess(
+            Path libraries, Path folder, int nameServerPort, List<String> nameServerProperties, List<String> properties)
             throws IOException {
         if (!Files.isDirectory(libraries)) {
             throw new IllegalStateException(
@@ -82,9 +120,12 @@ final class RocketMqProcess implements RocketMqUnderTest.Killable {
         for (String part : List.of("namesrv", "broker")) {
             Files.writeString(conf.resolve("logback_" + part + ".xml"), logging(part));
         }
-        Files.write(
-                conf.resolve("namesrv.conf"),
-                List.of("listenPort=" + nameServerPort, "kvConfigPath=" + this.folder.resolve("kvConfig.json")));
+        List<String> ofNameServer = new ArrayList<>(List.of(
+                "bindAddress=127.0.0.1",
+                "listenPort=" + nameServerPort,
+                "kvConfigPath=" + this.folder.resolve("kvConfig.json")));
+        ofNameServer.addAll(nameServerProperties);
+        Files.write(conf.resolve("namesrv.conf"), ofNameServer);
         List<String> ofBroker = new ArrayList<>(brokerConf());
         ofBroker.addAll(properties); // the last line with a key applies
         Files.write(conf.resolve("broker.conf"), ofBroker);
@@ -98,6 +139,7 @@ final class RocketMqProcess implements RocketMqUnderTest.Killable {
                 "brokerRole=ASYNC_MASTER",
                 "flushDiskType=ASYNC_FLUSH",
                 "namesrvAddr=" + nameServer(),
+                "bindAddress=127.0.0.1",
                 "listenPort=" + brokerPort,
                 "haListenPort=" + (brokerPort + 1),
                 "brokerIP1=127.0.0.1",
@@ -193,6 +235,10 @@ final class RocketMqProcess implements RocketMqUnderTest.Killable {
         return brokerPort;
     }
 
+    String brokerAddress() {
+        return "127.0.0.1:" + brokerPort;
+    }
+
     Process broker() {
         return Objects.requireNonNull(broker);
     }
@@ -232,7 +278,7 @@ final class RocketMqProcess implements RocketMqUnderTest.Killable {
             await().atMost(PATIENCE_SECONDS, SECONDS)
                     .ignoreExceptionsMatching(e -> e instanceof RemotingException || e instanceof MQBrokerException)
                     .until(() -> admin.examineBrokerClusterInfo().getBrokerAddrTable().values().stream()
-                            .anyMatch(known -> known.getBrokerAddrs().containsValue("127.0.0.1:" + brokerPort)));
+                            .anyMatch(known -> known.getBrokerAddrs().containsValue(brokerAddress())));
         } catch (MQClientException e) {
             throw new IllegalStateException("cannot ask " + nameServer(), e);
         } finally {
