@@ -56,6 +56,7 @@ public final class ObservedQuic implements WholeGateway {
     @Override
     public void awaitIdle() {
         runUntil(links, () -> {
+            links.forEach(Link::resumeSending);
             long before = bytesRead();
             boolean wasQuiet = links.stream().allMatch(Link::isQuiet);
             gateway.awaitIdle();
@@ -109,6 +110,17 @@ public final class ObservedQuic implements WholeGateway {
         Link(KwikClient client, DuplexChannel channel) {
             this.client = client;
             this.channel = channel;
+        }
+
+        /** Kwik can overlook a write that coincides with a retransmission. It sends these bytes with the next write. */
+        void resumeSending() {
+            if (isOpen && read.get() < sent) {
+                try {
+                    client.stream.getOutputStream().write(new byte[0]);
+                } catch (IOException expected) {
+                    // The gateway has closed the connection, and reads no further bytes.
+                }
+            }
         }
 
         boolean isQuiet() {
@@ -188,7 +200,10 @@ public final class ObservedQuic implements WholeGateway {
         /** Kwik would discard what it has not sent. */
         @Override
         public void close() {
-            runUntil(this, this::isQuiet);
+            runUntil(this, () -> {
+                resumeSending();
+                return isQuiet();
+            });
             isOpen = false;
             client.close();
         }
