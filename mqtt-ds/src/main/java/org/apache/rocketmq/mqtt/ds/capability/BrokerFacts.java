@@ -80,8 +80,7 @@ public record BrokerFacts(
                 || isOn("duplicationEnable")) {
             return false;
         }
-        boolean isOf4 = release().filter(known -> known.isBefore(5, 0, 0)).isPresent();
-        return isOf4
+        return isBefore(5, 0, 0)
                 || (number("inSyncReplicas") > 1
                         && (!isOn("enableAutoInSyncReplicas") || number("minInSyncReplicas") > 1));
     }
@@ -89,8 +88,14 @@ public record BrokerFacts(
     /** False for RocksDB, alone or beside the files of other topics: see {@code CombineConsumeQueueStore} of RocketMQ. */
     public boolean keepsLightQueuesInFiles() {
         boolean isCombined = isOn("rocksdbCQDoubleWriteEnable")
-                && (isOn("combineCQUseRocksdbForLmq") || isRocksDb("combineCQLoadingCQTypes"));
+                && ((isOn("combineCQUseRocksdbForLmq") && !isBefore(5, 5, 0))
+                        || (isRocksDb("combineCQLoadingCQTypes") && !isBefore(5, 3, 4)));
         return !isCombined && !isRocksDb("storeType");
+    }
+
+    /** False for an unknown release. A broker also reports the keys of its file that only later releases use. */
+    public boolean isBefore(int major, int minor, int patch) {
+        return release().filter(known -> known.isBefore(major, minor, patch)).isPresent();
     }
 
     private boolean isRocksDb(String key) {
@@ -100,8 +105,7 @@ public record BrokerFacts(
     /** The quota of light queues, if the broker enforces it. RocketMQ 4.9 always does. */
     public OptionalLong lightQueueQuota() {
         String key = "maxLmqConsumeQueueNum";
-        boolean isOf4 = release().filter(known -> known.isBefore(5, 0, 0)).isPresent();
-        return isOf4 || isOn("enableLmqQuota")
+        return isBefore(5, 0, 0) || isOn("enableLmqQuota")
                 ? OptionalLong.of(setting(key).isPresent() ? number(key) : DEFAULT_QUOTA)
                 : OptionalLong.empty();
     }

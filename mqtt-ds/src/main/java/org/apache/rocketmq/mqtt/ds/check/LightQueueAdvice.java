@@ -46,7 +46,7 @@ final class LightQueueAdvice {
 
     /** Empty unless the broker has its light queues in files, and its release can keep them in RocksDB instead. */
     static Optional<Step> toRocksDb(BrokerFacts facts) {
-        if (!facts.keepsLightQueuesInFiles() || facts.setting(IN_ROCKSDB).isEmpty()) {
+        if (!facts.keepsLightQueuesInFiles() || facts.setting(IN_ROCKSDB).isEmpty() || facts.isBefore(5, 5, 0)) {
             return Optional.empty();
         }
         // A broker that writes to RocksDB already does not start if the folder changes.
