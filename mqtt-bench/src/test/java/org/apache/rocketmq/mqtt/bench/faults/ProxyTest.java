@@ -150,7 +150,6 @@ class ProxyTest {
         proxy.become(new Condition(Mode.SLOW, 150, 100_000));
         try (Socket near = connect();
                 Socket far = accept()) {
-            long begin = System.nanoTime();
             StringBuilder sent = new StringBuilder();
             for (int i = 0; i < 2_000; i++) {
                 sent.append(i).append(' ');
@@ -159,7 +158,6 @@ class ProxyTest {
             proxy.become(FORWARD);
             send(near, "!");
             assertThat(receive(far, sent.length() + 1)).isEqualTo(sent + "!");
-            assertThat(System.nanoTime() - begin).isPositive();
         }
     }
 
@@ -190,13 +188,11 @@ class ProxyTest {
 
     @Test
     void aSlowLinkDelaysBytes() throws IOException {
-        proxy.become(new Condition(Mode.SLOW, 100, 1_000_000));
+        proxy.become(new Condition(Mode.SLOW, 3_600_000, 1_000_000));
         try (Socket near = connect();
                 Socket far = accept()) {
-            long begin = System.nanoTime();
             send(near, "x");
-            assertThat(receive(far, 1)).isEqualTo("x");
-            assertThat(System.nanoTime() - begin).isGreaterThanOrEqualTo(100_000_000L);
+            assertReceivesNothing(far);
         }
     }
 

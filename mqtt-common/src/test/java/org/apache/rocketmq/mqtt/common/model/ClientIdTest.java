@@ -4,10 +4,7 @@ package org.apache.rocketmq.mqtt.common.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.time.Duration;
-import java.util.HashSet;
-import java.util.Set;
-import org.junit.jupiter.api.Assertions;
+import java.lang.reflect.Type;
 import org.junit.jupiter.api.Test;
 
 final class ClientIdTest {
@@ -26,19 +23,15 @@ final class ClientIdTest {
         assertThatThrownBy(() -> new ClientId("")).isInstanceOf(IllegalArgumentException.class);
     }
 
+    /** A hash map searches keys with equal hash codes in a tree only if their own class declares this interface. */
     @Test
-    void idsWithEqualHashCodesDoNotSlowDownASet() {
-        assertThat("Aa").hasSameHashCodeAs("BB");
-        Set<ClientId> ids = new HashSet<>();
-        Assertions.assertTimeout(Duration.ofSeconds(5), () -> {
-            for (int i = 0; i < 1 << 16; i++) {
-                StringBuilder id = new StringBuilder();
-                for (int bit = 0; bit < 16; bit++) {
-                    id.append((i >> bit & 1) == 0 ? "Aa" : "BB");
-                }
-                ids.add(new ClientId(id.toString()));
-            }
-        });
-        assertThat(ids).hasSize(1 << 16);
+    void idsWithEqualHashCodesHaveAnOrderThatHashMapsUse() {
+        ClientId first = new ClientId("Aa");
+        ClientId second = new ClientId("BB");
+
+        assertThat(first).hasSameHashCodeAs(second).isLessThan(second).isEqualByComparingTo(new ClientId("Aa"));
+        assertThat(ClientId.class.getGenericInterfaces())
+                .extracting(Type::getTypeName)
+                .contains("java.lang.Comparable<" + ClientId.class.getName() + ">");
     }
 }

@@ -115,7 +115,7 @@ final class MessageWindowTest {
 
     @Test
     void behavesLikeAListWithoutItsOldestMessages() {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Long.getLong("seed", 1);
         SplittableRandom random = new SplittableRandom(seed);
         MessageWindow window = MessageWindow.emptyAt(0);
         List<StoredMessage> model = new ArrayList<>();

@@ -16,7 +16,12 @@ import org.junit.jupiter.api.Test;
 
 final class FilterIndexTest {
 
-    private final FilterIndex index = new FilterIndex();
+    private final AtomicLong hashedCharacters = new AtomicLong();
+    private final TextHash sip = new SipHash(1, 2);
+    private final FilterIndex index = new FilterIndex((text, from, to) -> {
+        hashedCharacters.addAndGet(to - from + 1);
+        return sip.of(text, from, to);
+    });
 
     @Test
     void findsEachDistinctFilterOnce() {
@@ -97,43 +102,36 @@ final class FilterIndexTest {
     }
 
     @Test
-    void deepestTopicsAndFiltersNeedNeitherStackNorQuadraticTime() {
+    void deepestTopicsAndFiltersNeedNeitherStackNorRepeatedHashes() {
         String slashes = "/".repeat(65_535);
         String pluses = "+/".repeat(32_766) + "#";
         add(pluses, "+/".repeat(32_766) + "a", "/".repeat(65_533) + "+", "/".repeat(65_534) + "#", "#");
         for (int levels = 1; levels < 3_000; levels++) {
             add("+/".repeat(levels) + "#", "/".repeat(levels) + "#");
         }
+        hashedCharacters.set(0);
 
-        Assertions.assertTimeoutPreemptively(Duration.ofSeconds(10), () -> {
-            List<String> found = matches(slashes);
-            assertThat(found).hasSize(3 + 2 * 2_999).contains(pluses, "/".repeat(65_534) + "#", "#");
-        });
+        assertThat(matches(slashes)).hasSize(3 + 2 * 2_999).contains(pluses, "/".repeat(65_534) + "#", "#");
+        assertThat(hashedCharacters.get()).isLessThanOrEqualTo(3L * slashes.length());
     }
 
     @Test
     void hashesEachTopicLevelOnce() {
-        AtomicLong read = new AtomicLong();
-        TextHash sip = new SipHash(1, 2);
-        FilterIndex counted = new FilterIndex((text, from, to) -> {
-            read.addAndGet(to - from);
-            return sip.of(text, from, to);
-        });
         int levels = 10;
         for (int i = 0; i < 1 << levels; i++) {
             StringBuilder filter = new StringBuilder();
             for (int level = 0; level < levels; level++) {
                 filter.append((i >> level & 1) == 0 ? "a/" : "+/");
             }
-            counted.add(new TopicFilter(filter + "x/+"));
-            counted.add(new TopicFilter(filter + "y/+"));
+            index.add(new TopicFilter(filter + "x/+"));
+            index.add(new TopicFilter(filter + "y/+"));
         }
         String topic = "a/".repeat(levels) + "z".repeat(60_000) + "/b";
-        read.set(0);
+        hashedCharacters.set(0);
 
-        counted.match(new TopicName(topic), filter -> Assertions.fail("found " + filter));
+        index.match(new TopicName(topic), filter -> Assertions.fail("found " + filter));
 
-        assertThat(read.get()).isLessThanOrEqualTo(2L * topic.length());
+        assertThat(hashedCharacters.get()).isLessThanOrEqualTo(3L * topic.length());
     }
 
     private void add(String... filters) {

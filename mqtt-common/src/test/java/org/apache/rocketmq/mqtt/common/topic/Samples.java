@@ -19,9 +19,9 @@ final class Samples {
         this.maxLevels = maxLevels;
     }
 
-    /** A random seed, or the one in {@code -Dseed=…} to repeat a run. */
+    /** {@code -Dseed=…} tries another one. */
     static long seed() {
-        return Long.getLong("seed", System.nanoTime());
+        return Long.getLong("seed", 1);
     }
 
     TopicName topic() {

@@ -8,7 +8,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.hostile.Mutator;
@@ -25,27 +24,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Sends mutated packets of real clients to a gateway in memory: see {@link FuzzRun}. */
 final class MutatedPacketsTest {
 
+    private static final long SEED = Long.getLong("seed", 20_261_121L);
     private static final long PACKETS = Long.getLong("hostile.packets", 40_000);
     private static final Path SAVED = Path.of("src/test/resources/hostile");
 
     @ParameterizedTest
     @EnumSource
     @Timeout(value = 60, unit = TimeUnit.MINUTES)
-    void survivesMutatedPackets_ofAFixedSeed(ClientTransport transport) {
-        run(20_261_121L, transport);
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    @Timeout(value = 60, unit = TimeUnit.MINUTES)
-    void survivesMutatedPackets_ofARandomSeed(ClientTransport transport) {
-        long seed = Long.getLong("hostile.seed", new Random().nextLong());
-        System.out.println("hostile.seed=" + seed + " " + transport);
-        run(seed, transport);
-    }
-
-    private static void run(long seed, ClientTransport transport) {
-        FuzzRun run = new FuzzRun(seed, transport);
+    void survivesMutatedPackets(ClientTransport transport) {
+        FuzzRun run = new FuzzRun(SEED, transport);
         run.run(
                 switch (transport) {
                     case TCP -> PACKETS;

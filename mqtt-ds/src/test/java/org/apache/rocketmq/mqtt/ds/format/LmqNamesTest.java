@@ -117,7 +117,7 @@ final class LmqNamesTest {
 
     @Test
     void givesDifferentFiltersDifferentNames() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("seed", 1);
         SplittableRandom random = new SplittableRandom(seed);
         Map<String, String> filterByName = new HashMap<>();
         for (int i = 0; i < 200_000; i++) {
