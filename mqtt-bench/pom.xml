@@ -141,7 +141,8 @@
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
               <properties>
-                <configurationParameters>junit.jupiter.extensions.autodetection.enabled=false</configurationParameters>
+                <configurationParameters>junit.jupiter.extensions.autodetection.enabled=true
+                  junit.jupiter.extensions.autodetection.exclude=*.LeakCheck</configurationParameters>
               </properties>
             </configuration>
           </plugin>

@@ -39,6 +39,7 @@
     <!-- Whoever makes tokens, and a service that is asked. -->
     <subpackage name="auth">
       <allow pkg="com.nimbusds"/>
+      <allow pkg="com.password4j"/>
       <allow pkg="com.google.gson"/>
       <allow pkg="com.sun.net.httpserver"/>
     </subpackage>

@@ -27,6 +27,9 @@ enum TestKeys {
     }
 
     KeyPair generate() throws GeneralSecurityException {
+        if (this == RSA) {
+            return RsaKeys.next();
+        }
         KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
         generator.initialize(size);
         return generator.generateKeyPair();

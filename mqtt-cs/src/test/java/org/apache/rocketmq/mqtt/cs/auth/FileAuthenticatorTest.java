@@ -8,6 +8,8 @@ import static org.apache.rocketmq.mqtt.cs.auth.TestCredentials.verdict;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.password4j.Argon2Function;
+import com.password4j.types.Argon2;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -41,6 +43,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class FileAuthenticatorTest {
 
+    private static final int QUICK_HASH_KIB = 64;
+    private static final String SLOW_HASH = PasswordHash.of(Host.system(), "secret".getBytes(StandardCharsets.UTF_8))
+            .text();
+
     @TempDir
     Path folder = Path.of("");
 
@@ -67,9 +73,15 @@ final class FileAuthenticatorTest {
     }
 
     private void write(String user, String password) throws IOException {
-        String hash = PasswordHash.of(Host.system(), password.getBytes(StandardCharsets.UTF_8))
-                .text();
+        String hash = Argon2Function.getInstance(QUICK_HASH_KIB, 1, 1, 32, Argon2.ID)
+                .hash(password)
+                .getResult();
         Files.writeString(file, user + ":" + hash + "\n");
+    }
+
+    /** The checks of this hash are slow enough to fill the queue. */
+    private void writeSlowHash() throws IOException {
+        Files.writeString(file, "alice:" + SLOW_HASH + "\n");
     }
 
     private FileAuthenticator open(boolean last) {
@@ -185,12 +197,16 @@ final class FileAuthenticatorTest {
     }
 
     @Test
-    void hashesThePasswordOfAnUnknownUserIfItIsTheLastAuthenticator() {
-        assertThat(open(true).authenticate(by("c", "bob", "secret")).toCompletableFuture())
-                .as("hashed elsewhere")
-                .isNotDone();
+    void hashesThePasswordOfAnUnknownUserIfItIsTheLastAuthenticator() throws IOException {
+        writeSlowHash();
         assertThat(open(false).authenticate(by("c", "bob", "secret")).toCompletableFuture())
                 .isDone();
+
+        FileAuthenticator last = open(true);
+        for (int guess = 0; guess < 100_000 && meters.discarded("password_queue_full") == 0; guess++) {
+            CompletionStage<Verdict> unused = last.authenticate(by("c", "bob", "wrong-" + guess));
+        }
+        assertThat(meters.discarded("password_queue_full")).isPositive();
     }
 
     @Test
@@ -266,7 +282,8 @@ final class FileAuthenticatorTest {
     }
 
     @Test
-    void refusesClientsWhenTheQueueIsFull() {
+    void refusesClientsWhenTheQueueIsFull() throws IOException {
+        writeSlowHash();
         FileAuthenticator users = open(true);
         List<CompletableFuture<Verdict>> answers = new ArrayList<>();
         int many = VerifierPool.Limits.QUEUED * 2;
@@ -284,7 +301,8 @@ final class FileAuthenticatorTest {
     }
 
     @Test
-    void acceptsCachedPasswordsWhileTheQueueIsFull() {
+    void acceptsCachedPasswordsWhileTheQueueIsFull() throws IOException {
+        writeSlowHash();
         FileAuthenticator users = open(true);
         verdict(users, by("c", "alice", "secret"));
         int guess = 0;
@@ -297,7 +315,8 @@ final class FileAuthenticatorTest {
     }
 
     @Test
-    void hashesEqualPasswordsThatArriveTogetherOnce() {
+    void hashesEqualPasswordsThatArriveTogetherOnce() throws IOException {
+        writeSlowHash();
         FileAuthenticator users = open(true);
         List<CompletableFuture<Verdict>> answers = new ArrayList<>();
         for (int i = 0; i < 10_000; i++) {

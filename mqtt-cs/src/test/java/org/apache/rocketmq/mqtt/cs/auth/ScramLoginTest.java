@@ -45,7 +45,7 @@ final class ScramLoginTest {
         Files.write(
                 file,
                 List.of(
-                        "argon:" + PasswordHash.of(Host.system(), secret).text(),
+                        "argon:" + PasswordHash.DECOY.text(),
                         "alice:" + PasswordHash.ofScram(Host.system(), secret).text(),
                         "a,b=2C:" + PasswordHash.ofScram(Host.system(), secret).text(),
                         "é:" + PasswordHash.ofScram(Host.system(), secret).text()));

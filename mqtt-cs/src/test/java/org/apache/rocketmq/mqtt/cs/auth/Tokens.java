@@ -13,12 +13,14 @@ import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
-import com.nimbusds.jose.jwk.gen.RSAKeyGenerator;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.interfaces.RSAPublicKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
@@ -28,6 +30,7 @@ import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Verdict;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.common.tls.RsaKeys;
 import org.jspecify.annotations.Nullable;
 
 /** Creates tokens and their keys. */
@@ -44,8 +47,12 @@ final class Tokens {
 
     static RSAKey rsa(String id) {
         try {
-            return new RSAKeyGenerator(2048).keyID(id).generate();
-        } catch (JOSEException e) {
+            KeyPair keys = RsaKeys.next();
+            return new RSAKey.Builder((RSAPublicKey) keys.getPublic())
+                    .privateKey(keys.getPrivate())
+                    .keyID(id)
+                    .build();
+        } catch (GeneralSecurityException e) {
             throw new IllegalStateException(e);
         }
     }
