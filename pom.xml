@@ -42,6 +42,8 @@
     <build.folder>target</build.folder>
     <!-- Test classes at the same time, each in a JVM of its own. Two modules are built at once (.mvn/maven.config), so only the first and the last have more. -->
     <tests.at.once>1</tests.at.once>
+    <!-- A JUnit tag expression. -->
+    <tests.tags>!slow</tests.tags>
     <!-- Flags that only newer JDKs know; the profiles at the end fill them. -->
     <jdk.test.flags/>
     <os.test.flags/>
@@ -647,6 +649,7 @@
           <version>3.16.0</version>
           <configuration>
             <parameters>true</parameters>
+            <proc>none</proc>
             <compilerArgs>
               <!-- Otherwise each concatenation generates code when it first runs, which delays the start. -->
               <arg>-XDstringConcat=inline</arg>
@@ -655,14 +658,15 @@
         </plugin>
 
         <plugin>
-          <!-- Integration tests run here too: there is one kind of test and one command. -->
+          <!-- Integration tests run here too. -->
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
             <forkCount>${tests.at.once}</forkCount>
+            <groups>${tests.tags}</groups>
             <properties>
-              <!-- mqtt-cs brings one that fails a class whose buffers leak -->
+              <!-- Loads QuickPolling of mqtt-common, and LeakCheck of mqtt-cs. -->
               <configurationParameters>junit.jupiter.extensions.autodetection.enabled=true</configurationParameters>
             </properties>
             <!--
@@ -689,14 +693,6 @@
               </licenseHeader>
             </java>
           </configuration>
-          <executions>
-            <execution>
-              <goals>
-                <goal>check</goal>
-              </goals>
-              <phase>verify</phase>
-            </execution>
-          </executions>
         </plugin>
 
         <plugin>
@@ -718,7 +714,7 @@
           <executions>
             <execution>
               <id>main-sources</id>
-              <phase>verify</phase>
+              <phase>validate</phase>
               <goals>
                 <goal>check</goal>
               </goals>
@@ -729,7 +725,7 @@
             </execution>
             <execution>
               <id>test-sources</id>
-              <phase>verify</phase>
+              <phase>validate</phase>
               <goals>
                 <goal>check</goal>
               </goals>
@@ -789,7 +785,7 @@
 
   <profiles>
     <profile>
-      <!-- Tests, checks and archives. Modules have a profile of this name too: Maven fetches the libraries of tests even if it skips the tests. -->
+      <!-- Tests and archives. Modules have a profile of this name too: Maven fetches the libraries of tests even if it skips the tests. -->
       <id>full</id>
       <activation>
         <property>
@@ -797,12 +793,6 @@
         </property>
       </activation>
       <modules>
-        <module>style/compiler</module>
-        <module>mqtt-embedded/rocketmq-4.9</module>
-        <module>mqtt-embedded/proxy</module>
-        <module>mqtt-example/grpc</module>
-        <module>mqtt-example/spring</module>
-        <module>mqtt-example/rabbit</module>
         <module>mqtt-example/store</module>
       </modules>
       <dependencies>
@@ -825,6 +815,51 @@
       <build>
         <plugins>
           <plugin>
+            <artifactId>maven-enforcer-plugin</artifactId>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- The tests with the tag "slow" in place of the others, and the programs that they start. -->
+      <id>slow</id>
+      <activation>
+        <property>
+          <name>slow</name>
+        </property>
+      </activation>
+      <properties>
+        <tests.tags>slow</tests.tags>
+      </properties>
+      <modules>
+        <module>mqtt-embedded/rocketmq-4.9</module>
+        <module>mqtt-embedded/proxy</module>
+        <module>mqtt-example/grpc</module>
+        <module>mqtt-example/spring</module>
+        <module>mqtt-example/rabbit</module>
+      </modules>
+    </profile>
+    <profile>
+      <!-- The formatter, Checkstyle, Error Prone and NullAway. It has its own folder, so that no class of another build counts as checked. -->
+      <id>lint</id>
+      <activation>
+        <property>
+          <name>lint</name>
+        </property>
+      </activation>
+      <properties>
+        <build.folder>target/lint</build.folder>
+      </properties>
+      <modules>
+        <module>style/compiler</module>
+        <module>mqtt-example/grpc</module>
+        <module>mqtt-example/spring</module>
+        <module>mqtt-example/rabbit</module>
+      </modules>
+      <build>
+        <defaultGoal>spotless:check test-compile</defaultGoal>
+        <plugins>
+          <plugin>
             <artifactId>maven-compiler-plugin</artifactId>
             <dependencies>
               <dependency>
@@ -836,7 +871,6 @@
             <configuration>
               <!-- See style/compiler. Error Prone needs javac's internals, which .mvn/jvm.config opens. -->
               <compilerId>checking</compilerId>
-              <proc>none</proc>
               <showWarnings>true</showWarnings>
               <compilerArgs combine.children="append">
                 <!--
@@ -876,20 +910,13 @@
             </executions>
           </plugin>
           <plugin>
-            <artifactId>maven-enforcer-plugin</artifactId>
-          </plugin>
-          <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
-          </plugin>
-          <plugin>
             <artifactId>maven-checkstyle-plugin</artifactId>
           </plugin>
         </plugins>
       </build>
     </profile>
     <profile>
-      <!-- For build.sh: only what runs. It has its own folder, so that the full build never takes its classes as checked. -->
+      <!-- For build.sh: only what runs. -->
       <id>quick</id>
       <activation>
         <property>

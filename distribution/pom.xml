@@ -142,57 +142,7 @@
           <scope>test</scope>
         </dependency>
         <dependency>
-          <!-- This and the next three only so that their files are there before: tests start them as processes. -->
-          <groupId>${project.groupId}</groupId>
-          <artifactId>mqtt-rocketmq-4.9</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
-          </exclusions>
-        </dependency>
-        <dependency>
-          <groupId>${project.groupId}</groupId>
-          <artifactId>mqtt-rocketmq-proxy</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
-          </exclusions>
-        </dependency>
-        <dependency>
-          <groupId>${project.groupId}</groupId>
-          <artifactId>mqtt-example-grpc</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
-          </exclusions>
-        </dependency>
-        <dependency>
-          <groupId>${project.groupId}</groupId>
-          <artifactId>mqtt-example-spring</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
-          </exclusions>
-        </dependency>
-        <dependency>
-          <groupId>${project.groupId}</groupId>
-          <artifactId>mqtt-example-rabbit</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
-          </exclusions>
-        </dependency>
-        <dependency><!-- The same for a plug-in that tests load. -->
+          <!-- Only so that its files are there before: tests load it as a plug-in. -->
           <groupId>${project.groupId}</groupId>
           <artifactId>mqtt-example-store</artifactId>
           <version>${project.version}</version>
@@ -411,7 +361,7 @@
               <execution>
                 <id>default-test</id>
                 <configuration>
-                  <excludedGroups>packaged</excludedGroups>
+                  <groups>(${tests.tags}) &amp; !packaged</groups>
                   <!-- Each run ends with short classes, so that its JVMs end together. -->
                   <runOrder>alphabetical</runOrder>
                 </configuration>
@@ -424,43 +374,11 @@
                   <goal>test</goal>
                 </goals>
                 <configuration>
-                  <groups>packaged</groups>
+                  <groups>(${tests.tags}) &amp; packaged</groups>
                   <!-- Archives of classes are written with the lowest priority, which fails while another test starts servers. -->
                   <forkCount>1</forkCount>
                   <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
                   <reportNameSuffix>packaged</reportNameSuffix>
-                </configuration>
-              </execution>
-              <execution>
-                <!-- The end-to-end tests once more, beside the older RocketMQ: those that say they can. -->
-                <id>rocketmq-4.9</id>
-                <goals>
-                  <goal>test</goal>
-                </goals>
-                <configuration>
-                  <groups>any-rocketmq</groups>
-                  <runOrder>reversealphabetical</runOrder>
-                  <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
-                  <reportNameSuffix>rocketmq-4.9</reportNameSuffix>
-                  <systemPropertyVariables>
-                    <e2e.rocketmq>${project.basedir}/../mqtt-embedded/rocketmq-4.9/target/lib</e2e.rocketmq>
-                  </systemPropertyVariables>
-                </configuration>
-              </execution>
-              <execution>
-                <!-- And beside a RocketMQ 5 with access control, as a gateway's user with the documented rights -->
-                <id>rocketmq-secured</id>
-                <goals>
-                  <goal>test</goal>
-                </goals>
-                <configuration>
-                  <groups>secured-rocketmq</groups>
-                  <runOrder>reversealphabetical</runOrder>
-                  <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
-                  <reportNameSuffix>rocketmq-secured</reportNameSuffix>
-                  <systemPropertyVariables>
-                    <e2e.secured>true</e2e.secured>
-                  </systemPropertyVariables>
                 </configuration>
               </execution>
             </executions>
@@ -590,6 +508,124 @@
                     <data><type>link</type><linkName>/usr/bin/rocketmq-mqtt-front</linkName><linkTarget>../share/rocketmq-mqtt/command</linkTarget></data>
                     <data><type>link</type><linkName>/usr/bin/rocketmq-mqtt-mqadmin</linkName><linkTarget>../share/rocketmq-mqtt/command</linkTarget></data>
                   </dataSet>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>slow</id>
+      <activation>
+        <property>
+          <name>slow</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <!-- Only so that their files are there before: tests start them as processes. -->
+          <groupId>${project.groupId}</groupId>
+          <artifactId>mqtt-rocketmq-4.9</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>${project.groupId}</groupId>
+          <artifactId>mqtt-rocketmq-proxy</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>${project.groupId}</groupId>
+          <artifactId>mqtt-example-grpc</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>${project.groupId}</groupId>
+          <artifactId>mqtt-example-spring</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>${project.groupId}</groupId>
+          <artifactId>mqtt-example-rabbit</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- The end-to-end tests once more, beside the older RocketMQ: those that say they can. -->
+                <id>rocketmq-4.9</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <groups>any-rocketmq</groups>
+                  <runOrder>reversealphabetical</runOrder>
+                  <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
+                  <reportNameSuffix>rocketmq-4.9</reportNameSuffix>
+                  <systemPropertyVariables>
+                    <e2e.rocketmq>${project.basedir}/../mqtt-embedded/rocketmq-4.9/target/lib</e2e.rocketmq>
+                  </systemPropertyVariables>
+                </configuration>
+              </execution>
+              <execution>
+                <!-- And beside a RocketMQ 5 with access control, as a gateway's user with the documented rights -->
+                <id>rocketmq-secured</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <groups>secured-rocketmq</groups>
+                  <runOrder>reversealphabetical</runOrder>
+                  <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
+                  <reportNameSuffix>rocketmq-secured</reportNameSuffix>
+                  <systemPropertyVariables>
+                    <e2e.secured>true</e2e.secured>
+                  </systemPropertyVariables>
+                </configuration>
+              </execution>
+              <execution>
+                <!-- Beside a broker that keeps light queues in RocksDB, as the embedded one of users does -->
+                <id>rocksdb</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <groups>any-index</groups>
+                  <forkCount>1</forkCount>
+                  <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
+                  <reportNameSuffix>rocksdb</reportNameSuffix>
+                  <systemPropertyVariables>
+                    <embedded.rocksdb>true</embedded.rocksdb>
+                  </systemPropertyVariables>
                 </configuration>
               </execution>
             </executions>

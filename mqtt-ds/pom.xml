@@ -89,5 +89,38 @@
         </dependency>
       </dependencies>
     </profile>
+    <profile>
+      <id>slow</id>
+      <activation>
+        <property>
+          <name>slow</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- Beside a broker that keeps light queues in RocksDB, as the embedded one of users does -->
+                <id>rocksdb</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <groups>any-index</groups>
+                  <forkCount>1</forkCount>
+                  <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
+                  <reportNameSuffix>rocksdb</reportNameSuffix>
+                  <systemPropertyVariables>
+                    <embedded.rocksdb>true</embedded.rocksdb>
+                  </systemPropertyVariables>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 </project>

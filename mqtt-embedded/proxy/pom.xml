@@ -9,7 +9,7 @@
   <artifactId>mqtt-rocketmq-proxy</artifactId>
   <version>2.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
-  <description>The files of RocketMQ's proxy, broker and name server, which tests start as processes. They are on no class path, and are not shipped.</description>
+  <description>The files of RocketMQ's proxy, broker, name server and controller, which tests start as processes. They are on no class path, and are not shipped.</description>
 
   <properties>
     <rocketmq.version>5.5.0</rocketmq.version>
@@ -30,6 +30,40 @@
       </dependency>
     </dependencies>
   </dependencyManagement>
+
+  <dependencies>
+    <dependency>
+      <groupId>org.apache.rocketmq</groupId>
+      <artifactId>rocketmq-proxy</artifactId>
+      <version>${rocketmq.version}</version>
+      <exclusions>
+        <!-- Only a controller of the type jRaft needs them. -->
+        <exclusion><groupId>com.alipay.sofa</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.rocketmq</groupId>
+      <artifactId>rocketmq-namesrv</artifactId>
+      <version>${rocketmq.version}</version>
+      <exclusions>
+        <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.rocketmq</groupId>
+      <artifactId>rocketmq-controller</artifactId>
+      <version>${rocketmq.version}</version>
+      <exclusions>
+        <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <!-- Each type of controller loads it. RocketMQ gets this version through jRaft. -->
+      <groupId>com.alipay.sofa</groupId>
+      <artifactId>hessian</artifactId>
+      <version>3.3.6</version>
+    </dependency>
+  </dependencies>
 
   <build>
     <pluginManagement>
@@ -61,74 +95,22 @@
     </pluginManagement>
     <plugins>
       <plugin>
-        <!-- Named so that the goal, called for all modules, finds it here, too. -->
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
+        <artifactId>maven-dependency-plugin</artifactId>
         <version>3.11.0</version>
-        <configuration>
-          <skip>true</skip>
-        </configuration>
+        <executions>
+          <execution>
+            <id>libraries</id>
+            <phase>process-test-resources</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <outputDirectory>${project.build.directory}/lib</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- A build without tests does not fetch the proxy. -->
-      <id>tests</id>
-      <activation>
-        <property>
-          <name>!skipTests</name>
-        </property>
-      </activation>
-      <dependencies>
-        <dependency>
-          <groupId>org.apache.rocketmq</groupId>
-          <artifactId>rocketmq-proxy</artifactId>
-          <version>${rocketmq.version}</version>
-          <exclusions>
-            <!-- Only a controller needs them. -->
-            <exclusion><groupId>com.alipay.sofa</groupId><artifactId>*</artifactId></exclusion>
-          </exclusions>
-        </dependency>
-        <dependency>
-          <groupId>org.apache.rocketmq</groupId>
-          <artifactId>rocketmq-namesrv</artifactId>
-          <version>${rocketmq.version}</version>
-          <exclusions>
-            <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
-          </exclusions>
-        </dependency>
-        <dependency>
-          <groupId>org.apache.rocketmq</groupId>
-          <artifactId>rocketmq-controller</artifactId>
-          <version>${rocketmq.version}</version>
-          <exclusions>
-            <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
-          </exclusions>
-        </dependency>
-      </dependencies>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-dependency-plugin</artifactId>
-            <version>3.11.0</version>
-            <executions>
-              <execution>
-                <id>libraries</id>
-                <phase>process-test-resources</phase>
-                <goals>
-                  <goal>copy-dependencies</goal>
-                </goals>
-                <configuration>
-                  <includeScope>runtime</includeScope>
-                  <outputDirectory>${project.build.directory}/lib</outputDirectory>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

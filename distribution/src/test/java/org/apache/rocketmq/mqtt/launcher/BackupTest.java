@@ -31,6 +31,7 @@ import org.eclipse.paho.client.mqttv3.MqttException;
 import org.eclipse.paho.client.mqttv3.MqttMessage;
 import org.eclipse.paho.client.mqttv3.persist.MemoryPersistence;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -53,6 +54,7 @@ final class BackupTest {
     }
 
     @Test
+    @Tag("slow")
     void backupOfARunningGatewayRestoresSessionsUsersAndTokensOnAnotherHost() throws Exception {
         Files.writeString(home.resolve("conf/service.conf"), "auth=file\nusersFile=data/users\n");
         new UsersFile(Files.createDirectory(home.resolve("data")).resolve("users"))

@@ -12,6 +12,7 @@ import java.util.Map;
 import org.apache.rocketmq.mqtt.embedded.SharedRocketMq;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code mqtt.sh start --embedded} with a shell script in place of the embedded RocketMQ. The RocketMQ of the tests
  * listens on its port.
  */
+@Tag("slow")
 final class EmbeddedStartTest {
 
     private static final String NEVER_READY = "";

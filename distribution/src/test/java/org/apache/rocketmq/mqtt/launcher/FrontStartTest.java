@@ -22,6 +22,7 @@ import org.apache.rocketmq.mqtt.embedded.FreePorts;
 import org.apache.rocketmq.mqtt.launcher.config.FrontProcessSettings;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
 import org.apache.rocketmq.mqtt.launcher.meters.PrometheusMeters;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,6 +59,7 @@ final class FrontStartTest {
     }
 
     @Test
+    @Tag("slow")
     void scriptRunsAFrontWithoutSpringRocketMqAndMetadata(@TempDir Path folder) throws Exception {
         Installation installed = Installation.in(folder);
         String script = "home/bin/front.sh";

@@ -21,6 +21,7 @@ import org.eclipse.paho.client.mqttv3.MqttException;
 import org.eclipse.paho.client.mqttv3.persist.MemoryPersistence;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -50,6 +51,7 @@ final class ScriptTest {
 
     /** In a container, the script receives the signal. The password file in conf/ also applies with an embedded RocketMQ. */
     @Test
+    @Tag("slow")
     void signalToTheScriptThatStaysEndsAllInOrder() throws Exception {
         installEmbedded();
         Files.writeString(home.resolve("conf/service.conf"), "auth=file\nusersFile=conf/no-users");
@@ -241,6 +243,7 @@ final class ScriptTest {
     }
 
     @Test
+    @Tag("slow")
     void passwdChangesThePasswordFile() throws Exception {
         assertThat(passwd("one\n", "--stdin", "alice").output()).endsWith("/conf/users: alice added\n");
         assertThat(passwd("two\n", "--stdin", "alice").output()).endsWith(": alice has a new password\n");
@@ -295,6 +298,7 @@ final class ScriptTest {
     }
 
     @Test
+    @Tag("slow")
     void memberStartStatusStop() throws Exception {
         Map<String, String> self = Map.of("MQTT_SELF_ADDRESS", FreePorts.address(), "MQTT_META_EXPORTER_PORT", "0");
 

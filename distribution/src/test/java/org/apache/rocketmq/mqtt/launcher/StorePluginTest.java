@@ -11,6 +11,7 @@ import java.util.spi.ToolProvider;
 import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
 import org.apache.rocketmq.mqtt.launcher.e2e.ExampleStore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +23,7 @@ final class StorePluginTest {
     private static final Map<String, String> EXAMPLE = Map.of("MQTT_STORE_CLASS", ExampleStore.NAME);
 
     @Test
+    @Tag("slow")
     void theScriptChecksAndStartsAStoreFromExt(@TempDir Path folder) throws Exception {
         Installation installed = Installation.in(folder);
         Path jar = Files.createDirectory(installed.home().resolve("ext")).resolve("store.jar");

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.cs.auth.PasswordHash;
 import org.apache.rocketmq.mqtt.embedded.EmbeddedProcess;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -131,6 +132,7 @@ final class UsersFileTest {
 
     /** Each process reads the file and writes all of it again. */
     @Test
+    @Tag("slow")
     void concurrentChangesAreAllKept() throws Exception {
         List<Process> all = new ArrayList<>();
         for (int i = 0; i < 6; i++) {

@@ -18,9 +18,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Chromium without a window, driven by the protocol of <a href="https://www.w3.org/TR/webdriver2/">WebDriver</a>. */
 final class Browser implements AutoCloseable {
@@ -45,17 +45,18 @@ final class Browser implements AutoCloseable {
     private final Process driver;
     private final String session;
 
-    /** Where chromedriver is, if this machine has one. Debian's package is {@code chromium-driver}. */
-    static Optional<Path> driver() {
-        return List.of(System.getenv("PATH").split(File.pathSeparator)).stream()
+    private static String chromedriver() throws IOException {
+        return Stream.of(System.getenv("PATH").split(File.pathSeparator))
                 .map(folder -> Path.of(folder, "chromedriver"))
                 .filter(Files::isExecutable)
-                .findFirst();
+                .findFirst()
+                .orElseThrow(() -> new IOException("chromedriver is missing (Debian: apt install chromium-driver)"))
+                .toString();
     }
 
     /** @param language of the user, such as {@code zh-CN} */
-    Browser(Path chromedriver, Path profile, String language) throws IOException, InterruptedException {
-        driver = new ProcessBuilder(chromedriver.toString(), "--port=0")
+    Browser(Path profile, String language) throws IOException, InterruptedException {
+        driver = new ProcessBuilder(chromedriver(), "--port=0")
                 .redirectErrorStream(true)
                 .start();
         String address = "http://127.0.0.1:" + port(driver.inputReader()) + "/session";

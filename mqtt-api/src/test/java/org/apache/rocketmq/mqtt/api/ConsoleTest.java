@@ -9,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.api.report.SystemSource;
 import org.apache.rocketmq.mqtt.common.internal.Count;
@@ -29,8 +28,8 @@ import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.ClientEvents;
 import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The console in Chromium, with the API behind it. */
+@Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ConsoleTest {
 
@@ -68,14 +68,12 @@ final class ConsoleTest {
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
-        Optional<Path> driver = Browser.driver();
-        Assumptions.assumeTrue(driver.isPresent(), "no chromedriver on PATH: install chromium and chromium-driver");
         gateway = new TestGateway(new InMemoryCluster().join("one"), directory, folder);
         gateway.clients.connect("pump/1", "pumps");
         gateway.clients.connect("pump/2", "pumps");
         gateway.clients.connect(HOSTILE, "pumps");
         gateway.queues.declare("billing", FakeNamedQueues.boundTo("meters/#"));
-        browser = new Browser(driver.get(), folder.resolve("profile"), "en");
+        browser = new Browser(folder.resolve("profile"), "en");
         url = "http://127.0.0.1:" + gateway.address().getPort() + "/console/";
         browser.open(url);
         browser.type("[name=token]", "wrong");

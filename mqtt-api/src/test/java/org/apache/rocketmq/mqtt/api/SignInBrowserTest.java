@@ -21,39 +21,39 @@ import org.apache.rocketmq.mqtt.api.signin.Grant;
 import org.apache.rocketmq.mqtt.api.signin.SignInSettings;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** People sign in with Chromium, through a load balancer, also with npm's oidc-provider. */
+@Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class SignInBrowserTest {
 
     private static final Path PROVIDER = Path.of("target/provider");
 
     private final Deque<AutoCloseable> started = new ArrayDeque<>();
-    private Optional<SignInSettings.Provider> provider;
+    private SignInSettings.Provider provider;
     private SignInCluster cluster;
     private Browser browser;
     private String url;
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
-        Optional<Path> driver = Browser.driver();
-        Assumptions.assumeTrue(driver.isPresent(), "no chromedriver on PATH: install chromium and chromium-driver");
         LoadBalancer balancer = new LoadBalancer();
         started.push(balancer);
         url = balancer.url() + "/console/";
-        provider = Files.exists(PROVIDER.resolve("node_modules/oidc-provider"))
-                ? Optional.of(startProvider(balancer))
-                : Optional.empty();
-        cluster = new SignInCluster(folder, provider);
+        assertThat(PROVIDER.resolve("node_modules/oidc-provider"))
+                .as("see CONTRIBUTING.md")
+                .exists();
+        provider = startProvider(balancer);
+        cluster = new SignInCluster(folder, Optional.of(provider));
         started.push(cluster);
         cluster.add("first", "admin");
         balancer.start(List.of(cluster.one, cluster.two));
-        browser = new Browser(driver.get(), folder.resolve("profile"), "en");
+        browser = new Browser(folder.resolve("profile"), "en");
         started.push(browser);
     }
 
@@ -141,7 +141,6 @@ final class SignInBrowserTest {
 
     @Test
     void throughTheProviderUntilItEndsTheSignIn() throws Exception {
-        Assumptions.assumeTrue(provider.isPresent(), "no oidc-provider: see CONTRIBUTING.md");
         browser.open(url + "#/audit?kind=access");
         signInAtProvider("guest-1");
         awaitPage("guest-1 has no role");
@@ -150,7 +149,7 @@ final class SignInBrowserTest {
         awaitPage("admin-1 (Administrator, single sign-on)");
         assertThat(browser.run("return location.href").getAsString()).isEqualTo(url + "#/audit?kind=access");
 
-        browser.open(provider.get().issuer() + "/session/end");
+        browser.open(provider.issuer() + "/session/end");
         browser.click("button", "Yes");
         awaitPage("Sign-out Success");
         browser.open(url);

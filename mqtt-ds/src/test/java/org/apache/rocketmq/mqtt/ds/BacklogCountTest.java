@@ -30,9 +30,11 @@ import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.ds.TestGateways.Gateway;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Counts backlogs at a real broker. */
+@Tag("any-index")
 final class BacklogCountTest {
 
     private static final TestGateways GATEWAYS = new TestGateways();

@@ -25,6 +25,7 @@ import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.ds.capability.Finding;
 import org.apache.rocketmq.mqtt.embedded.EmbeddedProcess;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A broker with RocketMQ's default settings: alone, with a second broker that has light queues, and restarted with
  * other settings.
  */
+@Tag("slow")
 final class BrokerWithoutLightQueuesTest {
 
     private final InMemoryRoutes routes = new InMemoryRoutes();

@@ -7,7 +7,9 @@ import org.apache.rocketmq.mqtt.common.port.MessageArchive;
 import org.apache.rocketmq.mqtt.common.port.StoredQueues;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
+@Tag("any-index")
 final class LmqInspectionContractTest extends InspectionContract {
 
     private static TestDataServer server;

@@ -4,7 +4,9 @@ package org.apache.rocketmq.mqtt.ds;
 import org.apache.rocketmq.mqtt.common.kit.MessageStoreContract;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
+@Tag("any-index")
 final class LmqMessageStoreContractTest extends MessageStoreContract {
 
     private static TestDataServer server;

@@ -5,7 +5,9 @@ import org.apache.rocketmq.mqtt.common.kit.RestartContract;
 import org.apache.rocketmq.mqtt.common.kit.StoreContract;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
+@Tag("any-index")
 final class LmqRestartContractTest extends RestartContract {
 
     private static TestDataServer server;

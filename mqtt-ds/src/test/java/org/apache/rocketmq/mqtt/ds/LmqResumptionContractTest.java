@@ -4,7 +4,9 @@ package org.apache.rocketmq.mqtt.ds;
 import org.apache.rocketmq.mqtt.common.kit.ResumptionContract;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
+@Tag("any-index")
 final class LmqResumptionContractTest extends ResumptionContract {
 
     private static TestDataServer server;

@@ -43,10 +43,12 @@ import org.apache.rocketmq.mqtt.ds.inspect.QueueInspector;
 import org.apache.rocketmq.mqtt.embedded.SharedRocketMq;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
 /** Finds messages by time at a real broker. */
+@Tag("any-index")
 final class MessageHistoryTest {
 
     private static final ClientId DEVICE = new ClientId("device");

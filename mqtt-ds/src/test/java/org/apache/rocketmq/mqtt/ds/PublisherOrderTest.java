@@ -41,9 +41,11 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The messages of one publisher to many topics keep their order in the light queues of a real broker. */
+@Tag("any-index")
 final class PublisherOrderTest {
 
     private static final TestGateways GATEWAYS = new TestGateways();

@@ -32,9 +32,11 @@ import org.apache.rocketmq.mqtt.embedded.SharedRocketMq;
 import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Messages that a real broker rejects or that need other properties. */
+@Tag("any-index")
 final class RefusedMessagesTest {
 
     private static final EmbeddedRocketMq ROCKETMQ = SharedRocketMq.get();

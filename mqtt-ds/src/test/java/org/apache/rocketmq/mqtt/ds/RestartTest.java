@@ -38,6 +38,7 @@ import org.apache.rocketmq.mqtt.embedded.EmbeddedProcess;
 import org.apache.rocketmq.mqtt.embedded.SdkClients;
 import org.apache.rocketmq.mqtt.embedded.SharedRocketMq;
 import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -318,6 +319,7 @@ final class RestartTest {
 
     @Test
     @Execution(ExecutionMode.CONCURRENT)
+    @Tag("slow")
     void storesAMessageOnceWhenGatewayAndBrokerWereKilled() throws Exception {
         EmbeddedProcess broker = open.add(new EmbeddedProcess(folder));
         storesOnceWhenBothAreKilled(broker);
@@ -325,6 +327,7 @@ final class RestartTest {
 
     @Test
     @Execution(ExecutionMode.CONCURRENT)
+    @Tag("slow")
     void findsAStoredMessageWithoutTheKeyIndex() throws Exception {
         EmbeddedProcess broker = open.add(new EmbeddedProcess(folder, "messageIndexEnable=false"));
         storesOnceWhenBothAreKilled(broker);
@@ -356,6 +359,7 @@ final class RestartTest {
 
     @Test
     @Execution(ExecutionMode.CONCURRENT)
+    @Tag("slow")
     void storesConcurrentMessagesOnceWhenTheBrokerIsKilled() throws Exception {
         EmbeddedProcess broker = open.add(new EmbeddedProcess(folder));
         broker.start();
@@ -380,6 +384,7 @@ final class RestartTest {
 
     @Test
     @Execution(ExecutionMode.CONCURRENT)
+    @Tag("slow")
     void deliversAllMessagesOfANewDiskToSessionsWithOldPositions() throws Exception {
         EmbeddedProcess broker = open.add(new EmbeddedProcess(folder));
         broker.start();

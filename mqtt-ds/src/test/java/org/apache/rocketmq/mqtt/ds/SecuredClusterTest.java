@@ -31,11 +31,13 @@ import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.ds.broker.ClusterAccess;
 import org.apache.rocketmq.mqtt.ds.broker.ClusterAccess.Tls;
 import org.apache.rocketmq.mqtt.embedded.EmbeddedProcess;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A name server and a broker that require TLS with client certificates, and access keys. */
+@Tag("slow")
 final class SecuredClusterTest {
 
     private final InMemoryRoutes routes = new InMemoryRoutes();

@@ -40,6 +40,7 @@ import org.apache.rocketmq.mqtt.ds.send.BrokerChoice;
 import org.apache.rocketmq.mqtt.embedded.EmbeddedProcess;
 import org.apache.rocketmq.mqtt.embedded.FreePorts;
 import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +51,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * Two masters, one with a slave, each in its own process. The one with the name server stays up; the other one is
  * paused or killed, and returns.
  */
+@Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 final class SeveralBrokersTest {
 

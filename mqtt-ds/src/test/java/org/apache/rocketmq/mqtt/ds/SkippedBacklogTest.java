@@ -27,10 +27,12 @@ import org.apache.rocketmq.mqtt.common.port.SharedQueue;
 import org.apache.rocketmq.mqtt.ds.TestGateways.Gateway;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A command lies between many messages that its subscriber does not get, at a real broker. */
+@Tag("any-index")
 final class SkippedBacklogTest {
 
     private static final int BEFORE = 3_000;

@@ -17,9 +17,11 @@ import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.StoredQueues;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Looks into a dead-letter queue of a real broker. */
+@Tag("any-index")
 final class StoredQueuesTest {
 
     private final TestGateways gateways = new TestGateways();

@@ -17,6 +17,7 @@ import org.apache.rocketmq.client.producer.TransactionMQProducer;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.message.MessageQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +38,7 @@ final class EmbeddedRocketMqTest {
     }
 
     @Test
+    @Tag("slow")
     void keepsMessagesAndOffsetsWhenItsLightQueuesMoveFromFilesToRocksDb() throws Exception {
         EmbeddedOptions options = EmbeddedOptions.in(folder).withBrokerName("kept");
         EmbeddedRocketMq first = EmbeddedRocketMq.start(options.withProperty(Settings.IN_ROCKSDB, "false"));
@@ -112,6 +114,7 @@ final class EmbeddedRocketMqTest {
 
     /** RocketMQ only logs such a cause. */
     @Test
+    @Tag("slow")
     void processEndsAndNamesTheFileThatItCannotOpen() throws Exception {
         Path checkpoint = Files.createDirectories(folder.resolve("data/store/checkpoint"));
         try (EmbeddedProcess process = new EmbeddedProcess(folder).withRocksDb()) {

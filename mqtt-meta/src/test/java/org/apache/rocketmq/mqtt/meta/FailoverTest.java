@@ -20,6 +20,7 @@ import org.apache.rocketmq.mqtt.meta.command.Answer.Member;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -30,6 +31,7 @@ import org.slf4j.LoggerFactory;
  * Kills or suspends a leader in its own process. Logs the time until the next leader, without a limit, because it
  * depends on the machine.
  */
+@Tag("slow")
 @ResourceLock(Cluster.OF_MEMBERS)
 final class FailoverTest {
 

@@ -37,11 +37,13 @@ import org.apache.rocketmq.mqtt.meta.member.SecretCertificate;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Changes the members of groups with sessions and retained messages. */
+@Tag("slow")
 @ResourceLock(Cluster.OF_MEMBERS)
 final class MembershipAdminTest {
 

@@ -53,6 +53,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Stops and restarts members under load, in one process on the loopback interface. */
+@Tag("slow")
 @ResourceLock(Cluster.OF_MEMBERS)
 final class ThreeMembersTest {
 

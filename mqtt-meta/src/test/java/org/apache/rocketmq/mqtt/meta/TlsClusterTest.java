@@ -25,11 +25,13 @@ import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Three members and their nodes, which authenticate each other with certificates. */
+@Tag("slow")
 @ResourceLock(Cluster.OF_MEMBERS)
 final class TlsClusterTest {
 

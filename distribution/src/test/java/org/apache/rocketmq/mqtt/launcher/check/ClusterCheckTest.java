@@ -16,10 +16,12 @@ import org.apache.rocketmq.mqtt.launcher.e2e.SecuredRocketMq;
 import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks a cluster with two brokers: one has access control and correct settings, the other has the default settings. */
+@Tag("slow")
 final class ClusterCheckTest {
 
     private static final Map<String, String> ADMINISTRATOR =

@@ -10,6 +10,7 @@ import org.apache.rocketmq.mqtt.launcher.Outcome;
 import org.apache.rocketmq.mqtt.launcher.docs.GeneratedFile;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,7 @@ final class GeneratedChartTest {
 
     @Test
     @Order(2)
+    @Tag("slow")
     void plainManifestsAreThoseOfTheChart(@TempDir Path temporary) throws IOException, InterruptedException {
         Manifests.requireHelm();
         Path folder = Boolean.getBoolean("generate") ? Path.of("kubernetes") : temporary;

@@ -10,11 +10,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.apache.rocketmq.mqtt.launcher.Outcome;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Renders the chart without a cluster. Skipped without {@code helm}. */
+@Tag("slow")
 final class HelmChartTest {
 
     @ParameterizedTest

@@ -2,7 +2,6 @@
 package org.apache.rocketmq.mqtt.launcher.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonElement;
@@ -52,10 +51,10 @@ record Manifests(List<JsonObject> objects) {
     }
 
     static void requireHelm() {
-        assumeTrue(
-                Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
-                        .anyMatch(folder -> Files.isExecutable(Path.of(folder, "helm"))),
-                "helm is not in PATH, so the chart and the manifests that it generates are not checked");
+        assertThat(Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
+                        .anyMatch(folder -> Files.isExecutable(Path.of(folder, "helm"))))
+                .as("helm is in PATH")
+                .isTrue();
     }
 
     private static Manifests parse(String text) {

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Backend services that use only the RocketMQ SDK. */
+@Tag("any-index")
 @Tag(RocketMqUnderTest.ANY)
 @Tag(RocketMqUnderTest.SECURED)
 @ExtendWith(GatewayExtension.class)

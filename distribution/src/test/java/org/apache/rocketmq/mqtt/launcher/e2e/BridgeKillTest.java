@@ -2,7 +2,6 @@
 package org.apache.rocketmq.mqtt.launcher.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,10 +14,12 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.apache.rocketmq.mqtt.common.compare.Mosquitto;
 import org.apache.rocketmq.mqtt.embedded.FreePorts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A gateway is killed while its bridge carries messages in both directions. */
+@Tag("slow")
 final class BridgeKillTest {
 
     private static final int MESSAGES = 1_000;
@@ -28,7 +29,6 @@ final class BridgeKillTest {
 
     @Test
     void losesNothing(@TempDir Path home) throws Exception {
-        assumeTrue(Mosquitto.program().isPresent(), Mosquitto.MISSING);
         int adminPort = FreePorts.one();
         Map<String, String> keys = Map.of("MQTT_EXPORTER_PORT", Integer.toString(adminPort));
         try (Mosquitto server = Mosquitto.start("max_queued_messages 0");

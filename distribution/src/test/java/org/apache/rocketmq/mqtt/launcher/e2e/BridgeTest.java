@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
@@ -31,7 +30,7 @@ import org.apache.rocketmq.mqtt.common.compare.Mosquitto;
 import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
 import org.apache.rocketmq.mqtt.common.tls.TestIdentity;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +38,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A bridge between the gateway and mosquitto. */
+@Tag("slow")
 final class BridgeTest extends DeviceFixture {
     private final Deque<AutoCloseable> open = new ArrayDeque<>();
     private final String path = "/forwards/" + first;
@@ -47,11 +47,6 @@ final class BridgeTest extends DeviceFixture {
 
     @TempDir
     Path folder;
-
-    @BeforeAll
-    static void needsMosquitto() {
-        assumeTrue(Mosquitto.program().isPresent(), Mosquitto.MISSING);
-    }
 
     @AfterEach
     void stop() throws Exception {

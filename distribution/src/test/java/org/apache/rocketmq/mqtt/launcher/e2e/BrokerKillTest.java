@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kills the broker while a client publishes with QoS 1, and starts it again. */
+@Tag("slow")
 @Tag(RocketMqUnderTest.ANY)
 @Tag(RocketMqUnderTest.SECURED)
 final class BrokerKillTest {

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The packaged plug-in in the {@code lib/} of unmodified brokers. */
+@Tag("slow")
 @Tag("packaged")
 @EnabledOnOs(OS.LINUX)
 final class BrokerPluginTest {

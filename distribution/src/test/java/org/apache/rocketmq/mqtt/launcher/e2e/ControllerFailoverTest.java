@@ -71,6 +71,8 @@ final class ControllerFailoverTest {
         }
         try (Device connected = new Device(gateway).subscribe(TOPIC)) {
             awaitMasterAndReplicasInSync(master, 2); // the controller elects only a slave that is in sync
+            connected.publish("failover/first", "creates the topic");
+            awaitTopicsAtSlave(master, slave);
 
             publishThroughAKill(gateway, master);
 
@@ -93,6 +95,18 @@ final class ControllerFailoverTest {
                     assertThat(replicas.getMasterAddress()).isEqualTo(master.brokerAddress());
                     assertThat(replicas.getInSyncReplicas()).hasSize(count);
                 });
+    }
+
+    /** A slave copies them only every few seconds, also while its log is in sync. */
+    private void awaitTopicsAtSlave(RocketMqProcess master, RocketMqProcess slave) {
+        await().atMost(PATIENCE_SECONDS, SECONDS)
+                .untilAsserted(() -> assertThat(topicsOf(slave)).containsAll(topicsOf(master)));
+    }
+
+    private Set<String> topicsOf(RocketMqProcess broker) throws Exception {
+        return admin.getAllTopicConfig(broker.brokerAddress(), SECONDS.toMillis(PATIENCE_SECONDS))
+                .getTopicConfigTable()
+                .keySet();
     }
 
     /** Returns when all messages are acknowledged. The kill comes halfway, while messages are in flight. */

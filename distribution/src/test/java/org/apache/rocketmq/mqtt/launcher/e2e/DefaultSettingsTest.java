@@ -16,6 +16,7 @@ import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.mqtt.embedded.EmbeddedProcess;
 import org.apache.rocketmq.mqtt.embedded.SdkClients;
 import org.eclipse.paho.client.mqttv3.MqttClient;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * With RocketMQ's default settings, light queues are off. Then the gateway refuses subscriptions, and devices can still
  * publish to backend services.
  */
+@Tag("slow")
 final class DefaultSettingsTest {
 
     @Test

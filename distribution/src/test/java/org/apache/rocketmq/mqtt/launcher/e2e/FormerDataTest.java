@@ -23,6 +23,7 @@ import org.apache.rocketmq.mqtt.launcher.FormerBackup;
 import org.apache.rocketmq.mqtt.launcher.Gateway;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
 import org.apache.rocketmq.mqtt.launcher.e2e.PacketClient.Packet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +54,7 @@ final class FormerDataTest {
     }
 
     @Test
+    @Tag("slow")
     void opensAllDataOf9dc8cae3AfterItsMoveToFurtherGroupsAndTheirRestore(@TempDir Path home) throws Exception {
         FormerFolder.unpack("/former/data-of-9dc8cae3.zip", home);
         try (DividedMetadata groups = new DividedMetadata(home, 2)) {

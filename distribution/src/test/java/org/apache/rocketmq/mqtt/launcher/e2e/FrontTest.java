@@ -18,6 +18,7 @@ import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -57,6 +58,7 @@ final class FrontTest {
     }
 
     @Test
+    @Tag("slow")
     void clientsWaitForTheRestartOfTheOnlyGateway() throws Exception {
         try (FrontUnderTest front = new FrontUnderTest(keys);
                 GatewayProcess gateway = new GatewayProcess(folder.resolve("gateway"), nameServer, front.keysOf(0))) {

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Switches on light queues at a broker with active consumer groups, with the commands of {@code bin/mqtt.sh check}. */
+@Tag("slow")
 @Tag(RocketMqUnderTest.ANY)
 final class LightQueueMigrationTest {
 

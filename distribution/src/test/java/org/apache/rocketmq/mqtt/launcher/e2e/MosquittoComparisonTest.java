@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.launcher.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -19,7 +18,7 @@ import org.apache.rocketmq.mqtt.common.compare.Campaign;
 import org.apache.rocketmq.mqtt.common.compare.Mosquitto;
 import org.apache.rocketmq.mqtt.common.compare.ProgramGenerator;
 import org.apache.rocketmq.mqtt.common.compare.Situation;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
@@ -27,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The short run of the comparison; mqtt-bench/differences.sh is the long one. See docs/reference/differences.md. */
+@Tag("slow")
 @ExtendWith(GatewayExtension.class)
 final class MosquittoComparisonTest {
 
@@ -34,11 +34,6 @@ final class MosquittoComparisonTest {
     private static final int PROGRAMS_AT_A_FRONT = 20;
     private static final int LANES = 20;
     private static final Duration PATIENCE = Duration.ofSeconds(30);
-
-    @BeforeAll
-    static void needsMosquitto() {
-        assumeTrue(Mosquitto.program().isPresent(), Mosquitto.MISSING);
-    }
 
     @Test
     void generatedProgramsShowOnlyListedDifferences(GatewayUnderTest gateway) throws IOException {

@@ -16,8 +16,8 @@ import org.apache.rocketmq.mqtt.cs.front.ObservedFront;
 import org.apache.rocketmq.mqtt.cs.net.ObservedQuic;
 import org.apache.rocketmq.mqtt.embedded.FreePorts;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +47,7 @@ final class OwnStoreConformanceTest {
 
     @ParameterizedTest(name = "with a move after each packet: {0}")
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void passesThemThroughAFront(boolean moves) throws Exception {
         GatewayUnderTest gateway = start(moves, Map.of());
         ObservedGateway observed = ObservedGateway.STARTED.get();
@@ -59,7 +60,7 @@ final class OwnStoreConformanceTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quic", matches = "true", disabledReason = "hundreds of handshakes take too long")
+    @Tag("slow")
     void passesThemOverQuic(@TempDir Path folder) throws Exception {
         TlsFiles files = TestAuthority.in(folder, "root").server("gateway").write(folder, "gateway");
         GatewayUnderTest gateway = start(

@@ -19,9 +19,11 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Operators see and change the queue of a real AMQP client. */
+@Tag("any-index")
 final class QueueOperationTest extends DeviceFixture {
     private final String path = "/queues/" + first;
     private final BlockingQueue<Delivery> received = new LinkedBlockingQueue<>();

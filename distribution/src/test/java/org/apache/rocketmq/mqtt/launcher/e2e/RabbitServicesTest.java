@@ -14,10 +14,12 @@ import java.util.concurrent.BlockingQueue;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The services of {@code mqtt-example/rabbit}, in one process with their own libraries. */
+@Tag("slow")
 final class RabbitServicesTest extends AmqpFixture {
 
     private static ModuleProcess services;

@@ -19,12 +19,14 @@ import org.apache.rocketmq.common.TopicConfig;
 import org.apache.rocketmq.mqtt.embedded.SdkClients;
 import org.apache.rocketmq.remoting.protocol.route.TopicRouteData;
 import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A subscription that begins in the past. */
+@Tag("any-index")
 @ResourceLock("the replays of the gateway")
 final class ReplayTest extends DeviceFixture {
     private static final int TOPICS = 7;

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A name server and a broker of any RocketMQ release, each in its own process. After {@link #kill}, {@link #start} uses
- * the same data and ports. RocketMQ 4.9, a controller and the port for replication listen on all addresses of the host;
+ * the same data and ports. RocketMQ 4.9 and the port for replication listen on all addresses of the host;
  * this cannot be changed. For one thread.
  */
 final class RocketMqProcess implements RocketMqUnderTest.Killable {

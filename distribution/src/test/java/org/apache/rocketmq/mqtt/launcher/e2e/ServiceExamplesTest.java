@@ -24,6 +24,7 @@ import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
 import org.eclipse.paho.client.mqttv3.MqttClient;
 import org.eclipse.paho.client.mqttv3.MqttException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The examples for the gRPC SDK, behind RocketMQ's proxy, and for rocketmq-spring. Both copy all properties of a device's
  * message into theirs. One test runs both, so that their processes start at the same time.
  */
+@Tag("slow")
 final class ServiceExamplesTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(150);

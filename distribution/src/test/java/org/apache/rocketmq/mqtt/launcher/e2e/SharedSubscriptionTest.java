@@ -19,10 +19,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.eclipse.paho.client.mqttv3.MqttClient;
 import org.eclipse.paho.client.mqttv3.MqttConnectOptions;
 import org.eclipse.paho.client.mqttv3.persist.MemoryPersistence;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A group of an MQTT 3.1.1 client and an MQTT 5.0 client of different makers, at two gateways. */
+@Tag("slow")
 final class SharedSubscriptionTest {
 
     private static final int PATIENCE_SECONDS = 60;

@@ -37,10 +37,12 @@ import org.eclipse.tahu.mqtt.ClientCallback;
 import org.eclipse.tahu.mqtt.MqttClientId;
 import org.eclipse.tahu.mqtt.MqttServerName;
 import org.eclipse.tahu.mqtt.MqttServerUrl;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** An edge node with devices and a host application of Eclipse Tahu. */
+@Tag("slow")
 @ExtendWith(GatewayExtension.class)
 final class SparkplugTest {
 

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The first message of a subscription to a filter that had no route. */
+@Tag("any-index")
 @Tag(RocketMqUnderTest.ANY)
 @ExtendWith(GatewayExtension.class)
 final class SubscriptionStartTest {

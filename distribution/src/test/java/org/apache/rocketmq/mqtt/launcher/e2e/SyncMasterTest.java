@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A sync master without its slave stores each message. Before RocketMQ 5.0 it returns SLAVE_NOT_AVAILABLE. */
+@Tag("slow")
 @Tag(RocketMqUnderTest.ANY)
 final class SyncMasterTest {
 

@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.launcher.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,22 +10,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.launcher.Outcome;
-import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
 
-/** Lets the tool of Prometheus check the queries. Skipped on machines without it. */
+/** Lets the tool of Prometheus check the queries. Debian has promtool in the package prometheus. */
+@Tag("slow")
 final class PromtoolTest {
-
-    @BeforeEach
-    void needsPromtool() {
-        Assumptions.assumeTrue(
-                Stream.of(System.getenv("PATH").split(File.pathSeparator))
-                        .anyMatch(folder -> Files.isExecutable(Path.of(folder, "promtool"))),
-                "no promtool on PATH: install prometheus");
-    }
 
     private static void run(String... arguments) throws IOException, InterruptedException {
         Outcome outcome = Outcome.of(new ProcessBuilder(Stream.concat(Stream.of("promtool"), Stream.of(arguments))

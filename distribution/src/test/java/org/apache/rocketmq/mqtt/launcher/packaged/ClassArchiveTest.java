@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The first start leads to archives of the loaded classes, and later starts use them. */
+@Tag("slow")
 @Tag("packaged")
 final class ClassArchiveTest {
 

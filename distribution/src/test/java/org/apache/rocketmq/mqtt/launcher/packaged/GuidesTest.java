@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * and the numbered steps after it. Guides that link to access.md there come after that guide, which restarts the gateway
  * with passwords. Blocks that begin with {@code # conf/FILE} are added to that file before the start or the restart.
  */
+@Tag("slow")
 @Tag("packaged")
 final class GuidesTest {
 

@@ -2,7 +2,6 @@
 package org.apache.rocketmq.mqtt.launcher.packaged;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
 import java.nio.file.Files;
@@ -13,20 +12,23 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.embedded.EmbeddedProcess;
 import org.apache.rocketmq.mqtt.embedded.FreePorts;
-import org.apache.rocketmq.mqtt.launcher.Outcome;
 import org.apache.rocketmq.mqtt.launcher.pages.Page;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Follows docs/start/production.md with three processes. Each host is a loopback address and a folder, and shell
  * functions stand for {@code ssh} and {@code scp}.
  */
+@Tag("slow")
 @Tag("packaged")
+@EnabledOnOs(OS.LINUX)
 final class ProductionTest {
 
     private static final Map<String, String> HOSTS =
@@ -48,9 +50,8 @@ final class ProductionTest {
     private final Map<String, String> environment = new HashMap<>();
 
     @BeforeAll
-    static void needsLinuxAndMosquittoClients() throws Exception {
-        Outcome found = Outcome.of(new ProcessBuilder("sh", "-c", "[ $(uname) = Linux ] && command -v mosquitto_sub"));
-        assumeTrue(found.exitCode() == 0, "needs Linux and mosquitto_sub (Debian: apt install mosquitto-clients)");
+    static void needsMosquittoClients() throws Exception {
+        Reader.needs("mosquitto_sub", "mosquitto-clients");
     }
 
     @BeforeEach

@@ -4,7 +4,6 @@ package org.apache.rocketmq.mqtt.launcher.packaged;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
 import java.io.IOException;
@@ -66,10 +65,12 @@ final class Reader {
         }
     }
 
-    /** Skips the test if the program is missing. */
+    /** Fails with the name of the package if the program is missing. */
     static void needs(String program, String debianPackage) throws Exception {
         Outcome found = Outcome.of(new ProcessBuilder("sh", "-c", "PATH=$PATH" + SERVERS + "; command -v " + program));
-        assumeTrue(found.exitCode() == 0, program + " is missing (Debian: apt install " + debianPackage + ")");
+        assertThat(found.exitCode())
+                .as("%s is missing (Debian: apt install %s)", program, debianPackage)
+                .isZero();
     }
 
     void follow(Page.Block block) throws Exception {

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A gateway that is killed again and again must not fill the disk. */
+@Tag("slow")
 @Tag("packaged")
 final class TemporaryFilesTest {
 

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows docs/start/tutorial.md as a {@link Reader}. */
+@Tag("slow")
 @Tag("packaged")
 final class TutorialTest {
 

@@ -2,7 +2,6 @@
 package org.apache.rocketmq.mqtt.common.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -17,9 +16,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The comparison finds the faults that a proxy adds to mosquitto. */
+@Tag("slow")
 final class SeededFaultsTest {
 
     private static final Duration LONG = Duration.ofSeconds(30);
@@ -33,7 +34,6 @@ final class SeededFaultsTest {
 
     @BeforeAll
     static void start() throws IOException {
-        assumeTrue(Mosquitto.program().isPresent(), Mosquitto.MISSING);
         mosquitto = Mosquitto.start();
     }
 

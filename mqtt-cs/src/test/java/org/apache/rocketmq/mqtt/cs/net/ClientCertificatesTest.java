@@ -16,6 +16,7 @@ import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
 import org.apache.rocketmq.mqtt.common.tls.TestIdentity;
 import org.apache.rocketmq.mqtt.cs.TlsSettings;
 import org.apache.rocketmq.mqtt.cs.TlsSettings.Clients;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -140,6 +141,7 @@ final class ClientCertificatesTest extends TlsTestBase {
     /** TLS does not check the dates of a certificate when a session is resumed. */
     @ParameterizedTest
     @ValueSource(strings = {"TLSv1.3", "TLSv1.2"})
+    @Tag("slow")
     void refusesAResumedSessionWithAnExpiredCertificate(String protocol) throws Exception {
         Instant until = Instant.now().plusSeconds(4);
         SSLContext context = authority.trusting(authority.client("device", until));

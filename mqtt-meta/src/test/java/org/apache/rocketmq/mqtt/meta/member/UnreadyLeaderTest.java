@@ -20,10 +20,12 @@ import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.rocketmq.mqtt.meta.Cluster;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
+@Tag("slow")
 @ResourceLock(Cluster.OF_MEMBERS)
 final class UnreadyLeaderTest {
 

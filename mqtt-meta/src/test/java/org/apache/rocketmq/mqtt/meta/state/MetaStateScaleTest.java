@@ -24,10 +24,12 @@ import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Entry;
 import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.command.Result;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A state with the size of a busy cluster, but a fifth of its retained messages. */
+@Tag("slow")
 final class MetaStateScaleTest {
 
     private static final int SESSIONS = 100_000;

@@ -2,7 +2,6 @@
 package org.apache.rocketmq.mqtt.simulation.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,22 +17,18 @@ import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.cs.bridge.HiveMqClient;
 import org.apache.rocketmq.mqtt.cs.bridge.RemoteClient;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** HiveMQ's client and mosquitto. */
+@Tag("slow")
 final class RealRemoteClientTest extends RemoteClientContract {
     private final Mosquitto server;
 
     RealRemoteClientTest() throws IOException {
         server = Mosquitto.start("max_queued_messages 0");
-    }
-
-    @BeforeAll
-    static void needsMosquitto() {
-        assumeTrue(Mosquitto.program().isPresent(), Mosquitto.MISSING);
     }
 
     @Override

@@ -4,10 +4,12 @@ package org.apache.rocketmq.mqtt.simulation.rocketmq;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 
 /** The contract with the releases of RocketMQ. */
 class RealRocketMqTest {
     @Nested
+    @Tag("slow")
     class Version4 extends RocketMqContract {
         Version4() {
             super(Flavour.V4_9, false);
@@ -32,6 +34,7 @@ class RealRocketMqTest {
     }
 
     @Nested
+    @Tag("slow")
     class Version5WithRocksDb extends RocketMqContract {
         Version5WithRocksDb() {
             super(Flavour.V5, true);
