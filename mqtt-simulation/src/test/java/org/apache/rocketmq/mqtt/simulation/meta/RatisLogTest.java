@@ -23,8 +23,10 @@ import org.apache.rocketmq.mqtt.meta.member.MetaMember;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 final class RatisLogTest extends LogContract {
 
     /** The system never chooses these ports itself, so no connection gets one while its member is down. */

@@ -9,10 +9,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.event.Level;
 
 /** If this fails, see "When a seed does not repeat" in docs/internals/simulation.md. */
+@Tag("slow")
 final class DeterminismTest {
     private static final List<Long> SEEDS = List.of(1L, 2L, 3L, 4L, 5L, 6L);
 

@@ -21,9 +21,11 @@ import org.apache.rocketmq.mqtt.simulation.history.Profile.Protocol;
 import org.apache.rocketmq.mqtt.simulation.kernel.SimProcess;
 import org.apache.rocketmq.mqtt.simulation.kernel.World;
 import org.apache.rocketmq.mqtt.simulation.net.SimNetwork;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Counts what a message costs with 2 and with 16 gateways. Prints the figures of "More gateways" in docs/operation/sizing.md. */
+@Tag("slow")
 final class ManyGatewaysTest {
     private static final int DEVICES_PER_GATEWAY = 8;
     private static final int RATE_PER_GATEWAY = 64;

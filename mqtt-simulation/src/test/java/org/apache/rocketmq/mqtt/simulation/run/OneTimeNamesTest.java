@@ -28,10 +28,12 @@ import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerSetup;
 import org.apache.rocketmq.mqtt.simulation.rocketmq.Flavour;
 import org.apache.rocketmq.mqtt.simulation.rocketmq.Replication;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Client IDs, reply topics, first levels, shared groups and AMQP queues are used once, in three rounds. */
+@Tag("slow")
 final class OneTimeNamesTest {
     /** Of each kind, in a round. */
     private static final int NAMES = 30;

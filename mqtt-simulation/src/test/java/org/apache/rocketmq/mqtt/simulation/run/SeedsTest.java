@@ -9,8 +9,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The first seeds, without any choice among them. */
 final class SeedsTest {
-    /** About two minutes of one slow core. */
-    private static final int SEEDS = 80;
+    /** {@code .ci/run} goes on with the next seeds, in a JVM with the optimizing compiler. */
+    private static final int SEEDS = 10;
 
     static LongStream seeds() {
         return LongStream.rangeClosed(1, SEEDS);

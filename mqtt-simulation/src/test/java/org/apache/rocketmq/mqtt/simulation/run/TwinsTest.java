@@ -24,11 +24,13 @@ import org.apache.rocketmq.mqtt.simulation.kernel.Step;
 import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerSetup;
 import org.apache.rocketmq.mqtt.simulation.rocketmq.Flavour;
 import org.apache.rocketmq.mqtt.simulation.rocketmq.Replication;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The first seeds whose clusters can have tenants, with twins of their clients. */
+@Tag("slow")
 final class TwinsTest {
     static LongStream seeds() {
         return LongStream.iterate(1, seed -> seed + 1)
