@@ -305,7 +305,7 @@ final class RestartTest {
         await().atMost(20, SECONDS).until(() -> again.payloads().contains("new"));
         assertThat(again.payloads()).containsExactly("new");
         assertThat(again.stored().get(0).offset()).isZero();
-        assertThat(wild.payloads()).hasSize(6);
+        await().untilAsserted(() -> assertThat(wild.payloads()).hasSize(6));
     }
 
     private static void deleteAtBroker(QueueName queue) throws Exception {
