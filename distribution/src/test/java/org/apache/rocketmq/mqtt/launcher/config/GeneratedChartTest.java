@@ -8,19 +8,14 @@ import java.nio.file.Path;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.launcher.Outcome;
 import org.apache.rocketmq.mqtt.launcher.docs.GeneratedFile;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Generates the chart's list of keys from the code, and then the plain manifests from the chart. */
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class GeneratedChartTest {
 
     @Test
-    @Order(1)
     void chartKnowsEachKey() throws IOException {
         GeneratedFile.check(
                 "distribution/helm/rocketmq-mqtt/keys.yaml",
@@ -35,11 +30,9 @@ final class GeneratedChartTest {
     }
 
     @Test
-    @Order(2)
     @Tag("slow")
-    void plainManifestsAreThoseOfTheChart(@TempDir Path temporary) throws IOException, InterruptedException {
+    void plainManifestsAreThoseOfTheChart(@TempDir Path folder) throws IOException, InterruptedException {
         Manifests.requireHelm();
-        Path folder = Boolean.getBoolean("generate") ? Path.of("kubernetes") : temporary;
 
         Outcome outcome = Outcome.of(new ProcessBuilder("sh", "helm/manifests.sh", folder.toString()));
 
