@@ -63,7 +63,9 @@ final class ScriptTest {
 
         Process script = installed.begin(Installation.GATEWAY, own, "start", "--foreground", "--embedded");
         await().atMost(2, TimeUnit.MINUTES)
-                .until(() -> !script.isAlive() || Files.exists(home.resolve("run/gateway.ready")));
+                .until(() -> !script.isAlive()
+                        || (Files.exists(home.resolve("run/gateway.ready"))
+                                && Files.notExists(home.resolve("run/mqtt.sh.starting"))));
         assertThat(script.isAlive()).as(installed.output()).isTrue();
         ProcessHandle gateway =
                 ProcessHandle.of(Long.parseLong(installed.pid())).orElseThrow();

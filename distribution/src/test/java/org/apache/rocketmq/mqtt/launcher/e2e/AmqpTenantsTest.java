@@ -411,7 +411,7 @@ final class AmqpTenantsTest {
                 .until(() -> call("GET", "/tenants/brief", "").statusCode() == 404);
         api("PUT", "/tenants/brief", "");
 
-        assertThat(before.isOpen()).isFalse();
+        await().atMost(PATIENCE).untilAsserted(() -> assertThat(before.isOpen()).isFalse());
         assertThatThrownBy(() -> publishing(name, "", properties()).send(open("brief")))
                 .hasStackTraceContaining("no exchange");
         assertThatThrownBy(() -> open("brief").queueDeclarePassive(name)).hasStackTraceContaining("no queue");

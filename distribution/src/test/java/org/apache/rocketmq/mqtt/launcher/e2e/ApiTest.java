@@ -85,9 +85,11 @@ final class ApiTest extends ApiFixture {
         String expired = publishJson("{\"topic\":\"%s\",\"payload\":\"expired\",\"expirySeconds\":1}".formatted(topic));
         await().atMost(PATIENCE_SECONDS, SECONDS)
                 .untilAsserted(() -> assertThat(verdict(expired, id)).isEqualTo("expired"));
-        publish(topic, "kept");
+        String kept = publish(topic, "kept");
 
         assertThat(receive(client, "kept")).containsExactly("kept");
+        await().atMost(PATIENCE_SECONDS, SECONDS)
+                .untilAsserted(() -> assertThat(verdict(kept, id)).isEqualTo("delivered"));
         client.disconnect();
 
         awaitAway(id);
@@ -133,7 +135,8 @@ final class ApiTest extends ApiFixture {
         JsonObject letter = get(path).getAsJsonArray("items").get(0).getAsJsonObject();
         assertThat(letter.getAsJsonObject("message").get("topic").getAsString()).isEqualTo(topic);
 
-        assertThat(verdict(message, id)).isEqualTo("dead_letter");
+        await().atMost(PATIENCE_SECONDS, SECONDS)
+                .untilAsserted(() -> assertThat(verdict(message, id)).isEqualTo("dead_letter"));
         received.get(0).acknowledge(); // too late, but the client acknowledges in order
         acknowledges.set(true);
 
@@ -212,7 +215,10 @@ final class ApiTest extends ApiFixture {
         String id = "client-" + topic;
         Mqtt3BlockingClient client = subscriber(id, topic);
         client.disconnect();
+        awaitAway(id);
         String skipped = publish(topic, "skipped");
+        await().atMost(PATIENCE_SECONDS, SECONDS)
+                .until(() -> get("/clients/" + id).get("behind").getAsLong() == 1);
         await().atMost(PATIENCE_SECONDS, SECONDS).until(() -> {
             send("PUT", "/clients/" + id + "/position", "{\"to\":\"now\"}");
             return get("/clients/" + id).get("behind").getAsLong() == 0;

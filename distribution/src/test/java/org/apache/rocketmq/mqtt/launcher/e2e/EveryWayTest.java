@@ -442,7 +442,7 @@ final class EveryWayTest extends AccessFixture {
         String first = gatewayOfDevice();
         service.leave();
         admin("PUT", "/gateways/" + first + "/draining", "");
-        eventually(() -> !gatewayOfDevice().equals(first));
+        eventually(() -> gatewayOfDevice().equals(otherThan(first)));
         admin("DELETE", "/gateways/" + first + "/draining", "");
         device.publish(open + "/arrived", "");
 
@@ -473,7 +473,7 @@ final class EveryWayTest extends AccessFixture {
         String first = place.get();
         service.leave();
         admin("PUT", "/gateways/" + first + "/draining", "");
-        eventually(() -> !place.get().equals(first));
+        eventually(() -> place.get().equals(otherThan(first)));
         admin("DELETE", "/gateways/" + first + "/draining", "");
         service = socket(first.equals("gateway-0") ? other : gateway);
         assertThat(service.begin(id, SERVICE, PASSWORD)).isEqualTo("CONNACK 0");
@@ -486,6 +486,10 @@ final class EveryWayTest extends AccessFixture {
         }
         service.send(Bytes.publish(open, "end"));
         assertThat(service.receive().text()).endsWith(" end");
+    }
+
+    private static String otherThan(String name) {
+        return name.equals("gateway-0") ? "gateway-1" : "gateway-0";
     }
 
     private String gatewayOfDevice() {

@@ -60,7 +60,9 @@ final class ReceiptTest extends DeviceFixture {
                             .map(name -> receipt.get(name).getAsString()))
                     .containsExactly("acknowledged", id, "order 7", first, direct);
             assertThat(results(id, 1)).containsExactly("acknowledged");
-            assertThat(get("/receipts/" + id).body().has("awaited")).isFalse();
+            await().atMost(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                    .untilAsserted(() -> assertThat(get("/receipts/" + id).body().has("awaited"))
+                            .isFalse());
             assertThat(results(command("qosLevel", "0"), 1)).containsExactly("sent");
         }
     }
