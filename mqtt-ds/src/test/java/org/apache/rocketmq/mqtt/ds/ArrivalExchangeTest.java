@@ -57,7 +57,8 @@ final class ArrivalExchangeTest {
                                     .mapToObj(Integer::toString)
                                     .toList()));
         }
-        assertThat(a.events("link") - events).isBetween(1L, 20L);
+        await().atMost(20, SECONDS)
+                .untilAsserted(() -> assertThat(a.events("link") - events).isBetween(1L, 20L));
         assertThat(c.heardFromPeers()).isEqualTo(heardByC);
         assertThat(found()).isZero();
     }

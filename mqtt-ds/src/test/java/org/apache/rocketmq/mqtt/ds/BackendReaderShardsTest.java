@@ -53,8 +53,8 @@ final class BackendReaderShardsTest {
         send(40);
         awaitEachMessageOnce();
         // once, by the node that reads the topic
-        assertThat(a.meters.count("mqtt_store_dispatched") + b.meters.count("mqtt_store_dispatched"))
-                .isEqualTo(40);
+        await().atMost(20, SECONDS)
+                .untilAsserted(() -> assertThat(a.meters.count("mqtt_store_dispatched") + b.meters.count("mqtt_store_dispatched")).isEqualTo(40));
     }
 
     @Test
@@ -83,7 +83,8 @@ final class BackendReaderShardsTest {
         gateways.cluster().kill(b.name);
         send(40);
         awaitEachMessageOnce();
-        assertThat(c.meters.count("mqtt_store_dispatched")).isPositive();
+        await().atMost(20, SECONDS)
+                .untilAsserted(() -> assertThat(c.meters.count("mqtt_store_dispatched")).isPositive());
     }
 
     /** The producer rotates over the queues. One of the two nodes does not read the topic itself. */

@@ -321,7 +321,7 @@ final class EventPublisherTest {
     }
 
     private static List<String> idsSince(int request, Receiver receiver) {
-        List<Receiver.Received> all = receiver.received();
+        List<Receiver.Received> all = List.copyOf(receiver.received()); // a view fails if a request arrives
         return all.subList(request, all.size()).stream()
                 .map(each -> JsonParser.parseString(each.body())
                         .getAsJsonObject()

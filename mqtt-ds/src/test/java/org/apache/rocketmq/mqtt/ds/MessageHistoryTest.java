@@ -263,7 +263,8 @@ final class MessageHistoryTest {
             await().atMost(20, SECONDS).until(() -> subscriber.payloads().size() == 40);
 
             assertLeadTo(awaitPages(ofTopic(topic, 7), numbers(0, 40)), queueOf(topic), numbers(0, 40));
-            assertThat(gateway.meters.count("mqtt_store_references")).isGreaterThan(references);
+            await().atMost(20, SECONDS)
+                    .untilAsserted(() -> assertThat(gateway.meters.count("mqtt_store_references")).isGreaterThan(references));
         }
     }
 
@@ -285,7 +286,8 @@ final class MessageHistoryTest {
             await().atMost(20, SECONDS).until(() -> subscriber.payloads().size() == 13);
 
             assertLeadTo(awaitPages(ofTopic(topic, 7), numbers(0, 13)), queueOf(topic), numbers(0, 13));
-            assertThat(gateway.meters.count("mqtt_store_references")).isGreaterThan(references);
+            await().atMost(20, SECONDS)
+                    .untilAsserted(() -> assertThat(gateway.meters.count("mqtt_store_references")).isGreaterThan(references));
         }
     }
 

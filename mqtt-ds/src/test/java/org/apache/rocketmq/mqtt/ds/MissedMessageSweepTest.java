@@ -81,7 +81,8 @@ final class MissedMessageSweepTest {
         publish(a, "/notified", "1");
         publish(a, "/unnotified", "1");
         await().atMost(40, SECONDS).until(() -> unnotified.received().size() == 1);
-        assertThat(notified.received()).hasSize(1);
+        await().atMost(20, SECONDS)
+                .untilAsserted(() -> assertThat(notified.received()).hasSize(1));
         await().atMost(20, SECONDS).until(() -> b.meters.count("mqtt_sweep_found") == 1);
         assertThat(quiet.received()).isEmpty();
         assertThat(a.meters.count("mqtt_sweep_found")).isZero();

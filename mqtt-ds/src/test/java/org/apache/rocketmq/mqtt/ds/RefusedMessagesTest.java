@@ -143,7 +143,8 @@ final class RefusedMessagesTest {
             await().atMost(20, SECONDS).until(() -> subscriber.payloads().size() == 6);
 
             assertThat(subscriber.payloads()).containsExactly("0", "1", "2", "3", "4", "5");
-            assertThat(GATEWAY.meters.count("mqtt_store_references")).isGreaterThan(references);
+            await().atMost(20, SECONDS)
+                    .untilAsserted(() -> assertThat(GATEWAY.meters.count("mqtt_store_references")).isGreaterThan(references));
             for (String id : ids) {
                 await().atMost(20, SECONDS)
                         .untilAsserted(() -> assertThat(GATEWAY.server

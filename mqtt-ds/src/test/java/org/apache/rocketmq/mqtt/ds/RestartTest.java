@@ -152,7 +152,8 @@ final class RestartTest {
         send(service, belowTopic("after"));
         await().atMost(20, SECONDS).until(() -> back.payloads().contains("after"));
         assertThat(back.payloads()).hasSize(22).doesNotHaveDuplicates();
-        assertThat(meters.count("mqtt_store_searches_found")).isPositive();
+        await().atMost(20, SECONDS)
+                .untilAsserted(() -> assertThat(meters.count("mqtt_store_searches_found")).isPositive());
     }
 
     /** The second gateway has none of the messages in its memory, and finds the references of the first. */

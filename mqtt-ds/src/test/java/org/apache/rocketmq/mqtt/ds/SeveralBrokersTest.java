@@ -91,12 +91,7 @@ final class SeveralBrokersTest {
         routes.add(filter);
         StartPoint from =
                 server.queues().startPoint(filter).toCompletableFuture().get(20, SECONDS);
-        await("topics are created on the new broker, and it gets its share")
-                .atMost(30, SECONDS)
-                .until(() -> {
-                    publishOnEach(server, "warm");
-                    return brokersOf(from, filter, server).size() == 2;
-                });
+        awaitBothBrokers(from, filter, server);
         String atDying = topicAt("broker-b", filter, from, server);
 
         // messages without a reader when the broker is killed
@@ -184,7 +179,7 @@ final class SeveralBrokersTest {
         once.get(30, SECONDS);
         behind.get(30, SECONDS);
         await().atMost(20, SECONDS)
-                .untilAsserted(() -> assertThat(all.payloads()).contains("behind", "elsewhere"));
+                .untilAsserted(() -> assertThat(all.payloads()).contains("once", "behind", "elsewhere"));
         assertThat(all.payloads()).containsOnlyOnce("once").containsOnlyOnce("behind");
     }
 
@@ -242,10 +237,7 @@ final class SeveralBrokersTest {
         TopicFilter filter = new TopicFilter("t/#");
         routes.add(filter);
         StartPoint from = get(server.queues().startPoint(filter));
-        await().atMost(30, SECONDS).until(() -> {
-            publishOnEach(server, "warm");
-            return brokersOf(from, filter, server).size() == 2;
-        });
+        awaitBothBrokers(from, filter, server);
         String atDying = topicAt("broker-b", filter, from, server);
         awaitStoredAtB(server, atDying, open.add(Subscriber.resuming(filter, from, server)));
         get(appendOnce(server, atDying, "once", "key"));
@@ -319,10 +311,17 @@ final class SeveralBrokersTest {
                 .forEach(CompletableFuture::join);
     }
 
-    private Set<String> brokersOf(StartPoint from, TopicFilter filter, DataServer server) {
+    private void awaitBothBrokers(StartPoint from, TopicFilter filter, DataServer server) {
         try (Subscriber all = Subscriber.resuming(filter, from, server)) {
-            await().atMost(20, SECONDS).until(() -> all.received().size() >= 16);
-            return all.arrived().stream().map(Subscriber.Arrived::broker).collect(Collectors.toSet());
+            await("topics are created on the new broker, and it gets its share")
+                    .atMost(30, SECONDS)
+                    .until(() -> {
+                        publishOnEach(server, "warm");
+                        Set<String> brokers = all.arrived().stream()
+                                .map(Subscriber.Arrived::broker)
+                                .collect(Collectors.toSet());
+                        return all.received().size() >= 16 && brokers.size() == 2;
+                    });
         }
     }
 

@@ -353,7 +353,7 @@ final class ClusterTest {
         }
         CompletionStage<?> unused = cluster.calls().admin().probe(broker);
         done(cluster.commitLogs().refreshMark(broker));
-        await().until(() -> !known.asked().isEmpty());
+        await().until(() -> known.asked().stream().anyMatch(code -> code != PING));
         assertThat(known.asked()).filteredOn(code -> code != PING).hasSize(1);
 
         known.endsAt(900);

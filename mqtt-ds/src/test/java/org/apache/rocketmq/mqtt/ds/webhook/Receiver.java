@@ -77,8 +77,8 @@ public final class Receiver implements AutoCloseable {
             Answer usual = permitted.isEmpty() ? new Answer(405) : new Answer(200, "WebHook-Allowed-Origin", permitted);
             answer = Objects.requireNonNullElse(answersToQuestions.poll(), usual);
         } else {
-            received.add(request);
             answer = Objects.requireNonNullElse(answers.poll(), new Answer(200));
+            received.add(request); // only now: a test that sees it may set the next answers
         }
         for (int i = 0; i < answer.headers.length; i += 2) {
             exchange.getResponseHeaders().add(answer.headers[i], answer.headers[i + 1]);
