@@ -7,7 +7,9 @@ import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,6 +31,7 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import org.apache.rocketmq.mqtt.meta.client.Metadata;
 import org.apache.rocketmq.mqtt.meta.member.MemberFiles;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -74,9 +77,9 @@ final class EmbeddedRestartTest {
     void rebuildsLostTablesFromTheSnapshotAndTheLog() throws IOException, InterruptedException {
         try (Embedded embedded = Embedded.start(MetaSettings.alone(before).with(OFTEN))) {
             write(embedded.metadata);
-            Awaitility.await().until(() -> names(before).stream().anyMatch(name -> name.startsWith("checkpoint.")));
+            whileFilesChange().until(() -> hasOnlyFinishedSnapshots(names(before)));
             done(embedded.metadata.bookmarks().saveIf(Map.of(), Map.of("after-the-snapshot", 1L)));
-            copy();
+            copyBetweenSnapshots();
         }
         delete(after.resolve("state"), "");
         check(MetaSettings.alone(after).with(OFTEN));
@@ -145,9 +148,7 @@ final class EmbeddedRestartTest {
     void rebuildsDamagedTablesFromTheSnapshotAndTheLog() throws IOException, InterruptedException {
         try (Embedded embedded = Embedded.start(MetaSettings.alone(before).with(OFTEN))) {
             write(embedded.metadata);
-            Awaitility.await()
-                    .until(() -> names(before).stream().anyMatch(name -> name.matches("checkpoint\\.\\d+_\\d+")));
-            copy();
+            copyBetweenSnapshots();
         }
         damage(after.resolve("state"));
         Path unfinished = directoryWith(".*checkpoint\\.\\d+_\\d+").resolveSibling("checkpoint.9_9.unfinished");
@@ -287,7 +288,7 @@ final class EmbeddedRestartTest {
             for (int i = 0; i < 200; i++) {
                 done(embedded.metadata.bookmarks().saveIf(Map.of(), Map.of("b", (long) i)));
             }
-            Awaitility.await()
+            whileFilesChange()
                     .untilAsserted(() -> assertThat(names(before).stream()
                                     .filter(name -> name.startsWith("checkpoint.") && !name.endsWith(".unfinished"))
                                     .count())
@@ -354,6 +355,32 @@ final class EmbeddedRestartTest {
                 Files.delete(file);
             }
         }
+    }
+
+    /** The last entry may cause a snapshot, which renames and deletes files after the entry is answered. */
+    private void copyBetweenSnapshots() {
+        whileFilesChange().until(() -> {
+            List<String> found = names(before);
+            if (!hasOnlyFinishedSnapshots(found)) {
+                return false;
+            }
+            if (Files.exists(after)) {
+                delete(after, "");
+            }
+            copy();
+            return found.equals(names(before));
+        });
+    }
+
+    private static boolean hasOnlyFinishedSnapshots(List<String> names) {
+        return names.stream().anyMatch(name -> name.matches("checkpoint\\.\\d+_\\d+"))
+                && names.stream().noneMatch(name -> name.endsWith(".unfinished"));
+    }
+
+    private static ConditionFactory whileFilesChange() {
+        return Awaitility.await()
+                .ignoreExceptionsMatching(
+                        fault -> fault instanceof NoSuchFileException || fault instanceof UncheckedIOException);
     }
 
     private static List<String> names(Path directory) throws IOException {

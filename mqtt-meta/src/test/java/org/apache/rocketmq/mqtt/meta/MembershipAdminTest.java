@@ -177,7 +177,9 @@ final class MembershipAdminTest {
                 .until(() -> member(a).obstacle().orElse("").contains("not a member yet")
                         && member(b).obstacle().orElse("").contains("not a member yet"));
         assertThat(member(c).isReady()).isFalse();
-        assertThat(stored(c)).isEqualTo(5);
+        Awaitility.await()
+                .ignoreExceptionsInstanceOf(GatewayException.class) // the state is not open yet
+                .untilAsserted(() -> assertThat(stored(c)).isEqualTo(5));
     }
 
     @Test

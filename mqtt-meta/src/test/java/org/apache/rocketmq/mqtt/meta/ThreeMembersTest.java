@@ -7,6 +7,7 @@ import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -163,6 +164,7 @@ final class ThreeMembersTest {
         fill(node, 0, 60); // creates several log files; the first are deleted after a snapshot
         Awaitility.await()
                 .atMost(Duration.ofSeconds(30))
+                .ignoreExceptionsInstanceOf(UncheckedIOException.class) // the member deletes files meanwhile
                 .untilAsserted(() -> assertThat(cluster.logFiles(leader))
                         .as("the beginning of the log is gone")
                         .isNotEmpty()

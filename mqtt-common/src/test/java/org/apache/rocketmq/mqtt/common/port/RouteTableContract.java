@@ -4,10 +4,10 @@ package org.apache.rocketmq.mqtt.common.port;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -159,7 +159,7 @@ public abstract class RouteTableContract {
             Awaitility.await().untilAsserted(() -> assertThat(early.wanted).containsExactlyInAnyOrder("a", "a/+"));
             assertThat(matches("a")).containsExactly("a");
             assertThat(matches("b")).isEmpty();
-            assertThat(late.wanted).isEqualTo(early.wanted);
+            Awaitility.await().untilAsserted(() -> assertThat(late.wanted).isEqualTo(early.wanted));
             assertThat(early.faults).isEmpty();
             assertThat(late.faults).isEmpty();
             // at most this many filters existed when the listener was registered
@@ -196,18 +196,20 @@ public abstract class RouteTableContract {
     private static final class RecordingListener implements RouteListener {
 
         final List<String> events = new ArrayList<>();
-        final Set<String> wanted = new HashSet<>();
+        final Set<String> wanted = ConcurrentHashMap.newKeySet();
         final List<String> faults = new ArrayList<>();
         private final AtomicInteger inside = new AtomicInteger();
 
         @Override
         public void added(TopicFilter filter) {
-            note("+", filter, wanted.add(filter.value()));
+            note("+", filter, !wanted.contains(filter.value()));
+            wanted.add(filter.value()); // last, because a test awaits it and then reads the lists
         }
 
         @Override
         public void removed(TopicFilter filter) {
-            note("-", filter, wanted.remove(filter.value()));
+            note("-", filter, wanted.contains(filter.value()));
+            wanted.remove(filter.value());
         }
 
         private void note(String sign, TopicFilter filter, boolean news) {

@@ -104,6 +104,18 @@ final class PipelinedPacketsTest {
         return client;
     }
 
+    /** The end of a connection is counted before its session is released, and only a released session expires. */
+    private void awaitSubscriptionAndExpire(String filter) {
+        ClientId sleeper = new ClientId("sleeper");
+        await().untilAsserted(
+                        () -> assertThat(server.fakes.metadata.state(sleeper).subscriptions())
+                                .containsKey(new TopicFilter(filter)));
+        await().until(() -> {
+            server.fakes.metadata.expireAll();
+            return server.fakes.metadata.size() == bystanders.size();
+        });
+    }
+
     private List<String> stored() {
         return server.fakes.store.appended().stream()
                 .map(message -> message.payload().utf8())
@@ -198,9 +210,7 @@ final class PipelinedPacketsTest {
         String reason = disconnects ? "disconnect" : "connection_lost";
         await().until(() -> server.fakes.meters.count("mqtt_disconnects", "reason", reason) == 1);
         await().untilAsserted(() -> assertThat(stored()).isEqualTo(messages));
-        assertThat(server.fakes.metadata.state(new ClientId("sleeper")).subscriptions())
-                .containsKey(new TopicFilter("a"));
-        server.fakes.metadata.expireAll();
+        awaitSubscriptionAndExpire("a");
     }
 
     @Test
@@ -239,9 +249,7 @@ final class PipelinedPacketsTest {
         server.fakes.writes.open();
 
         await().until(() -> server.fakes.meters.count("mqtt_disconnects", "reason", "disconnect") == 1);
-        assertThat(stored()).containsExactly("m");
-        assertThat(server.fakes.metadata.state(new ClientId("sleeper")).subscriptions())
-                .containsKey(new TopicFilter("a/#"));
-        server.fakes.metadata.expireAll();
+        await().untilAsserted(() -> assertThat(stored()).containsExactly("m"));
+        awaitSubscriptionAndExpire("a/#");
     }
 }

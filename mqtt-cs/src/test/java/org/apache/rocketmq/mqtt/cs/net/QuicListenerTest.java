@@ -302,6 +302,7 @@ final class QuicListenerTest {
 
             client.send(all);
             await().until(() -> client.connection.getStats().dataBytesSent() >= all.length);
+            await().until(() -> server.fakes.claims.size() == 1);
             client.close();
             await().until(() -> server.channels().stream().anyMatch(each -> ((DuplexChannel) each).isInputShutdown()));
             server.fakes.claims.open();
@@ -431,6 +432,7 @@ final class QuicListenerTest {
         try (ServerUnderTest server = new ServerUnderTest(quic(0, null).with(tenant))) {
             open(server);
 
+            await().until(() -> !server.channels().isEmpty());
             await().untilAsserted(() -> assertThat(
                             ConnectionOrigin.of(server.channels().get(0)))
                     .isEqualTo(new ConnectionOrigin("127.0.0.1", null, "localhost", tenant)));

@@ -114,9 +114,11 @@ final class NodesAndDutiesTest {
         assertThat(second.nodes().isLeaseSure()).isFalse();
         awaitNames("n1", "n1");
         Awaitility.await().untilAsserted(() -> assertThat(told).hasSize(1));
-        List<TopicFilter> found = new ArrayList<>();
-        first.routes().match(new TopicName("t"), found::add);
-        assertThat(found).isEmpty();
+        Awaitility.await().untilAsserted(() -> {
+            List<TopicFilter> found = new ArrayList<>();
+            first.routes().match(new TopicName("t"), found::add);
+            assertThat(found).isEmpty();
+        });
         assertThat(first.nodes().isLeaseSure()).isTrue();
     }
 
@@ -237,8 +239,8 @@ final class NodesAndDutiesTest {
         assertThat(runs.get(0).getAsBoolean()).as("while it is still ending").isFalse();
         end.complete(null);
         Awaitility.await().untilAsserted(() -> assertThat(runs).hasSize(2));
+        Awaitility.await().until(() -> runs.get(1).getAsBoolean()); // needs the routes, which may come later
         assertThat(runs.get(0).getAsBoolean()).isFalse();
-        assertThat(runs.get(1).getAsBoolean()).isTrue();
     }
 
     private static long incarnation(Metadata node) {
