@@ -54,7 +54,9 @@ final class BackendReaderShardsTest {
         awaitEachMessageOnce();
         // once, by the node that reads the topic
         await().atMost(20, SECONDS)
-                .untilAsserted(() -> assertThat(a.meters.count("mqtt_store_dispatched") + b.meters.count("mqtt_store_dispatched")).isEqualTo(40));
+                .untilAsserted(() -> assertThat(
+                                a.meters.count("mqtt_store_dispatched") + b.meters.count("mqtt_store_dispatched"))
+                        .isEqualTo(40));
     }
 
     @Test
@@ -84,7 +86,8 @@ final class BackendReaderShardsTest {
         send(40);
         awaitEachMessageOnce();
         await().atMost(20, SECONDS)
-                .untilAsserted(() -> assertThat(c.meters.count("mqtt_store_dispatched")).isPositive());
+                .untilAsserted(() ->
+                        assertThat(c.meters.count("mqtt_store_dispatched")).isPositive());
     }
 
     /** The producer rotates over the queues. One of the two nodes does not read the topic itself. */

@@ -264,7 +264,8 @@ final class MessageHistoryTest {
 
             assertLeadTo(awaitPages(ofTopic(topic, 7), numbers(0, 40)), queueOf(topic), numbers(0, 40));
             await().atMost(20, SECONDS)
-                    .untilAsserted(() -> assertThat(gateway.meters.count("mqtt_store_references")).isGreaterThan(references));
+                    .untilAsserted(() -> assertThat(gateway.meters.count("mqtt_store_references"))
+                            .isGreaterThan(references));
         }
     }
 
@@ -287,7 +288,8 @@ final class MessageHistoryTest {
 
             assertLeadTo(awaitPages(ofTopic(topic, 7), numbers(0, 13)), queueOf(topic), numbers(0, 13));
             await().atMost(20, SECONDS)
-                    .untilAsserted(() -> assertThat(gateway.meters.count("mqtt_store_references")).isGreaterThan(references));
+                    .untilAsserted(() -> assertThat(gateway.meters.count("mqtt_store_references"))
+                            .isGreaterThan(references));
         }
     }
 

@@ -144,7 +144,8 @@ final class RefusedMessagesTest {
 
             assertThat(subscriber.payloads()).containsExactly("0", "1", "2", "3", "4", "5");
             await().atMost(20, SECONDS)
-                    .untilAsserted(() -> assertThat(GATEWAY.meters.count("mqtt_store_references")).isGreaterThan(references));
+                    .untilAsserted(() -> assertThat(GATEWAY.meters.count("mqtt_store_references"))
+                            .isGreaterThan(references));
             for (String id : ids) {
                 await().atMost(20, SECONDS)
                         .untilAsserted(() -> assertThat(GATEWAY.server

@@ -153,7 +153,8 @@ final class RestartTest {
         await().atMost(20, SECONDS).until(() -> back.payloads().contains("after"));
         assertThat(back.payloads()).hasSize(22).doesNotHaveDuplicates();
         await().atMost(20, SECONDS)
-                .untilAsserted(() -> assertThat(meters.count("mqtt_store_searches_found")).isPositive());
+                .untilAsserted(() ->
+                        assertThat(meters.count("mqtt_store_searches_found")).isPositive());
     }
 
     /** The second gateway has none of the messages in its memory, and finds the references of the first. */

@@ -61,8 +61,9 @@ final class ReceiptTest extends DeviceFixture {
                     .containsExactly("acknowledged", id, "order 7", first, direct);
             assertThat(results(id, 1)).containsExactly("acknowledged");
             await().atMost(PATIENCE_SECONDS, TimeUnit.SECONDS)
-                    .untilAsserted(() -> assertThat(get("/receipts/" + id).body().has("awaited"))
-                            .isFalse());
+                    .untilAsserted(
+                            () -> assertThat(get("/receipts/" + id).body().has("awaited"))
+                                    .isFalse());
             assertThat(results(command("qosLevel", "0"), 1)).containsExactly("sent");
         }
     }

@@ -107,9 +107,8 @@ final class PipelinedPacketsTest {
     /** The end of a connection is counted before its session is released, and only a released session expires. */
     private void awaitSubscriptionAndExpire(String filter) {
         ClientId sleeper = new ClientId("sleeper");
-        await().untilAsserted(
-                        () -> assertThat(server.fakes.metadata.state(sleeper).subscriptions())
-                                .containsKey(new TopicFilter(filter)));
+        await().untilAsserted(() ->
+                assertThat(server.fakes.metadata.state(sleeper).subscriptions()).containsKey(new TopicFilter(filter)));
         await().until(() -> {
             server.fakes.metadata.expireAll();
             return server.fakes.metadata.size() == bystanders.size();
