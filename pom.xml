@@ -40,7 +40,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <root>${maven.multiModuleProjectDirectory}</root>
     <build.folder>target</build.folder>
-    <!-- Test classes at the same time, each in a JVM of its own. Four modules are built at once (.mvn/maven.config), because their tests wait half of the time. So only the first and the last have more. -->
+    <!-- Test classes at the same time, each in a JVM of its own. Four modules are built at once (.mvn/maven.config), because their tests wait half of the time. -->
     <tests.at.once>1</tests.at.once>
     <!-- A JUnit tag expression. -->
     <tests.tags>!slow</tests.tags>

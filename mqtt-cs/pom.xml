@@ -13,6 +13,11 @@
   <artifactId>mqtt-cs</artifactId>
   <description>The MQTT side: connections, sessions, delivery.</description>
 
+  <properties>
+    <!-- The distribution waits for this module, whose tests take longest. -->
+    <tests.at.once>2</tests.at.once>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>${project.groupId}</groupId>

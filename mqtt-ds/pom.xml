@@ -13,6 +13,11 @@
   <artifactId>mqtt-ds</artifactId>
   <description>The RocketMQ side: light queues, the message store, arrivals.</description>
 
+  <properties>
+    <!-- The distribution waits for this module, whose tests take longest. -->
+    <tests.at.once>2</tests.at.once>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>${project.groupId}</groupId>
@@ -96,6 +101,10 @@
           <name>slow</name>
         </property>
       </activation>
+      <properties>
+        <!-- These tests already start two brokers at a time. -->
+        <tests.at.once>1</tests.at.once>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -109,7 +118,6 @@
                 </goals>
                 <configuration>
                   <groups>any-index</groups>
-                  <forkCount>1</forkCount>
                   <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
                   <reportNameSuffix>rocksdb</reportNameSuffix>
                   <systemPropertyVariables>
