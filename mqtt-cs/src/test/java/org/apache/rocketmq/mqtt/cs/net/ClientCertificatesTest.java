@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import javax.net.ssl.SSLContext;
 import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
 import org.apache.rocketmq.mqtt.common.tls.TestIdentity;
@@ -143,14 +144,27 @@ final class ClientCertificatesTest extends TlsTestBase {
     @ValueSource(strings = {"TLSv1.3", "TLSv1.2"})
     @Tag("slow")
     void refusesAResumedSessionWithAnExpiredCertificate(String protocol) throws Exception {
-        Instant until = Instant.now().plusSeconds(4);
-        SSLContext context = authority.trusting(authority.client("device", until));
         TlsSettings mutual = with(new Clients(authority.file(), true, null));
         try (ServerUnderTest server = new ServerUnderTest(listener(mutual))) {
-            isAccepted(server, context, protocol);
-            await().atMost(Duration.ofSeconds(20)).until(() -> Instant.now().isAfter(until.plusSeconds(1)));
+            SSLContext context = withExpiredSession(server, protocol, Duration.ofSeconds(2));
             refusesWith(server, context, protocol);
             assertThat(server.seen).hasSize(1);
         }
+    }
+
+    /** The JDK reads the real clock. So if a certificate expires before its first handshake, the next one lives longer. */
+    private SSLContext withExpiredSession(ServerUnderTest server, String protocol, Duration life) throws Exception {
+        Instant until = Instant.now().plus(life).truncatedTo(ChronoUnit.SECONDS);
+        SSLContext context = authority.trusting(authority.client("device", until));
+        try {
+            isAccepted(server, context, protocol);
+        } catch (IOException refusal) {
+            if (Instant.now().isBefore(until)) {
+                throw refusal;
+            }
+            return withExpiredSession(server, protocol, life.multipliedBy(2));
+        }
+        await().until(() -> Instant.now().isAfter(until.plusSeconds(1)));
+        return context;
     }
 }
