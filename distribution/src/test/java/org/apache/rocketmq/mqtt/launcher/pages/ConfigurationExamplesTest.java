@@ -14,6 +14,7 @@ import java.util.Map;
 import org.apache.rocketmq.mqtt.launcher.config.MemberSettings;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * A gateway or member accepts each configuration example. The examples begin with the name of their file. Certificates come from the commands of
  * docs/guides/tls.md. Nothing is started.
  */
+@Tag("slow")
 final class ConfigurationExamplesTest {
 
     private static final String FILE = "# conf/";
