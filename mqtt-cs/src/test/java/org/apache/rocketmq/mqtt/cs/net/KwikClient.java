@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.lang.reflect.Field;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -15,7 +17,10 @@ import java.time.Duration;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import tech.kwik.core.QuicClientConnection;
 import tech.kwik.core.QuicStream;
+import tech.kwik.core.cc.CongestionController;
 import tech.kwik.core.impl.QuicClientConnectionImpl;
+import tech.kwik.core.send.SenderImpl;
+import tech.kwik.core.stream.SendBuffer;
 
 /** A client with Kwik, which shares no code with Netty's QUIC. A read fails when the connection has been idle too long. */
 final class KwikClient implements Closeable {
@@ -92,6 +97,24 @@ final class KwikClient implements Closeable {
         for (int from = 0; from < bytes.length; from += FRAME_BYTES) {
             stream.getOutputStream().write(bytes, from, Math.min(FRAME_BYTES, bytes.length - from));
         }
+    }
+
+    /** A close discards the rest. Kwik's statistics cannot tell, because they also count bytes that it sends again. */
+    boolean isAllAcknowledged() throws IOException, ReflectiveOperationException {
+        OutputStream out = stream.getOutputStream();
+        if (!field(out, "sendBuffer", SendBuffer.class).isEmpty()) {
+            out.write(new byte[0]); // Kwik can overlook a write that coincides with a retransmission
+            return false;
+        }
+        CongestionController window =
+                field(connection, "sender", SenderImpl.class).getCongestionController();
+        return window.getBytesInFlight() == 0;
+    }
+
+    private static <T> T field(Object owner, String name, Class<T> type) throws ReflectiveOperationException {
+        Field field = owner.getClass().getDeclaredField(name);
+        field.setAccessible(true);
+        return type.cast(field.get(owner));
     }
 
     void expect(byte[] bytes) throws IOException {

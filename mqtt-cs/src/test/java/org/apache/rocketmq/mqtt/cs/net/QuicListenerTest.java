@@ -302,7 +302,7 @@ final class QuicListenerTest {
 
             client.send(all);
             await().until(() -> client.connection.getStats().dataBytesSent() >= all.length);
-            await().until(() -> server.fakes.claims.size() == 1);
+            await().until(() -> server.fakes.claims.size() == 1 && client.isAllAcknowledged());
             client.close();
             await().until(() -> server.channels().stream().anyMatch(each -> ((DuplexChannel) each).isInputShutdown()));
             server.fakes.claims.open();
