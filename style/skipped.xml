@@ -20,9 +20,9 @@
   </macrodef>
 
   <target name="list">
-    <list title="Skipped" pattern="^@Tag\(&quot;slow&quot;\)"/>
+    <list title="Skipped because they are slow" pattern="^@Tag\(&quot;slow&quot;\)"/>
     <list title="Skipped in part" pattern="^ +@Tag\(&quot;slow&quot;\)"/>
     <echo level="info" message="Also skipped: the runs with RocketMQ 4.9, with access control and with RocksDB, and the linters."/>
-    <echo level="info" message="To run them, see CONTRIBUTING.md, or call .ci/run."/>
+    <echo level="info" message="To run them, use -Dslow and -Dlint, as CONTRIBUTING.md describes."/>
   </target>
 </project>
