@@ -2,29 +2,28 @@
 package org.apache.rocketmq.mqtt.cs.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.lang.reflect.Field;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketException;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import tech.kwik.core.QuicClientConnection;
 import tech.kwik.core.QuicStream;
-import tech.kwik.core.cc.CongestionController;
 import tech.kwik.core.impl.QuicClientConnectionImpl;
-import tech.kwik.core.send.SenderImpl;
-import tech.kwik.core.stream.SendBuffer;
 
 /** A client with Kwik, which shares no code with Netty's QUIC. A read fails when the connection has been idle too long. */
 final class KwikClient implements Closeable {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+    private static final Duration WITHOUT_RETRANSMISSION = Duration.ofMillis(500);
 
     private static final int FRAME_BYTES = 1_000;
 
@@ -99,22 +98,17 @@ final class KwikClient implements Closeable {
         }
     }
 
-    /** A close discards the rest. Kwik's statistics cannot tell, because they also count bytes that it sends again. */
-    boolean isAllAcknowledged() throws IOException, ReflectiveOperationException {
-        OutputStream out = stream.getOutputStream();
-        if (!field(out, "sendBuffer", SendBuffer.class).isEmpty()) {
-            out.write(new byte[0]); // Kwik can overlook a write that coincides with a retransmission
-            return false;
-        }
-        CongestionController window =
-                field(connection, "sender", SenderImpl.class).getCongestionController();
-        return window.getBytesInFlight() == 0;
-    }
-
-    private static <T> T field(Object owner, String name, Class<T> type) throws ReflectiveOperationException {
-        Field field = owner.getClass().getDeclaredField(name);
-        field.setAccessible(true);
-        return type.cast(field.get(owner));
+    /**
+     * Returns when Kwik has sent these bytes, and has stopped sending lost ones again, which a close would discard. It
+     * does not tell which bytes are acknowledged.
+     */
+    void awaitSent(int bytes) {
+        AtomicLong before = new AtomicLong();
+        await().during(WITHOUT_RETRANSMISSION).until(() -> {
+            stream.getOutputStream().write(new byte[0]); // Kwik can overlook a write during a retransmission
+            long sent = connection.getStats().dataBytesSent();
+            return before.getAndSet(sent) == sent && sent >= bytes;
+        });
     }
 
     void expect(byte[] bytes) throws IOException {

@@ -301,8 +301,8 @@ final class QuicListenerTest {
             server.fakes.claims.shut();
 
             client.send(all);
-            await().until(() -> client.connection.getStats().dataBytesSent() >= all.length);
-            await().until(() -> server.fakes.claims.size() == 1 && client.isAllAcknowledged());
+            await().until(() -> server.fakes.claims.size() == 1);
+            client.awaitSent(all.length);
             client.close();
             await().until(() -> server.channels().stream().anyMatch(each -> ((DuplexChannel) each).isInputShutdown()));
             server.fakes.claims.open();
