@@ -96,7 +96,7 @@ final class NamespacesOfTenantsTest {
                 .usingRecursiveFieldByFieldElementComparator()
                 .containsOnly(ofDevice(acme, level + "/7", "7"));
         List<MessageExt> consumed = consume(acme, level);
-        await().atMost(30, SECONDS).until(() -> consumed.size() >= texts.size());
+        await().until(() -> consumed.size() >= texts.size());
         assertThat(consumed)
                 .hasSameSizeAs(texts)
                 .allSatisfy(each -> assertThat(each.getProperties())
@@ -553,6 +553,9 @@ final class NamespacesOfTenantsTest {
         List<MessageExt> consumed = new CopyOnWriteArrayList<>();
         DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(unique());
         consumer.setNamespace(tenant.name());
+        // On a busy machine, its first requests can time out. It would repeat them only after half a minute.
+        consumer.setPollNameServerInterval(1_000);
+        consumer.setHeartbeatBrokerInterval(1_000);
         consumer.setNamesrvAddr(SharedRocketMq.get().namesrvAddr());
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         consumer.subscribe(topic, "MQTT_COMMON");
