@@ -63,7 +63,7 @@ final class RocketMqProcess implements RocketMqUnderTest.Killable {
     }
 
     /**
-     * Returns a broker of RocketMQ 5 in controller mode, whose name server contains the controller.
+     * Returns a RocketMQ 5 broker in controller mode. The controller runs in the process of the name server.
      *
      * @param controller {@code host:port} for the controller
      */
