@@ -292,9 +292,11 @@ final class SeveralBrokersTest {
     }
 
     /** With these settings, the master suggests the slave for all but the newest messages. */
+    @SuppressWarnings("try") // one subscriber is only held
     private void readFromSuggestedSlave(TopicFilter filter, StartPoint from, DataServer server) throws Exception {
-        open.add(Subscriber.to(filter.value(), routes, server)); // its window starts at the end
-        try (Subscriber behind = Subscriber.resuming(filter, from, server)) {
+        // The window of the first starts at the end. It closes with both, so that later subscribers must read again.
+        try (Subscriber unused = Subscriber.to(filter.value(), routes, server);
+                Subscriber behind = Subscriber.resuming(filter, from, server)) {
             await("old messages are read from the slave")
                     .atMost(20, SECONDS)
                     .until(() -> meters.count("mqtt_slave_reads") > 0);
