@@ -57,6 +57,8 @@ record SelfReport(
                 ofMetadata,
                 Stream.concat(system.warnings(), access.warnings(clock.instant()))
                         .toList(),
-                meters.totals());
+                meters.totals(),
+                new GatewayReport.Connects(
+                        meters.sum("mqtt_connects_waiting"), meters.sum("mqtt_connects", "result", "accepted")));
     }
 }

@@ -2,15 +2,18 @@
 package org.apache.rocketmq.mqtt.launcher;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.UUID;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.ds.broker.memory.MemoryRocketMq;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
 import org.apache.rocketmq.mqtt.launcher.warmup.WarmUp;
 
 /**
- * Starts a gateway on free ports of 127.0.0.1, sends messages through it, and ends. The JVM then writes the archive of
+ * Starts a cluster of one node on free ports of 127.0.0.1, sends messages through it, and ends. The JVM then writes the archive of
  * loaded classes. The arguments are a new folder for the metadata, and the name server of a trial RocketMQ. Without the
  * second, the gateway uses a RocketMQ in memory.
  */
@@ -47,12 +50,23 @@ final class TrialMain {
                             "MQTT_AUTH", "anonymous",
                             "MQTT_BIND_ADDRESS", "127.0.0.1",
                             "MQTT_MQTT_PORT", "0",
-                            "MQTT_EXPORTER_PORT", "0"));
+                            "MQTT_EXPORTER_PORT", "0",
+                            "MQTT_CLUSTER_NODES", "127.0.0.1:" + freePort(),
+                            "MQTT_CLUSTER_SECRET", UUID.randomUUID().toString(),
+                            "MQTT_PEER_BIND_ADDRESS", "127.0.0.1",
+                            "MQTT_CS_RPC_PORT", "0"));
             try (Gateway gateway = Gateway.start(settings, WarmUp.begin())) {
                 for (int i = 0; i < EXCHANGES; i++) {
                     WarmUp.exchange(gateway.mqttAddress(), ROUNDS);
                 }
             }
+        }
+    }
+
+    /** The list of nodes needs the port before the member listens. */
+    private static int freePort() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
+            return socket.getLocalPort();
         }
     }
 }

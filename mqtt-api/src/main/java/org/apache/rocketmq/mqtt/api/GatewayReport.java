@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param metadataProblems those of the problems that concern the metadata; null from gateways of older releases
  * @param warnings about other things; null from gateways of older releases
  * @param counters totals since the start, by the name of the metric
+ * @param connects null from gateways of older releases
  */
 public record GatewayReport(
         String name,
@@ -34,7 +35,14 @@ public record GatewayReport(
         @Nullable List<BrokerProblem> brokerProblems,
         @Nullable List<String> metadataProblems,
         @Nullable List<Warning> warnings,
-        @Nullable Map<String, Double> counters) {
+        @Nullable Map<String, Double> counters,
+        @Nullable Connects connects) {
+
+    /**
+     * @param waiting connections that wait for their turn
+     * @param accepted since the start
+     */
+    public record Connects(long waiting, long accepted) {}
 
     /** @param cause for programs, which may translate it: see openapi.json */
     public record BrokerProblem(String broker, String cause, String text) {}
@@ -46,6 +54,40 @@ public record GatewayReport(
     public static final String NOT_READY = "notReady";
     public static final String DRAINING = "draining";
     private static final String UNREACHED = "unreached";
+
+    /** A report without {@link Connects}. */
+    public GatewayReport(
+            String name,
+            @Nullable String host,
+            String state,
+            @Nullable String reason,
+            @Nullable String version,
+            @Nullable Instant startedAt,
+            @Nullable List<String> addresses,
+            @Nullable Long connections,
+            @Nullable String outage,
+            @Nullable List<String> problems,
+            @Nullable List<BrokerProblem> brokerProblems,
+            @Nullable List<String> metadataProblems,
+            @Nullable List<Warning> warnings,
+            @Nullable Map<String, Double> counters) {
+        this(
+                name,
+                host,
+                state,
+                reason,
+                version,
+                startedAt,
+                addresses,
+                connections,
+                outage,
+                problems,
+                brokerProblems,
+                metadataProblems,
+                warnings,
+                counters,
+                null);
+    }
 
     /** A report without the causes of its problems. */
     public GatewayReport(
@@ -99,6 +141,7 @@ public record GatewayReport(
                 brokerProblems,
                 metadataProblems,
                 warnings,
-                counters);
+                counters,
+                connects);
     }
 }

@@ -77,6 +77,33 @@ final class CtlTest {
     }
 
     @Test
+    void generatesUsersAndPrintsOnlyPasswordsThatAreStored(@TempDir Path folder) throws Exception {
+        Path first = Files.writeString(folder.resolve("first"), "meter-1\n");
+        Path all = Files.writeString(
+                folder.resolve("all"), "\uFEFF# meters\r\nmeter-1\r\n\r\n电表-2 \r\n", StandardCharsets.UTF_16LE);
+        assertThat(run("users", "generate", first.toString())).isZero();
+        assertThat(printed().strip()).matches("meter-1:[A-Za-z0-9]{22}");
+        String before = printed().strip();
+
+        assertThat(run("users", "generate", all.toString())).isOne();
+        assertThat(printed().strip()).matches("电表-2:[A-Za-z0-9]{22}");
+        assertThat(messages.toString(StandardCharsets.UTF_8)).contains("all:2: skipped", "--overwrite");
+
+        assertThat(run("users", "generate", all.toString(), "--overwrite")).isZero();
+        assertThat(printed().lines()).hasSize(2).doesNotContain(before);
+    }
+
+    @Test
+    void generatesNoUserFromAFileWithARepeatedName(@TempDir Path folder) throws Exception {
+        Path names = Files.writeString(folder.resolve("names"), "a\nb\na\n");
+
+        assertThat(run("users", "generate", names.toString())).isEqualTo(64);
+
+        assertThat(messages.toString(StandardCharsets.UTF_8)).contains("names:3: a again");
+        assertThat(printed()).isEmpty();
+    }
+
+    @Test
     void printsTablesAndJson() {
         assertThat(run("clients", "list")).isZero();
         assertThat(printed().lines()).hasSize(3).first().asString().startsWith("id     state      gateway  address");

@@ -31,6 +31,7 @@ import org.apache.rocketmq.mqtt.bench.load.ServiceTest;
 import org.apache.rocketmq.mqtt.bench.load.SharedTest;
 import org.apache.rocketmq.mqtt.bench.load.SteadyTest;
 import org.apache.rocketmq.mqtt.bench.load.StoredTest;
+import org.apache.rocketmq.mqtt.bench.load.StormTest;
 import org.apache.rocketmq.mqtt.bench.load.TenantsTest;
 import org.apache.rocketmq.mqtt.bench.load.WillsTest;
 import org.apache.rocketmq.mqtt.bench.servers.DifferencesTest;
@@ -54,6 +55,7 @@ public final class Bench {
         scenarios.put("connections", new ConnectTest(true));
         scenarios.put("connect", new ConnectTest(false));
         scenarios.put("fleet", new FleetTest());
+        scenarios.put("storm", new StormTest());
         scenarios.put("overload", new OverloadTest());
         scenarios.put("devices", new DevicesTest());
         scenarios.put("idle", new IdleTest());

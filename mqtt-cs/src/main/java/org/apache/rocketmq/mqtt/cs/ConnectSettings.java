@@ -19,7 +19,7 @@ import org.apache.rocketmq.mqtt.cs.share.Distribution;
  *     the other nodes all at once; more if the close time-out is too short for this rate
  * @param metadataTimeout how long an UNSUBSCRIBE waits for the metadata before the connection is closed; a
  *     SUBSCRIBE waits five times as long
- * @param takeoverTimeout how long a CONNECT waits until the will of the client's previous connection is stored
+ * @param takeoverTimeout how long a takeover waits for the last messages and changes of the old connection
  * @param sessionExpiry how long the metadata keeps the session of a client that is away
  * @param sharedGroupExpiry how long a group with a shared subscription keeps its position without members, unless the
  *     session of a member is stored longer

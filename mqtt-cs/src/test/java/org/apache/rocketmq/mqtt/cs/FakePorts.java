@@ -326,6 +326,11 @@ public final class FakePorts {
         }
 
         @Override
+        public CompletionStage<Void> whenNotDue(Claim ended) {
+            throw new AssertionError("these claims name no due wills");
+        }
+
+        @Override
         public CompletionStage<Void> discardDue(Claim ended) {
             metadata.due().stream()
                     .filter(will -> will.claim().equals(ended))

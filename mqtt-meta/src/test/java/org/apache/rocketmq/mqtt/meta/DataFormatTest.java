@@ -77,12 +77,12 @@ final class DataFormatTest {
         try (Metadata held = start("9dc8cae3")) {
             assertThat(Feature.values())
                     .filteredOn(each -> !held.nodes().allSupport(each))
-                    .containsExactly(Feature.FLEETS);
+                    .containsExactly(Feature.FLEETS, Feature.FORMAT_5);
         }
         assertThat(directory.resolve("group")).content().contains("format=3");
 
         start("none").close();
-        assertThat(directory.resolve("group")).content().contains("format=4");
+        assertThat(directory.resolve("group")).content().contains("format=5");
 
         try (Metadata tooLate = start("9dc8cae3")) {
             assertThat(Feature.values()).allMatch(tooLate.nodes()::allSupport);
@@ -90,16 +90,28 @@ final class DataFormatTest {
     }
 
     @Test
+    void folderStaysOpenToRelease2WhileNoGatewayAsksForMore() throws Exception {
+        for (String compatibleWith : List.of("2.0.0", "3", "4")) {
+            try (Metadata held = start(compatibleWith)) {
+                assertThat(Feature.values())
+                        .filteredOn(each -> !held.nodes().allSupport(each))
+                        .containsExactly(Feature.FORMAT_5);
+            }
+            assertThat(directory.resolve("group")).content().contains("format=4");
+        }
+    }
+
+    @Test
     void folderOfALaterReleaseIsRefusedWithoutAChange() throws Exception {
         start("none").close();
         Path file = directory.resolve("group");
-        Files.writeString(file, Files.readString(file).replace("format=4", "format=5"));
+        Files.writeString(file, Files.readString(file).replace("format=5", "format=6"));
         Map<Path, Integer> before = contents();
 
         assertThatThrownBy(() -> new MetaMember(MetaSettings.alone(directory), Host.system()))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("format 5 of a later release (expected: at most 4)");
-        assertThatThrownBy(() -> MembershipAdmin.reset(separateMember())).hasMessageContaining("format 5");
+                .hasMessageContaining("format 6 of a later release (expected: at most 5)");
+        assertThatThrownBy(() -> MembershipAdmin.reset(separateMember())).hasMessageContaining("format 6");
 
         assertThat(contents()).isEqualTo(before);
     }

@@ -48,7 +48,7 @@ public record DeviceSettings(
                 limits(checked, DeviceKeys.BACKLOG_LATEST_ONLY, FilterLimits::ofFilters),
                 limits(checked, DeviceKeys.RETAINED_MAX_AGE, FilterLimits::ofAges));
         if (!backlogs.retainedMaxAge().isEmpty()
-                && !checked.get(ClusterKeys.COMPATIBLE_WITH).equals("none")) {
+                && ClusterKeys.isBeforeFormat4(checked.get(ClusterKeys.COMPATIBLE_WITH))) {
             checked.warn(
                     checked.where(DeviceKeys.RETAINED_MAX_AGE) + ": has no effect yet (expected: compatibleWith=none)");
         }

@@ -139,8 +139,7 @@ final class LimitKeys {
     static final Key<Integer> HEAP = OVERLOAD.key("overloadHeapPercent", "90", Syntax.number(0, 99, "%"))
             .describe("The same for the heap, measured after a garbage collection; 0: ignored.");
     static final Key<Duration> LOOP_LAG = OVERLOAD.key("overloadLoopLagMs", "2000", Syntax.millis(0, 600_000))
-            .describe(
-                    "Delay of the connection threads that slows publishers down; at three times as much, clients are refused; 0: ignored.");
+            .describe("Delay of the connection threads that slows publishers down; 0: ignored.");
     static final Key<Duration> STORE_LATENCY = OVERLOAD.key("overloadStoreLatencyMs", "2000", Syntax.millis(0, 600_000))
             .describe("Time to store a message in RocketMQ that slows publishers down; 0: ignored.");
     static final Key<Duration> PAUSE = OVERLOAD.key("overloadPauseMs", "2000", Syntax.millis(1, 60_000))

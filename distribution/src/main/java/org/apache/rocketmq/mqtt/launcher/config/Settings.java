@@ -178,9 +178,9 @@ public record Settings(
             return Stream.concat(Stream.of(members), furtherGroups.stream()).toList();
         }
 
-        /** Whether only formats of an earlier release are used. */
+        /** Whether only formats of a release before 2.0.0 are used. */
         public boolean holdsFeatures() {
-            return !compatibleWith.equals("none");
+            return ClusterKeys.isBeforeFormat4(compatibleWith);
         }
 
         public boolean isInside() {
@@ -297,8 +297,8 @@ public record Settings(
                     ClusterKeys.META_MEMBERS, "the members, because of " + checked.setting(ClusterKeys.META_GROUPS));
         }
         String release = checked.get(ClusterKeys.COMPATIBLE_WITH);
-        if (!release.equals("none")) {
-            checked.fault(ClusterKeys.COMPATIBLE_WITH, release, "none, because of metaGroups");
+        if (ClusterKeys.isBeforeFormat4(release)) {
+            checked.fault(ClusterKeys.COMPATIBLE_WITH, release, "none or 4, because of metaGroups");
         }
     }
 

@@ -130,11 +130,10 @@ record Syntax<T>(String expectation, Function<String, Optional<T>> parser) {
 
     /** The format of this release restricts nothing, so it is read as {@code none}. */
     static Syntax<String> format() {
-        Set<String> present = Set.of("4", "2.0.0");
-        Syntax<String> earlier = oneOf("none", "3", "9dc8cae3", "2", "d44a9946");
+        Syntax<String> earlier = oneOf("none", "4", "2.0.0", "3", "9dc8cae3", "2", "d44a9946");
         return new Syntax<>(
-                "none, 2, 3, 4, or a release in docs/operation/upgrade.md",
-                text -> earlier.parse(present.contains(text) ? "none" : text));
+                "none, 2, 3, 4, 5, or a release in docs/operation/upgrade.md",
+                text -> earlier.parse(text.equals("5") ? "none" : text));
     }
 
     /** The equal word if case is ignored, or else the text itself. */

@@ -166,7 +166,7 @@ public final class WarmUp {
                 .with(settings -> {
                     settings.listeners = List.of(Listener.tcp("warm-up", "127.0.0.1", 0));
                     settings.eventLoops = 2; // messages cross from one to the other
-                    settings.maxConnections = WarmUpClient.CLIENTS;
+                    settings.maxConnections = WarmUpClient.CONNECTIONS;
                     settings.closeTimeout = Duration.ofMillis(100);
                     settings.overload = new OverloadSettings(0, 0, Duration.ZERO, Duration.ZERO, Duration.ZERO);
                 })

@@ -27,7 +27,7 @@ final class CompatibleWithTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"1", "a5cdf23", "5", "2.0"})
+    @ValueSource(strings = {"1", "a5cdf23", "6", "2.0"})
     void otherValuesAreRefusedWithThePageThatListsThem(String value) {
         assertThatThrownBy(() -> read(value))
                 .isInstanceOf(ConfigurationException.class)

@@ -447,9 +447,18 @@ final class Commands {
                     "stores the users and rules in files of mosquitto or EMQX; --print users or rules only translates them")
             .with("POST");
 
+    /** Like {@link #IMPORT}. */
+    static final Command GENERATE_USERS = Command.show(
+                    "users generate",
+                    List.of("NAMES"),
+                    "/users/import",
+                    List.of("overwrite", "reason"),
+                    "adds the users of a fleet from a file with a name in each line (-: standard input), and prints their random passwords")
+            .with("POST");
+
     static final List<Command> ALL = Stream.of(
                     BASIC,
-                    List.of(IMPORT),
+                    List.of(GENERATE_USERS, IMPORT),
                     DeviceCommands.ALL,
                     QueueCommands.ALL,
                     QuotaCommands.ALL,

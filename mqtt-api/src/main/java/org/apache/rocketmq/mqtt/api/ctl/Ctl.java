@@ -105,6 +105,9 @@ public final class Ctl {
         if (command.equals(Commands.IMPORT)) {
             return new Import(arguments, out, messages).run(api) ? 0 : FAILED;
         }
+        if (command.equals(Commands.GENERATE_USERS)) {
+            return new FleetUsers(arguments, out, messages).run(api) ? 0 : FAILED;
+        }
         String path = command.path();
         boolean isQueue = command.parameters().contains(Command.QUEUE);
         if (isQueue || command.parameters().contains(Command.FORWARD)) {

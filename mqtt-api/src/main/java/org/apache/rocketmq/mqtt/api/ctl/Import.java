@@ -110,8 +110,8 @@ final class Import {
         }
         boolean isComplete;
         try (ProgressBar progress = new ProgressBar(messages, total)) {
-            UserUpload users =
-                    new UserUpload(calls, arguments.options().containsKey("overwrite"), progress, this::tell);
+            UserUpload users = new UserUpload(
+                    calls, arguments.options().containsKey("overwrite"), progress, this::tell, user -> {});
             isComplete = forEachUser(users::add);
             isComplete &= users.finish(result);
         }

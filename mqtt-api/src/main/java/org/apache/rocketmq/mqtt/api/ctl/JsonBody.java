@@ -122,8 +122,13 @@ final class JsonBody {
             throw new UsageException("- is given twice (expected: one value from the standard input)");
         }
         hasReadInput |= isInput;
+        return textOf(file);
+    }
+
+    /** The contents of a file, or of the standard input. */
+    static String textOf(String file) {
         try {
-            byte[] bytes = isInput ? System.in.readAllBytes() : Files.readAllBytes(Path.of(file));
+            byte[] bytes = file.equals(INPUT) ? System.in.readAllBytes() : Files.readAllBytes(Path.of(file));
             return FileText.of(bytes);
         } catch (IOException | EncodingException e) {
             throw new UsageException(e + " (expected: a file that can be read)");

@@ -24,6 +24,7 @@ final class UserUpload {
     private final ImportCalls calls;
     private final ProgressBar progress;
     private final Consumer<String> messages;
+    private final Consumer<ImportedUser> onStored;
     private final List<ImportedUser> batch = new ArrayList<>();
     private final Set<String> names = new HashSet<>();
     private final Map<String, Long> counts = new LinkedHashMap<>();
@@ -35,7 +36,14 @@ final class UserUpload {
     private long skipped;
     private long refused;
 
-    UserUpload(ImportCalls calls, boolean overwrites, ProgressBar progress, Consumer<String> messages) {
+    /** @param onStored gets each user that the gateway has neither refused nor skipped */
+    UserUpload(
+            ImportCalls calls,
+            boolean overwrites,
+            ProgressBar progress,
+            Consumer<String> messages,
+            Consumer<ImportedUser> onStored) {
+        this.onStored = onStored;
         this.calls = calls;
         this.overwrites = overwrites;
         this.progress = progress;
@@ -75,6 +83,7 @@ final class UserUpload {
         revision = answer.get("revision").getAsLong();
         refused += report(answer.getAsJsonArray("refused"), ": ");
         skipped += report(answer.getAsJsonArray("skipped"), ": skipped: ");
+        batch.stream().filter(user -> names.contains(user.name())).forEach(onStored);
         progress.add(batch.size());
         batch.clear();
         names.clear();
@@ -84,10 +93,10 @@ final class UserUpload {
     private int report(JsonArray entries, String label) {
         for (JsonElement each : entries) {
             JsonObject entry = each.getAsJsonObject();
+            ImportedUser user = batch.get(entry.get("index").getAsInt());
+            names.remove(user.name());
             progress.endLine();
-            messages.accept(batch.get(entry.get("index").getAsInt()).place()
-                    + label
-                    + entry.get("reason").getAsString());
+            messages.accept(user.place() + label + entry.get("reason").getAsString());
         }
         return entries.size();
     }

@@ -64,7 +64,7 @@ final class CommandsTest {
     @Test
     void theGatewayKnowsAllOptions() {
         assertThat(Commands.ALL)
-                .filteredOn(command -> !command.equals(Commands.IMPORT))
+                .filteredOn(command -> !command.path().equals(Commands.IMPORT.path()))
                 .allSatisfy(command -> {
                     JsonObject operation = operation(command);
                     List<String> sent = command.options().stream()

@@ -19,6 +19,9 @@ public interface FencedWills {
     /** False if the will was discarded or published before this call, or is due to another node or run. */
     CompletionStage<Boolean> isDueHere(Claim claim);
 
+    /** Completes when a node has stored a will that {@link OwnedSessions.Granted} names, or it is discarded. Never fails. */
+    CompletionStage<Void> whenNotDue(Claim ended);
+
     /** Deletes the will of a claim that has ended. It needs no fencing. */
     CompletionStage<Void> discardDue(Claim ended);
 

@@ -4,9 +4,9 @@ package org.apache.rocketmq.mqtt.common.internal;
 import java.util.function.BooleanSupplier;
 
 /**
- * The first attempt to store a will that the metadata has assigned to this node. The wills of a dead node come by the
- * thousand and have no order, so a store may gather them. The permission ends when the lease is in doubt, because
- * another node may get the will then. Safe for any thread.
+ * The first attempt to store a will that follows no unfinished message of its client. Wills come by the thousand when a
+ * node dies or a fleet loses its links, so a store may gather them. The permission ends when the lease is in doubt,
+ * because another node may get the will then. Safe for any thread.
  */
 public final class FirstWillAttempt implements PublishStore.Attempt {
 

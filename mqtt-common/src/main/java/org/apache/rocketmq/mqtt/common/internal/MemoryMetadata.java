@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -23,31 +24,41 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.port.WillStore;
 import org.jspecify.annotations.Nullable;
 
-/** Metadata for the warm-up of a gateway. Accepts all changes, and keeps only bookmarks. Assigns no duties. Safe for any thread. */
+/** Metadata for the warm-up of a gateway. Keeps sessions, wills and bookmarks, and checks no claim. Assigns no duties. Safe for any thread. */
 public final class MemoryMetadata implements SessionStore, WillStore, RetainedStore, Bookmarks, Duties {
 
     private final AtomicLong epochs = new AtomicLong();
+    private final Map<ClientId, SessionState> sessions = new ConcurrentHashMap<>();
+    private final Map<Claim, Will> wills = new ConcurrentHashMap<>();
     private final Map<String, Long> marks = new TreeMap<>(); // guarded by this
 
     @Override
     public CompletionStage<Claimed> claim(ClientId client, boolean clean, @Nullable Will will) {
         Claim claim = new Claim(client, epochs.incrementAndGet());
-        return CompletableFuture.completedStage(new Claimed(claim, false, SessionState.EMPTY, null, null));
+        if (will != null) {
+            wills.put(claim, will);
+        }
+        SessionState stored = clean ? null : sessions.putIfAbsent(client, SessionState.EMPTY);
+        return CompletableFuture.completedStage(
+                new Claimed(claim, stored != null, stored == null ? SessionState.EMPTY : stored, null, null));
     }
 
     @Override
     public CompletionStage<Void> write(Claim claim, List<SessionChange> changes) {
+        sessions.computeIfPresent(claim.client(), (client, state) -> state.after(changes));
         return CompletableFuture.completedStage(null);
     }
 
     @Override
     public CompletionStage<Void> release(Claim claim, List<SessionChange> last) {
-        return CompletableFuture.completedStage(null);
+        wills.remove(claim);
+        return write(claim, last);
     }
 
     @Override
     public CompletionStage<Optional<DueWill>> end(Claim claim, List<SessionChange> last) {
-        return CompletableFuture.completedStage(Optional.empty());
+        Optional<DueWill> due = Optional.ofNullable(wills.remove(claim)).map(will -> new DueWill(claim, will));
+        return write(claim, last).thenApply(written -> due);
     }
 
     @Override

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.internal;
 
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
@@ -30,7 +31,13 @@ public interface OwnedSessions {
 
     sealed interface Answer {}
 
-    record Granted(Claimed claimed) implements Answer {}
+    /** @param dueWills the epochs of the client's earlier claims whose wills are due to any node; none before format 5 */
+    record Granted(Claimed claimed, List<Long> dueWills) implements Answer {
+
+        public Granted(Claimed claimed) {
+            this(claimed, List.of());
+        }
+    }
 
     /**
      * Nothing has changed.

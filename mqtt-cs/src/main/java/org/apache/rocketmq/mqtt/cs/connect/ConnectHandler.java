@@ -24,6 +24,8 @@ import org.apache.rocketmq.mqtt.common.port.Authenticator.Verdict;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.ChannelOwner;
+import org.apache.rocketmq.mqtt.cs.ConnectQueue;
+import org.apache.rocketmq.mqtt.cs.ConnectQueue.Step;
 import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.FrontConnection;
@@ -48,6 +50,7 @@ import org.apache.rocketmq.mqtt.cs.guard.RejectReason;
 import org.apache.rocketmq.mqtt.cs.session.Arrival;
 import org.apache.rocketmq.mqtt.cs.session.ConnectedClient;
 import org.apache.rocketmq.mqtt.cs.session.EventLoopServices;
+import org.apache.rocketmq.mqtt.cs.session.LaterConnections;
 import org.apache.rocketmq.mqtt.cs.session.NodeServices;
 import org.apache.rocketmq.mqtt.cs.session.SessionHandler;
 import org.apache.rocketmq.mqtt.cs.session.SessionOwnership;
@@ -57,7 +60,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Handles the first packet of a connection: authenticates the client, acquires its session, and then replaces itself
- * with a {@link SessionHandler}. Packets that the client sends meanwhile stay undecoded. A refused CONNECT changes no
+ * with a {@link SessionHandler}. Both steps wait in the {@link ConnectQueue}. Packets that the client sends meanwhile stay undecoded. A refused CONNECT changes no
  * stored state. Event loop only.
  */
 public final class ConnectHandler extends ChannelInboundHandlerAdapter {
@@ -71,6 +74,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
     private final PacketDecoder inbound;
     private final ConnAckProperties properties;
     private final TenantCheck tenants;
+    private final ConnectQueue.Ticket ticket;
     private State state = State.AWAITING_CONNECT;
     private Dialect dialect = Dialect.V3_1_1;
     private String clientId = "";
@@ -104,6 +108,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         this.inbound = inbound;
         this.properties = new ConnAckProperties(node.settings(), node.permissions());
         this.tenants = new TenantCheck(node.devices().tenants(), channel);
+        this.ticket = loop.connects().newTicket();
     }
 
     private long now() {
@@ -189,9 +194,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         }
         clientId = tenants.nameOf(id.value());
         ConnectionOrigin origin = ConnectionOrigin.of(channel);
-        if (isDenied(tenants.beforeLogin(id, connect.login().username()))
-                || isLimited(node.connectionLimiter()
-                        .reasonToReject(entrance.qualify(id), tenants.isDecided(), origin.address(), connectedAt))) {
+        if (isDenied(tenants.beforeLogin(id, connect.login().username()))) {
             return;
         }
         Credentials credentials = new Credentials(
@@ -201,10 +204,26 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
                 origin.address(),
                 origin.certificate(),
                 entrance);
+        PendingLogin pending = loginOf(connect, credentials);
+        login = pending;
+        ticket.await(Step.LOGIN, () -> {
+            pending.stopWaiting();
+            PortCall.run(() -> logIn(connect, credentials, pending), new ChannelOwner(channel));
+        });
+        if (ticket.isWaiting()) {
+            pending.startWaiting(ticket::release);
+        }
+    }
+
+    private void logIn(Connect connect, Credentials credentials, PendingLogin pending) {
+        ClientId id = credentials.client();
+        if (isLimited(node.connectionLimiter()
+                .reasonToReject(credentials.tenant().qualify(id), tenants.isDecided(), address(), now()))) {
+            return;
+        }
         String method = connect.properties().text(Property.AUTHENTICATION_METHOD);
-        login = loginOf(connect, credentials);
         ConnectAuthentication authentication = new ConnectAuthentication(
-                node.ports().authenticator(), new ChannelOwner(channel), credentials, login, method);
+                node.ports().authenticator(), new ChannelOwner(channel), credentials, pending, method);
         if (authentication.begin()) {
             authenticate(authentication, connect, id, connect.properties().binary(Property.AUTHENTICATION_DATA));
         } else {
@@ -355,14 +374,23 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
                         sent.properties());
     }
 
-    /** Had the front not held this CONNECT, a connection that the client has made since would have taken it over. */
-    private void unlessOvertaken(ClientId id, Runnable acquire) {
+    /** How long ago this CONNECT has reached the gateway or its front. */
+    private Duration age() {
         Duration held = channel instanceof FrontConnection front ? front.heldFor() : Duration.ZERO;
-        if (held.isZero()) {
+        return held.plusNanos(now() - (held.isZero() ? connectedAt : addedAt));
+    }
+
+    /** Had this CONNECT not waited, a connection that the client has made since would have taken it over. */
+    private void unlessOvertaken(ClientId id, Runnable acquire) {
+        boolean wasHeld =
+                channel instanceof FrontConnection front && !front.heldFor().isZero();
+        if (!wasHeld
+                && (age().compareTo(LaterConnections.LONG_WAIT) < 0
+                        || !node.takeovers().later.mayExist(id))) {
             acquire.run();
             return;
         }
-        long since = node.host().nanos() - held.toNanos() - (now() - addedAt);
+        long since = node.host().nanos() - age().toNanos();
         PortCall.call(
                 channel,
                 () -> node.takeovers().later.exists(id, since, loop.executor(), channel::isActive),
@@ -397,6 +425,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
                 properties.expirySeconds(connect),
                 will);
         ownership = requested;
+        requested.admitBy(ticket, node.host().nanos() - age().toNanos());
         requested.acquire(
                 person,
                 accepted.client() != null,
@@ -536,7 +565,9 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
             login.end();
         }
         if (ownership != null) {
-            ownership.cancel();
+            ownership.cancel(); // its claim keeps the permit until it is answered
+        } else {
+            ticket.release();
         }
         return true;
     }

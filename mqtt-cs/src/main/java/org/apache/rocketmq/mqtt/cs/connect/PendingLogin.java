@@ -10,8 +10,8 @@ import org.apache.rocketmq.mqtt.common.port.Authenticator.Credentials;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The login of one connection. Stops the clock of {@code connectTimeoutMs} while the client waits for the check of its
- * password or token, and takes the client out of that queue when the login ends. Thread-safe.
+ * The login of one connection. Stops the clock of {@code connectTimeoutMs} while the client waits for its turn, or for the
+ * check of its password or token, and takes the client out of that queue when the login ends. Thread-safe.
  */
 final class PendingLogin implements LoginAttempt {
 

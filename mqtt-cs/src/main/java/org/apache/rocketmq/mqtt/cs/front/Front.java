@@ -25,6 +25,7 @@ import org.apache.rocketmq.mqtt.common.internal.TrafficObserver;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.Blocking;
+import org.apache.rocketmq.mqtt.cs.ConnectQueue;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.LogText;
@@ -33,7 +34,6 @@ import org.apache.rocketmq.mqtt.cs.guard.ConnectionLimiter;
 import org.apache.rocketmq.mqtt.cs.link.BufferLimit;
 import org.apache.rocketmq.mqtt.cs.link.LinkSide;
 import org.apache.rocketmq.mqtt.cs.transport.ServerSockets;
-import org.apache.rocketmq.mqtt.cs.transport.TlsHandshakeQueue;
 import org.apache.rocketmq.mqtt.cs.transport.Transports;
 
 /**
@@ -122,7 +122,7 @@ public final class Front implements AutoCloseable {
                 limiter,
                 order,
                 budget,
-                new TlsHandshakeQueue(executor),
+                new ConnectQueue(executor, change -> {}),
                 meters);
         Router router = new Router(loop, settings.eventLoops());
         LinkConnector connector = new LinkConnector(side, router, states);

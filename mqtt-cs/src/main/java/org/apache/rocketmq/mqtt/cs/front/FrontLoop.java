@@ -5,10 +5,10 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.group.ChannelGroup;
 import java.time.Duration;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.cs.ConnectQueue;
 import org.apache.rocketmq.mqtt.cs.Network;
 import org.apache.rocketmq.mqtt.cs.guard.ConnectionLimiter;
 import org.apache.rocketmq.mqtt.cs.link.BufferLimit;
-import org.apache.rocketmq.mqtt.cs.transport.TlsHandshakeQueue;
 
 /**
  * What the connections of one event loop of the front share.
@@ -24,7 +24,7 @@ record FrontLoop(
         ConnectionLimiter limiter,
         ConnectOrder order,
         BufferLimit budget,
-        TlsHandshakeQueue handshakes,
+        ConnectQueue handshakes,
         FrontMeters meters) {
     long now() {
         return executor.ticker().nanoTime();

@@ -37,12 +37,11 @@ enum OverloadSignal {
         };
     }
 
-    /** Value from which new clients are rejected. Never for slow brokers: a new client does not load them. */
+    /** Value from which new clients are rejected. Only for memory: otherwise they wait in the {@code ConnectQueue}. */
     long rejectFrom(OverloadSettings settings) {
         return switch (this) {
             case DIRECT_MEMORY, HEAP -> (throttleFrom(settings) + 100) / 2;
-            case LOOP_LAG -> throttleFrom(settings) * 3;
-            case STORE_LATENCY -> Long.MAX_VALUE;
+            case LOOP_LAG, STORE_LATENCY -> Long.MAX_VALUE;
         };
     }
 

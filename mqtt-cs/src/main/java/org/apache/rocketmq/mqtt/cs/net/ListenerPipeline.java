@@ -14,7 +14,6 @@ import org.apache.rocketmq.mqtt.cs.connect.ConnectHandler;
 import org.apache.rocketmq.mqtt.cs.connect.ConnectMeters;
 import org.apache.rocketmq.mqtt.cs.session.EventLoopServices;
 import org.apache.rocketmq.mqtt.cs.session.NodeServices;
-import org.apache.rocketmq.mqtt.cs.transport.TlsHandshakeQueue;
 import org.apache.rocketmq.mqtt.cs.transport.Transport;
 
 /** Sets up each connection of one listener: the handlers of its {@link Transport}, and then those of its {@link Protocol}. */
@@ -26,20 +25,16 @@ final class ListenerPipeline extends ChannelInitializer<Channel> {
     private final Map<EventExecutor, EventLoopServices> loops;
     private final OpenChannels connections;
     private final ConnectMeters meters;
-    private final Map<EventExecutor, TlsHandshakeQueue> handshakes;
 
-    /** @param handshakes the queue of each event loop, shared by all listeners */
     ListenerPipeline(
             Transport transport,
             Protocol protocol,
             Map<EventExecutor, EventLoopServices> loops,
-            Map<EventExecutor, TlsHandshakeQueue> handshakes,
             OpenChannels connections,
             ConnectMeters meters) {
         this.transport = transport;
         this.protocol = protocol;
         this.loops = loops;
-        this.handshakes = handshakes;
         this.connections = connections;
         this.meters = meters;
     }
@@ -56,16 +51,15 @@ final class ListenerPipeline extends ChannelInitializer<Channel> {
         if (isAddressKnown && !acceptAddress(channel, ConnectionOrigin.of(channel), node)) {
             return;
         }
-        TlsHandshakeQueue queue = Objects.requireNonNull(handshakes.get(channel.eventLoop()));
         protocol.addHandlers(channel, loop, meters);
         ChannelPipeline pipeline = channel.pipeline();
         if (isAddressKnown) {
-            transport.addHandlers(pipeline, Protocol.DECODER, queue);
+            transport.addHandlers(pipeline, Protocol.DECODER, loop.connects());
         } else {
             transport.addProxyProtocol(pipeline, Protocol.DECODER, origin -> {
                 boolean accepted = acceptAddress(channel, origin, node);
                 if (accepted) {
-                    transport.addHandlers(pipeline, Protocol.DECODER, queue);
+                    transport.addHandlers(pipeline, Protocol.DECODER, loop.connects());
                 }
                 return accepted;
             });

@@ -71,7 +71,6 @@ import org.apache.rocketmq.mqtt.cs.session.NodeServices;
 import org.apache.rocketmq.mqtt.cs.session.SubscriptionEditor;
 import org.apache.rocketmq.mqtt.cs.session.SubscriptionSurvey;
 import org.apache.rocketmq.mqtt.cs.transport.ServerSockets;
-import org.apache.rocketmq.mqtt.cs.transport.TlsHandshakeQueue;
 import org.apache.rocketmq.mqtt.cs.transport.Transport;
 import org.apache.rocketmq.mqtt.cs.transport.Transports;
 import org.jspecify.annotations.Nullable;
@@ -162,16 +161,12 @@ public final class MqttServer implements AutoCloseable {
         resources = new Resources(
                 transports, acceptor, sharedLoops == null ? new ClientLoops(host, network, settings) : sharedLoops);
         EventLoopGroup workers = resources.workers.group();
-        Map<EventExecutor, TlsHandshakeQueue> handshakes = new LinkedHashMap<>();
-        workers.forEach(loop -> {
-            loops.put(loop, new EventLoopServices(node, loop));
-            handshakes.put(loop, new TlsHandshakeQueue(loop));
-        });
+        workers.forEach(loop -> loops.put(loop, new EventLoopServices(node, loop)));
         ServerBootstrap bootstrap = bootstrap(acceptor, workers);
         protocols.forEach((each, protocol) -> {
             ListenerPipeline pipeline =
-                    new ListenerPipeline(transports.of(each), protocol, loops, handshakes, connections, connectMeters);
-            bind(transports.of(each), bootstrap.clone().childHandler(pipeline), handshakes);
+                    new ListenerPipeline(transports.of(each), protocol, loops, connections, connectMeters);
+            bind(transports.of(each), bootstrap.clone().childHandler(pipeline));
         });
         tick(acceptor.next());
         node.overload().start(acceptor.next(), loops.keySet());
@@ -180,10 +175,12 @@ public final class MqttServer implements AutoCloseable {
         LOG.debug("MQTT on {} io={} loops={}", addresses(), network, settings.eventLoops());
     }
 
-    private void bind(
-            Transport transport, ServerBootstrap bootstrap, Map<EventExecutor, TlsHandshakeQueue> handshakes) {
+    private void bind(Transport transport, ServerBootstrap bootstrap) {
         try {
-            listening.bind(transport, bootstrap, loop -> Objects.requireNonNull(handshakes.get(loop)));
+            listening.bind(
+                    transport,
+                    bootstrap,
+                    loop -> Objects.requireNonNull(loops.get(loop)).connects());
         } catch (GatewayException e) {
             close();
             throw e;

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.session;
 
 import java.net.InetSocketAddress;
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -43,8 +44,22 @@ public final class ConnectionRegistry {
      * Connections of one client that wait for their claim.
      *
      * @param highestEpoch epoch of another connection that was seen meanwhile: older claims come too late
+     * @param latestSent when the latest CONNECT came whose claim was sent meanwhile, on the monotonic clock; null if none
      */
-    private record PendingClaims(int count, long highestEpoch) {}
+    private record PendingClaims(
+            int count, long highestEpoch, @Nullable Long latestSent) {
+        PendingClaims plus(int more) {
+            return new PendingClaims(count + more, highestEpoch, latestSent);
+        }
+
+        PendingClaims after(long epoch) {
+            return new PendingClaims(count, Math.max(highestEpoch, epoch), latestSent);
+        }
+
+        boolean hasSentLater(long requestedAt) {
+            return latestSent != null && latestSent - requestedAt > 0;
+        }
+    }
 
     /** Completes at the next loss of the lease. */
     private volatile CompletableFuture<Void> leaseEnd = new CompletableFuture<>();
@@ -72,8 +87,11 @@ public final class ConnectionRegistry {
         volatile long connectedAtMillis;
         volatile long firstEpoch;
 
-        /** On the monotonic clock. */
-        volatile long registeredAt;
+        /** When the CONNECT came, on the monotonic clock. */
+        volatile long requestedAt;
+
+        /** Null if nothing has had to precede the messages of this connection. Any thread reads it. */
+        volatile @Nullable MessageHold hold;
 
         final PublishPermit permit = new PublishPermit();
 
@@ -160,19 +178,26 @@ public final class ConnectionRegistry {
 
     /** A connection requests a claim. {@link #claimAnswered} must follow in any case. */
     void claimRequested(ClientId client) {
-        pendingClaims.merge(
-                client, new PendingClaims(1, 0), (all, one) -> new PendingClaims(all.count + 1, all.highestEpoch));
+        pendingClaims.merge(client, new PendingClaims(1, 0, null), (all, one) -> all.plus(1));
+    }
+
+    /** A requested claim has got its turn. Returns whether the claim for a later CONNECT of the client had it before. */
+    boolean claimFollowsLater(ClientId client, long requestedAt) {
+        PendingClaims now = pendingClaims.computeIfPresent(
+                client,
+                (key, all) -> all.hasSentLater(requestedAt)
+                        ? all
+                        : new PendingClaims(all.count, all.highestEpoch, requestedAt));
+        return now != null && now.hasSentLater(requestedAt);
     }
 
     /** The connection is registered, or has failed. */
     void claimAnswered(ClientId client) {
-        pendingClaims.computeIfPresent(
-                client, (key, all) -> all.count == 1 ? null : new PendingClaims(all.count - 1, all.highestEpoch));
+        pendingClaims.computeIfPresent(client, (key, all) -> all.count == 1 ? null : all.plus(-1));
     }
 
     private void refuseOlder(Claim claim) {
-        pendingClaims.computeIfPresent(
-                claim.client(), (key, all) -> new PendingClaims(all.count, Math.max(all.highestEpoch, claim.epoch())));
+        pendingClaims.computeIfPresent(claim.client(), (key, all) -> all.after(claim.epoch()));
     }
 
     /**
@@ -193,7 +218,7 @@ public final class ConnectionRegistry {
             }
             slot = new ConnectionSlot(claim, owner, previous, closedElsewhere, leaseEnd);
             slot.connectedAtMillis = host.millis();
-            slot.registeredAt = host.nanos();
+            slot.requestedAt = host.nanos();
         } while (previous == null ? slots.putIfAbsent(client, slot) != null : !slots.replace(client, previous, slot));
         CompletionStage<Void> unused =
                 takeOver(previous, claim, new Successor("", previous == null ? "" : slot.address()), true);
@@ -232,7 +257,7 @@ public final class ConnectionRegistry {
         CompletableFuture<Void> ended = leaseEnd;
         leaseEnd = new CompletableFuture<>();
         ended.complete(null);
-        pendingClaims.replaceAll((client, all) -> new PendingClaims(all.count, Long.MAX_VALUE));
+        pendingClaims.replaceAll((client, all) -> all.after(Long.MAX_VALUE));
         slots.values().forEach(slot -> slot.disconnect(EndRequest.LEASE_LOST));
     }
 
@@ -275,6 +300,14 @@ public final class ConnectionRegistry {
         Claim first = new Claim(later.client(), Long.MIN_VALUE);
         return Stream.concat(Stream.ofNullable(open), storing.subMap(first, later).values().stream())
                 .filter(slot -> slot.claim.epoch() < later.epoch());
+    }
+
+    /** The ends of the {@link MessageHold}s that the client's connections before a claim still have. */
+    List<CompletionStage<Void>> holdsBefore(Claim later) {
+        return before(later)
+                .flatMap(slot -> Stream.ofNullable(slot.hold))
+                .<CompletionStage<Void>>map(hold -> hold.released)
+                .toList();
     }
 
     /** Completes when the store has finished the messages of the client's closed connections. */

@@ -155,7 +155,10 @@ final class Departure extends ChannelInboundHandlerAdapter {
     }
 
     private boolean awaitsClient() {
-        return handler.isLoggingIn() || delivery().awaitsClient() || !handler.output.isIdle();
+        return handler.isLoggingIn()
+                || session.publishes.isHolding()
+                || delivery().awaitsClient()
+                || !handler.output.isIdle();
     }
 
     void requestsFinished() {
@@ -223,6 +226,7 @@ final class Departure extends ChannelInboundHandlerAdapter {
         return owesNothing
                 && (isRequired || clusterAnswers == null || clusterAnswers.getNow(false))
                 && !handler.isLoggingIn()
+                && !session.publishes.isHolding() // the next gateway would not know what they wait for
                 && !delivery().holdsGroupMessages()
                 && node.ports().nodes().isLeaseSure();
     }

@@ -67,6 +67,10 @@ public enum DisconnectReason {
         };
     }
 
+    boolean isBrokenLink() {
+        return this == CONNECTION_LOST || this == KEEP_ALIVE;
+    }
+
     boolean discardsWill() {
         return this == DISCONNECT || this == DISMISSED_WITHOUT_WILL;
     }

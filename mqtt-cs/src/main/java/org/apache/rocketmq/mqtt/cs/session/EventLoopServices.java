@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.session;
 
 import io.netty.util.concurrent.EventExecutor;
 import org.apache.rocketmq.mqtt.common.internal.LeaseRenewals;
+import org.apache.rocketmq.mqtt.cs.ConnectQueue;
 import org.apache.rocketmq.mqtt.cs.codec.IncompletePackets;
 import org.apache.rocketmq.mqtt.cs.codec.PublishTurns;
 import org.apache.rocketmq.mqtt.cs.deliver.EventLoopDelivery;
@@ -23,7 +24,9 @@ public record EventLoopServices(
         PendingFlushes flushes,
         PublishTurns turns,
         PublishThrottle throttle,
-        IncompletePackets incompletePackets) {
+        IncompletePackets incompletePackets,
+        ConnectQueue connects,
+        BrokenLinks brokenLinks) {
 
     public EventLoopServices(NodeServices node, EventExecutor executor) {
         this(
@@ -52,7 +55,9 @@ public record EventLoopServices(
                 new PublishTurns(executor, node.ports().meters()),
                 node.overload().throttle(executor),
                 IncompletePackets.ofOneLoop(
-                        node.settings().eventLoops(), node.settings().maxPacketSize()));
+                        node.settings().eventLoops(), node.settings().maxPacketSize()),
+                new ConnectQueue(executor, node.meters().waitingConnects::add),
+                new BrokenLinks(executor));
     }
 
     /** For sessions that belong to no client. */
@@ -62,6 +67,7 @@ public record EventLoopServices(
 
     /** To be called after the last session has ended. */
     public void close() {
+        brokenLinks.close();
         delivery.close();
         frames.close();
     }

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.cs.session;
 
 import io.netty.util.concurrent.EventExecutor;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -24,8 +25,11 @@ import org.apache.rocketmq.mqtt.cs.codec.InboundDecoder;
 import org.apache.rocketmq.mqtt.cs.codec.InboundFlow.HoldReason;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
 
-/** Finds out whether a client has connected elsewhere while a front held its earlier CONNECT. Safe for any thread. */
+/** Finds out whether a client has connected elsewhere while its earlier CONNECT waited. Safe for any thread. */
 public final class LaterConnections {
+
+    /** A client whose CONNECT has waited so long may have left its link without notice, and connected again. */
+    public static final Duration LONG_WAIT = Duration.ofSeconds(1);
 
     private static final PeerService<Question, Boolean> SERVICE = new PeerService<>(
             Service.LATER_CONNECTION,
@@ -46,6 +50,13 @@ public final class LaterConnections {
         this.ports = ports;
         this.registry = registry;
         SERVICE.serve(ports.peers(), (node, question) -> answer(question));
+    }
+
+    /** False if the routes of this node show that the client has no connection. */
+    public boolean mayExist(ClientId client) {
+        List<String> others = new ArrayList<>(0);
+        ports.routes().others(client, others::add);
+        return !others.isEmpty() || registry.find(client) != null;
     }
 
     /**
@@ -91,7 +102,7 @@ public final class LaterConnections {
     private CompletionStage<Boolean> answer(Question question) {
         ConnectionSlot slot = registry.find(question.client);
         if (slot == null
-                || host.nanos() - slot.registeredAt >= question.ageNanos
+                || host.nanos() - slot.requestedAt >= question.ageNanos
                 || !(slot.owner() instanceof ChannelOwner connection)) {
             return CompletableFuture.completedStage(false);
         }

@@ -85,7 +85,8 @@ public record NodeServices(
         Permissions permissions = new Permissions(
                 host, settings.clientLimits(), ports.authorizer(), devices.replies(), ports.events(), ports.meters());
         LateChecks lateChecks = new LateChecks(permissions, ports.authenticator(), devices.tenants(), ports.meters());
-        WillPublisher wills = new WillPublisher(host, store, lateChecks, ports, pendingWrites, meters.willFailed);
+        WillPublisher wills =
+                new WillPublisher(host, store, lateChecks, ports, registry, pendingWrites, meters.willFailed);
         Takeovers takeovers = new Takeovers(host, ports, registry, wills, settings.takeoverTimeout());
         ports.routes().listen(takeovers);
         SubscribeChecks subscribeChecks = new SubscribeChecks(

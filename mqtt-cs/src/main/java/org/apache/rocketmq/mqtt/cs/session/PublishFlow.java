@@ -194,6 +194,11 @@ final class PublishFlow {
         packetIds.forEach(earlierUnreleased::remove);
     }
 
+    /** Whether messages must wait for the will of an earlier connection. */
+    boolean isHolding() {
+        return slot.hold != null;
+    }
+
     boolean isStoring() {
         return permit.hasMessages();
     }
@@ -226,6 +231,10 @@ final class PublishFlow {
 
     void close() {
         permit.close();
+        MessageHold hold = slot.hold;
+        if (hold != null) {
+            hold.close();
+        }
         if (records != null) {
             records.close();
         }
@@ -273,7 +282,7 @@ final class PublishFlow {
      */
     void retainAhead(List<Publish> waiting) {
         leftAt = pauses.now();
-        if (awaitsAnyPubRec() || waiting.stream().noneMatch(Publish::retain)) {
+        if (awaitsAnyPubRec() || isHolding() || waiting.stream().noneMatch(Publish::retain)) {
             return;
         }
         Person person = connection.client().person();
@@ -606,7 +615,12 @@ final class PublishFlow {
         requests.add(size);
         permit.messageAdded();
         connection.call(
-                () -> ack == null ? append.apply(message) : endPermitOnFailure(message, append.apply(message)),
+                () -> {
+                    MessageHold hold = slot.hold;
+                    CompletionStage<Void> stored =
+                            hold == null ? append.apply(message) : hold.add(() -> append.apply(message));
+                    return ack == null ? stored : endPermitOnFailure(message, stored);
+                },
                 stored -> {
                     if (ack != null) {
                         ack.stored();

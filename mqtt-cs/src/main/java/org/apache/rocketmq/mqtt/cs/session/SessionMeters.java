@@ -30,6 +30,8 @@ public final class SessionMeters {
     final Gauge connections;
     final Gauge subscriptions;
     final Gauge leaving;
+    final Gauge waitingConnects;
+    final Gauge holding;
 
     /** Sessions that take several commands to park, and have not finished. */
     final AtomicInteger largeParks = new AtomicInteger();
@@ -72,6 +74,8 @@ public final class SessionMeters {
         connections = new Gauge(meters, "mqtt_connections");
         subscriptions = new Gauge(meters, "mqtt_subscriptions");
         leaving = new Gauge(meters, "mqtt_connections_leaving");
+        holding = new Gauge(meters, "mqtt_connections_awaiting_will");
+        waitingConnects = new Gauge(meters, "mqtt_connects_waiting");
         storeFailed = meters.discard("store_failed");
         writeFailed = meters.counter("mqtt_endings_failed");
         resumed = meters.counter("mqtt_sessions_resumed");

@@ -21,6 +21,7 @@ import org.apache.rocketmq.mqtt.common.internal.OwnedSessions.Occupied;
 import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
 import org.apache.rocketmq.mqtt.common.internal.Retry;
 import org.apache.rocketmq.mqtt.common.internal.SessionParking;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.internal.UnfinishedSends;
 import org.apache.rocketmq.mqtt.common.internal.UnwantedCopies;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -36,6 +37,7 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
+import org.apache.rocketmq.mqtt.cs.ConnectQueue;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.SessionOwner;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
@@ -53,6 +55,7 @@ public final class SessionOwnership {
 
     private final NodeServices node;
     private final UnwrittenChanges unwritten;
+    private final BrokenLinks brokenLinks;
     private final EventExecutor loop;
     private final SessionStore sessions;
     private final SessionOwner owner;
@@ -76,6 +79,23 @@ public final class SessionOwnership {
 
     private @Nullable DrainedWill drainedWill;
     private boolean isStored;
+
+    /** Null unless a new connection waits for its claim. */
+    private @Nullable Admission admission;
+
+    private static final class Admission {
+        final ConnectQueue.Ticket ticket;
+        final long requestedAt;
+        CompletableFuture<Void> turn = new CompletableFuture<>();
+
+        /** The queue has preferred a later CONNECT of the client, which this one must not take over. */
+        boolean isOvertaken;
+
+        Admission(ConnectQueue.Ticket ticket, long requestedAt) {
+            this.ticket = ticket;
+            this.requestedAt = requestedAt;
+        }
+    }
     /** A claim that waits reads it on any thread. */
     private volatile boolean ended;
 
@@ -92,6 +112,7 @@ public final class SessionOwnership {
             @Nullable Will will) {
         this.node = loop.node();
         this.unwritten = node.takeovers().unwritten;
+        this.brokenLinks = loop.brokenLinks();
         this.loop = loop.executor();
         this.sessions = node.ports().sessions();
         this.owner = owner;
@@ -189,6 +210,15 @@ public final class SessionOwnership {
                 expirySeconds == 0 ? Map.of() : Map.of(queues.peerQueueOf(client), queues.recentPoint()));
     }
 
+    /**
+     * Lets the claim wait for a permit, and returns that with the answer: what follows may wait for another gateway.
+     *
+     * @param requestedAt when the CONNECT came, on the monotonic clock
+     */
+    public void admitBy(ConnectQueue.Ticket ticket, long requestedAt) {
+        admission = new Admission(ticket, requestedAt);
+    }
+
     /** The connection has moved here, or has renewed its credentials. */
     void continueAs(Person person) {
         holder = person;
@@ -225,10 +255,10 @@ public final class SessionOwnership {
                 owner,
                 moved == null ? () -> afterRelease(request) : request,
                 answer -> {
-                    asking = null;
+                    stopAsking();
                     try {
                         if (answer instanceof Granted granted) {
-                            claimed(granted.claimed(), answered, onDone, onFailure);
+                            claimed(granted, answered, onDone, onFailure);
                         } else {
                             answered.complete(null);
                             onOccupied.accept((Occupied) answer);
@@ -238,28 +268,54 @@ public final class SessionOwnership {
                     }
                 },
                 fault -> {
-                    asking = null;
+                    stopAsking();
                     node.registry().claimAnswered(client);
                     answered.complete(null);
-                    failed(fault, onFailure);
+                    failed(fault, admission != null && admission.isOvertaken ? any -> onDone.accept(null) : onFailure);
                 });
+    }
+
+    private void stopAsking() {
+        asking = null;
+        if (admission != null) {
+            admission.ticket.release();
+        }
     }
 
     /** The claim of a connection that has ended meanwhile could close the client's next one. */
     private CompletionStage<Answer> afterRelease(Supplier<CompletionStage<Answer>> request) {
+        Supplier<CompletionStage<Answer>> ifWanted = () ->
+                ended || isOvertaken() ? CompletableFuture.failedStage(new CancellationException()) : request.get();
         return node.takeovers()
-                .afterRelease(
-                        client,
-                        loop,
-                        () -> ended ? CompletableFuture.failedStage(new CancellationException()) : request.get())
+                .afterRelease(client, loop, () -> admitted().thenCompose(permit -> ifWanted.get()))
                 .thenCompose(answer -> node.registry().afterArrival(client).thenApply(arrived -> answer));
     }
 
+    private CompletionStage<Void> admitted() {
+        if (admission == null || ended) {
+            return CompletableFuture.completedStage(null);
+        }
+        CompletableFuture<Void> turn = new CompletableFuture<>();
+        admission.turn = turn;
+        admission.ticket.await(ConnectQueue.Step.CLAIM, () -> turn.complete(null));
+        return turn;
+    }
+
+    private boolean isOvertaken() {
+        if (admission == null) {
+            return false;
+        }
+        admission.isOvertaken = node.registry().claimFollowsLater(client, admission.requestedAt)
+                && node.host().nanos() - admission.requestedAt >= LaterConnections.LONG_WAIT.toNanos();
+        return admission.isOvertaken;
+    }
+
     private void claimed(
-            Claimed claimed,
+            Granted granted,
             CompletableFuture<Void> answered,
             Consumer<@Nullable Owned> onDone,
             Consumer<Throwable> onFailure) {
+        Claimed claimed = granted.claimed();
         claim = claimed.claim();
         isStored = moved != null ? moved.isStored() : expirySeconds != 0 || claimed.isPresent();
         if (isStored) {
@@ -281,26 +337,41 @@ public final class SessionOwnership {
             }
             return;
         }
+        if (admission != null) {
+            registered.requestedAt = admission.requestedAt;
+            admission = null; // frees the memory
+        }
         CompletionStage<List<SessionChange>> changes = inherited;
         PortCall.call(
                 owner,
                 () -> registered
                         .othersClosed
                         .thenCompose(closed -> publishWillOfLastConnection(claimed, elsewhere))
-                        .thenCompose(decided -> {
-                            // the will must be stored before the messages that the client publishes now
-                            return node.takeovers()
-                                    .whenStored(node.wills().stored(client))
-                                    .thenCompose(stored -> changes);
-                        }),
+                        .thenCompose(decided -> changes),
                 last -> {
                     if (!ended) {
                         inherited = NO_CHANGES; // frees the memory
+                        holdMessages(registered, granted.dueWills());
                         onDone.accept(
                                 last.contains(LastChanges.SESSION_ENDS) ? emptied(claimed) : new Owned(claimed, last));
                     }
                 },
                 fault -> failed(fault, onFailure));
+    }
+
+    /** The wills of earlier connections precede the messages of this one, and so do messages that wait for them. */
+    private void holdMessages(ConnectionSlot own, List<Long> dueWills) {
+        List<CompletionStage<Void>> earlier = new ArrayList<>(node.registry().holdsBefore(own.claim()));
+        earlier.add(node.wills().stored(client, dueWills));
+        if (!earlier.stream().allMatch(each -> each.toCompletableFuture().isDone())) {
+            MessageHold hold = new MessageHold(Stages.all(earlier), owner, loop);
+            own.hold = hold;
+            node.meters().holding.up();
+            CompletionStage<Void> unused = hold.released.thenRun(() -> {
+                own.hold = null;
+                node.meters().holding.down();
+            });
+        }
     }
 
     /** The last connection has ended the session with its DISCONNECT, but this claim was faster [MQTT5-3.1.2-23]. */
@@ -366,6 +437,9 @@ public final class SessionOwnership {
         ended = true;
         if (claim != null) {
             releaseUnused(claim);
+        } else if (admission != null && admission.ticket.isWaiting()) {
+            admission.ticket.release(); // the client's next connection would wait for this turn
+            admission.turn.complete(null);
         }
     }
 
@@ -483,13 +557,28 @@ public final class SessionOwnership {
         if (!hasWill() || !accepted || reason.discardsWill() || claimEnd != null) {
             // without the will [MQTT-3.1.2-10] [MQTT-3.14.4-3]
             Supplier<CompletionStage<Void>> release = () -> release(held, last);
-            endClaim("claim of " + client, held, registered.permit.hasMessages() ? afterHold(release) : release);
+            endClaim(
+                    "claim of " + client,
+                    held,
+                    inTurn(reason, registered.permit.hasMessages() ? afterHold(release) : release));
             return;
         }
         Supplier<CompletionStage<Void>> withWill = () -> endWithWill(held, last);
         // A drained client's will is not sent now, and its gateway may be gone before a hold ends.
         boolean sends = drainedWill == null || registered.permit.hasMessages();
-        endClaim("will and claim of " + client, held, sends ? afterHold(withWill) : withWill);
+        endClaim("will and claim of " + client, held, inTurn(reason, sends ? afterHold(withWill) : withWill));
+    }
+
+    /**
+     * Ends the claim behind the held messages: the metadata would refuse to retain them afterwards. Links can break by the
+     * thousand, so their ends also wait for each other.
+     */
+    private Supplier<CompletionStage<Void>> inTurn(DisconnectReason reason, Supplier<CompletionStage<Void>> end) {
+        Supplier<CompletionStage<Void>> paced = reason.isBrokenLink() ? () -> brokenLinks.add(end) : end;
+        MessageHold hold = slot().hold;
+        return hold == null
+                ? paced
+                : () -> hold.released.thenCompose(done -> node.store().afterAdmissions(client, loop, paced));
     }
 
     private Supplier<CompletionStage<Void>> afterHold(Supplier<CompletionStage<Void>> end) {

@@ -174,11 +174,6 @@ public final class Takeovers implements RouteListener {
         return answer.size() <= MAX_ANSWER_BYTES ? answer : new LastChanges(0, List.of(), disconnected).encode();
     }
 
-    /** Lets a will precede the messages of the client's next connection, but a slow broker must not keep the client out. */
-    CompletionStage<Void> whenStored(CompletionStage<Void> will) {
-        return host.within(patience, will).exceptionally(late -> null);
-    }
-
     /**
      * Ends the claim of a connection that leaves messages or a will. While these would be held, the claim goes on, so that
      * the client's next connection takes it over and waits for them.

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.cs.session;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -21,6 +22,7 @@ import org.apache.rocketmq.mqtt.common.internal.LeasedAttempt;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore.Attempt;
 import org.apache.rocketmq.mqtt.common.internal.Retry;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.internal.UntriedWills;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -62,12 +64,13 @@ public final class WillPublisher {
     private final WillStore due;
     private final Nodes nodes;
     private final PauseDetector pauses;
+    private final ConnectionRegistry registry;
     private final PendingWrites pendingWrites;
     private final Counter refused;
     private final WillRepeats repeats = new WillRepeats(Duration.ofMillis(PAUSES.longestMillis()));
 
     /** Wills that are being published. */
-    private final Map<Claim, CompletableFuture<Void>> publishing = new ConcurrentHashMap<>();
+    private final Map<Claim, Publishing> publishing = new ConcurrentHashMap<>();
 
     /** Completes for each client when none of its wills is being stored. */
     private final Map<ClientId, CompletableFuture<Void>> unstored = new ConcurrentHashMap<>();
@@ -78,11 +81,18 @@ public final class WillPublisher {
     /** Other nodes get the wills that were due to this one when it loses its lease. */
     private final AtomicInteger leaseLosses = new AtomicInteger();
 
+    /**
+     * @param isOwn completes at the end of the attempts: false if another node has to store the will
+     * @param done completes when that is reported
+     */
+    private record Publishing(CompletableFuture<Boolean> isOwn, CompletableFuture<Void> done) {}
+
     WillPublisher(
             Host host,
             PublishStore store,
             LateChecks rights,
             Ports ports,
+            ConnectionRegistry registry,
             PendingWrites pendingWrites,
             Counter refused) {
         this.host = host;
@@ -91,6 +101,7 @@ public final class WillPublisher {
         this.due = ports.wills();
         this.nodes = ports.nodes();
         this.pauses = ports.pauses();
+        this.registry = registry;
         this.pendingWrites = pendingWrites;
         this.refused = refused;
         ports.sessions().onLoss(leaseLosses::incrementAndGet);
@@ -120,9 +131,19 @@ public final class WillPublisher {
         CompletionStage<Void> unused = publish(
                 will,
                 () -> isDue.thenCompose(
-                        here -> here ? storeEnded(will, loop) : CompletableFuture.completedStage(false)),
+                        here -> here ? storeAfterHeld(will, loop) : CompletableFuture.completedStage(false)),
                 loop);
         return isDue.thenApply(here -> null);
+    }
+
+    /** The store does not know the messages that the will's connection still holds. */
+    private CompletionStage<Boolean> storeAfterHeld(DueWill will, EventExecutor loop) {
+        ClientId client = will.claim().client();
+        List<CompletionStage<Void>> holds =
+                registry.holdsBefore(new Claim(client, will.claim().epoch() + 1));
+        return holds.isEmpty()
+                ? storeEnded(will, loop)
+                : Stages.all(holds).thenComposeAsync(released -> storeEnded(will, loop), loop);
     }
 
     private @Nullable FencedWills fence() {
@@ -148,7 +169,16 @@ public final class WillPublisher {
 
     private CompletionStage<Boolean> storeEnded(DueWill will, EventExecutor loop) {
         boolean mayBeStored = !nodes.isLeaseSure(); // with a valid lease, no other node can have published it
-        return store(will, failures -> attempt(will, mayBeStored || failures > 0), loop);
+        // A burst has no order, so a will that must follow messages goes alone.
+        boolean mayJoinBurst = !mayBeStored
+                && registry.lastMessagesOf(will.claim().client())
+                        .toCompletableFuture()
+                        .isDone();
+        return store(
+                will,
+                failures ->
+                        mayJoinBurst && failures == 0 ? firstAttempt(will) : attempt(will, mayBeStored || failures > 0),
+                loop);
     }
 
     /**
@@ -201,24 +231,25 @@ public final class WillPublisher {
     private CompletionStage<Void> publish(
             DueWill will, Supplier<CompletionStage<Boolean>> storing, EventExecutor loop) {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        CompletableFuture<Void> stored = new CompletableFuture<>();
-        addUnstored(will.claim().client(), stored); // before other threads see the will in the next map
-        CompletableFuture<Void> other = publishing.putIfAbsent(will.claim(), done);
+        Publishing own = new Publishing(new CompletableFuture<>(), done);
+        // before other threads see the will in the next map
+        addUnstored(will.claim().client(), own.isOwn.thenAccept(any -> {}));
+        Publishing other = publishing.putIfAbsent(will.claim(), own);
         if (other != null) {
-            CompletionStage<Void> unused = other.whenComplete((nothing, fault) -> stored.complete(null));
-            return other;
+            CompletionStage<Boolean> unused = other.isOwn.thenApply(own.isOwn::complete);
+            return other.done;
         }
         CompletionStage<Void> unused = pendingWrites
                 .add(
                         "will of " + will.claim().client(),
                         () -> PortCall.invoke(storing)
-                                .whenComplete((nothing, fault) -> stored.complete(null))
+                                .whenComplete((isOwn, fault) -> own.isOwn.complete(fault == null && isOwn))
                                 // otherwise it would be published again after the death of this node
                                 .thenCompose(isOwn -> isOwn
                                         ? Retry.on(loop, PAUSES).run(failures -> due.published(will))
                                         : CompletableFuture.completedStage(null)))
                 .whenComplete((nothing, fault) -> {
-                    publishing.remove(will.claim(), done);
+                    publishing.remove(will.claim(), own);
                     if (fault == null) {
                         done.complete(null);
                     } else {
@@ -234,10 +265,27 @@ public final class WillPublisher {
         CompletionStage<Void> unused = all.whenComplete((done, fault) -> unstored.remove(client, all));
     }
 
-    /** Completes, on any thread, when no will of the client is being stored here. */
-    CompletionStage<Void> stored(ClientId client) {
-        CompletableFuture<Void> waiting = unstored.get(client);
-        return waiting == null ? CompletableFuture.completedStage(null) : waiting;
+    /**
+     * Completes, on any thread, when no will of the client is being stored here, and the given ones are stored or discarded
+     * by any node. Never fails.
+     *
+     * @param epochs of the claims whose wills were due at the client's latest claim
+     */
+    CompletionStage<Void> stored(ClientId client, List<Long> epochs) {
+        CompletableFuture<Void> here = unstored.get(client);
+        CompletionStage<Void> all = here == null ? CompletableFuture.completedStage(null) : here;
+        if (due instanceof FencedWills store) {
+            for (long epoch : epochs) {
+                Claim earlier = new Claim(client, epoch);
+                Publishing own = publishing.get(earlier);
+                CompletionStage<Void> stored = own == null
+                        ? store.whenNotDue(earlier)
+                        : own.isOwn.thenCompose(
+                                isOwn -> isOwn ? CompletableFuture.completedStage(null) : store.whenNotDue(earlier));
+                all = all.thenCompose(done -> stored);
+            }
+        }
+        return all;
     }
 
     /** A will that waits for a burst is not asked for its permission, so the node may have a new lease by then. */

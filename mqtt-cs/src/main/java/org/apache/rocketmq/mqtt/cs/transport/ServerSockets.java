@@ -14,13 +14,16 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.cs.Blocking;
+import org.apache.rocketmq.mqtt.cs.ConnectQueue;
 import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.Network;
+import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.quic.QuicListener;
 
 /** The listening sockets of a gateway or a front. One thread uses it. */
@@ -29,6 +32,9 @@ public final class ServerSockets {
 
     /** By default the kernel takes megabytes, and the {@link ActivityHandler} would not see a slow client read them. */
     private static final int MAX_UNSENT_BYTES = 16 << 10;
+
+    /** Steps of QUIC stay in the queue when their connection closes. Further ones run without waiting. */
+    private static final int MAX_QUIC_STEPS = 10_000;
 
     private final Host host;
     private final Network network;
@@ -67,8 +73,7 @@ public final class ServerSockets {
      * @param handshakes the queue of each event loop
      * @throws GatewayException FATAL if the address cannot be bound
      */
-    public void bind(
-            Transport transport, ServerBootstrap bootstrap, Function<EventExecutor, TlsHandshakeQueue> handshakes) {
+    public void bind(Transport transport, ServerBootstrap bootstrap, Function<EventExecutor, ConnectQueue> queues) {
         Listener listener = transport.listener();
         if (!listener.isQuic()) {
             bind(listener, bootstrap);
@@ -78,7 +83,7 @@ public final class ServerSockets {
         quic.add(sockets);
         try {
             InetSocketAddress wanted = new InetSocketAddress(listener.host(), listener.port());
-            addresses.put(listener.name(), sockets.bind(wanted, loop -> handshakes.apply(loop)::addStep));
+            addresses.put(listener.name(), sockets.bind(wanted, loop -> quicSteps(loop, queues.apply(loop))));
         } catch (IOException e) {
             throw unbound(listener, e);
         }
@@ -96,6 +101,15 @@ public final class ServerSockets {
         InetSocketAddress address = (InetSocketAddress) bound.channel().localAddress();
         addresses.put(listener.name(), address);
         return address;
+    }
+
+    /** Queues each step of a handshake after the current task, so that a refused connection is closed before it. */
+    private static Executor quicSteps(EventExecutor loop, ConnectQueue queue) {
+        return step -> PortCall.execute(
+                loop,
+                queue.waitingHandshakes() < MAX_QUIC_STEPS
+                        ? () -> queue.newTicket().await(ConnectQueue.Step.HANDSHAKE, step)
+                        : step);
     }
 
     private static GatewayException unbound(Listener listener, Throwable cause) {

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.Meters;
+import org.apache.rocketmq.mqtt.cs.ConnectQueue;
 import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
 import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.Network;
@@ -71,10 +72,10 @@ public final class Transport {
     }
 
     /** Notes the listener's tenant in the origin, and adds the handlers for TLS and WebSocket before the named one. */
-    public void addHandlers(ChannelPipeline pipeline, String next, TlsHandshakeQueue handshakes) {
+    public void addHandlers(ChannelPipeline pipeline, String next, ConnectQueue queue) {
         ConnectionOrigin.of(pipeline.channel()).with(listener.tenant()).put(pipeline.channel());
         if (tls != null && !listener.isQuic()) { // QUIC has its own TLS
-            pipeline.addBefore(next, "client-hello", handshakes.newHandler());
+            pipeline.addBefore(next, "client-hello", new ClientHelloBuffer(queue));
             pipeline.addBefore(next, "tls", tls.newHandler(pipeline.channel().alloc()));
             pipeline.addBefore(next, "tls-result", new TlsResultHandler());
         }

@@ -13,8 +13,8 @@ import org.apache.rocketmq.mqtt.common.hostile.ClientWrite;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.cs.Bytes;
+import org.apache.rocketmq.mqtt.cs.ConnectQueue;
 import org.apache.rocketmq.mqtt.cs.Listener;
-import org.apache.rocketmq.mqtt.cs.transport.TlsHandshakeQueue;
 import org.apache.rocketmq.mqtt.cs.transport.Transport;
 import org.apache.rocketmq.mqtt.cs.transport.Transports;
 
@@ -58,7 +58,7 @@ enum ClientTransport {
                         .addHandlers(
                                 pipeline,
                                 next,
-                                new TlsHandshakeQueue(pipeline.channel().eventLoop()));
+                                new ConnectQueue(pipeline.channel().eventLoop(), change -> {}));
             case PROXY ->
                 transport(listener, maxPacketSize).addProxyProtocol(pipeline, next, origin -> {
                     origin.put(pipeline.channel());

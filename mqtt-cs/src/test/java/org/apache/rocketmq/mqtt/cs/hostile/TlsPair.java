@@ -14,9 +14,9 @@ import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
+import org.apache.rocketmq.mqtt.cs.ConnectQueue;
 import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.TlsSettings;
-import org.apache.rocketmq.mqtt.cs.transport.TlsHandshakeQueue;
 import org.apache.rocketmq.mqtt.cs.transport.Transport;
 import org.apache.rocketmq.mqtt.cs.transport.Transports;
 
@@ -64,7 +64,7 @@ final class TlsPair {
     /** Adds the handlers of the gateway to a pipeline. */
     static void ofGateway(ChannelPipeline pipeline, String next) {
         ONE.gateway.addHandlers(
-                pipeline, next, new TlsHandshakeQueue(pipeline.channel().eventLoop()));
+                pipeline, next, new ConnectQueue(pipeline.channel().eventLoop(), change -> {}));
     }
 
     /** Creates the handler for one connection of a client. */

@@ -28,13 +28,13 @@ import javax.net.ssl.SSLSocket;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.cs.ConnectQueue;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.TlsSettings;
 import org.apache.rocketmq.mqtt.cs.TlsSettings.Clients;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
-import org.apache.rocketmq.mqtt.cs.transport.TlsHandshakeQueue;
 import org.apache.rocketmq.mqtt.cs.transport.Transports;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -207,7 +207,9 @@ final class TlsListenerTest extends TlsTestBase {
         });
         Listener listener = listener(terms);
         try (Transports transports = new Transports(Host.system(), List.of(listener), 1 << 20, new CountingMeters())) {
-            transports.of(listener).addHandlers(channel.pipeline(), "next", new TlsHandshakeQueue(channel.eventLoop()));
+            transports
+                    .of(listener)
+                    .addHandlers(channel.pipeline(), "next", new ConnectQueue(channel.eventLoop(), change -> {}));
         }
         channel.writeInbound(Unpooled.copiedBuffer(connectAs("c", "user", "password")));
         assertThat(events).containsExactly(new Fault(Fault.Kind.TLS, "not TLS"));

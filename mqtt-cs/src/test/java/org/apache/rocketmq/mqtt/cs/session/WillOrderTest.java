@@ -2,7 +2,9 @@
 package org.apache.rocketmq.mqtt.cs.session;
 
 import static org.apache.rocketmq.mqtt.cs.Bytes.connect;
+import static org.apache.rocketmq.mqtt.cs.Bytes.disconnect;
 import static org.apache.rocketmq.mqtt.cs.Bytes.frame;
+import static org.apache.rocketmq.mqtt.cs.Bytes.publish;
 import static org.apache.rocketmq.mqtt.cs.Bytes.subscribe;
 import static org.apache.rocketmq.mqtt.cs.Bytes.text;
 import static org.apache.rocketmq.mqtt.cs.Bytes.utf8;
@@ -23,14 +25,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A client reconnects at once: its will is delivered before its new messages, or not at all. */
+/** A client reconnects at once: its will is delivered before its new messages. */
 final class WillOrderTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
-
     private final FakePorts fakes = new FakePorts();
-    private final TestGateway gateway =
-            new TestGateway(fakes, ConnectSettings.builder().with(s -> s.takeoverTimeout = PATIENCE));
+    private final TestGateway gateway = new TestGateway(fakes, ConnectSettings.builder());
     private final TestClient watcher = gateway.connect("watcher");
 
     @AfterEach
@@ -132,53 +131,96 @@ final class WillOrderTest {
         assertThat(fakes.metadata.due()).isEmpty();
     }
 
-    @Test
-    void acceptsAClientAfterItsWillIsStored() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void messagesWaitForTheWillOfTheLastConnectionHoweverLongItTakes(boolean isReplaced) {
         watcher.subscribe("status", 0);
         TestClient device = gateway.connect(device());
         fakes.appends.shut();
-        device.drop();
+        if (!isReplaced) {
+            device.drop();
+        }
         TestClient back = back();
-        assertThat(back.received()).isEmpty();
-        fakes.appends.open();
-        gateway.run();
         assertThat(back.received()).containsExactly("CONNACK 0");
-        publishOnline(back);
-        assertThat(watcher.received()).containsExactly("PUBLISH q0 status offline", "PUBLISH q0 status online");
-    }
 
-    @Test
-    void acceptsAClientAfterTheWillOfTheReplacedConnectionIsStored() {
-        watcher.subscribe("status", 0);
-        gateway.connect(device());
-        fakes.appends.shut();
-        TestClient back = back();
-        assertThat(back.received()).isEmpty();
-        fakes.appends.open();
-        gateway.run();
-        assertThat(back.received()).containsExactly("CONNACK 0");
         publishOnline(back);
-        assertThat(watcher.received()).containsExactly("PUBLISH q0 status offline", "PUBLISH q0 status online");
-    }
+        back.send(publish("status", "ready", 1, 1));
+        gateway.pass(Duration.ofSeconds(20));
+        assertThat(fakes.appends.size()).as("only the will").isOne();
+        fakes.appends.fail(0);
+        fakes.appends.open();
+        gateway.pass(Duration.ofSeconds(2));
 
-    @Test
-    void dropsALateWillIfTheClientHasPublishedSince() {
-        watcher.subscribe("status", 0);
-        TestClient device = gateway.connect(device());
-        fakes.appends.shut();
-        device.drop();
-        TestClient back = back();
-        gateway.pass(PATIENCE.plusMillis(10));
-        assertThat(back.received()).containsExactly("CONNACK 0");
-        publishOnline(back);
-        fakes.appends.fail(0); // the will
-        fakes.appends.open();
-        gateway.pass(Duration.ofSeconds(1));
-        assertThat(watcher.received()).containsExactly("PUBLISH q0 status online");
-        assertThat(fakes.meters.discarded("will_superseded")).isEqualTo(1);
+        assertThat(watcher.payloads()).containsExactly("offline", "online", "ready");
+        assertThat(back.received()).containsExactly("PUBACK 1");
         assertThat(fakes.metadata.due()).isEmpty();
+        assertRetains("online");
+    }
+
+    @Test
+    void heldMessagesOutlastTheirConnection() {
+        watcher.subscribe("status", 0);
+        TestClient back = backBeforeItsWill();
+
+        publishOnline(back);
+        back.send(disconnect());
+        fakes.appends.open();
+        gateway.run();
+
+        assertThat(watcher.payloads()).containsExactly("offline", "online");
+        assertRetains("online");
+    }
+
+    @Test
+    void theNextWillFollowsTheHeldMessages() {
+        watcher.subscribe("status", 0);
+        TestClient back = backBeforeItsWill();
+
+        publishOnline(back);
+        back.drop();
+        fakes.appends.open();
+        gateway.run();
+
+        assertThat(watcher.payloads()).containsExactly("offline", "online", "offline");
+        assertRetains("offline");
+    }
+
+    @Test
+    void theWillOfAReplacedConnectionFollowsItsHeldMessages() {
+        watcher.subscribe("status", 0);
+        backBeforeItsWill().send(publish("status", "second"));
+
+        back().send(publish("status", "third"));
+        fakes.appends.open();
+        gateway.run();
+
+        assertThat(watcher.payloads()).containsExactly("offline", "second", "offline", "third");
+        assertThat(fakes.meters.gauge("mqtt_connections_awaiting_will")).isZero();
+    }
+
+    @Test
+    void heldMessagesOfAClosedConnectionFailWhenTheWillCannotBeStored() {
+        TestClient back = backBeforeItsWill();
+        publishOnline(back);
+        back.send(disconnect());
+
+        gateway.pass(MessageHold.LONGEST_AFTER_END.plusSeconds(1));
+
+        assertThat(fakes.meters.discarded("store_failed")).isOne();
+        assertThat(fakes.appends.size()).as("only the will").isOne();
+        fakes.appends.open();
+    }
+
+    private TestClient backBeforeItsWill() {
+        TestClient device = gateway.connect(device());
+        fakes.appends.shut();
+        device.drop();
+        return back();
+    }
+
+    private void assertRetains(String payload) {
         TestClient late = gateway.connect("late");
         late.send(subscribe(1, "status", 0));
-        assertThat(late.received()).containsExactly("SUBACK 1 [0]", "PUBLISH q0 retain status online");
+        assertThat(late.received()).containsExactly("SUBACK 1 [0]", "PUBLISH q0 retain status " + payload);
     }
 }

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.common.message.MessageExt;
@@ -52,6 +53,7 @@ public final class BrokerCalls {
     final CapabilityPoller capabilities;
     final QueueRebuildCheck rebuilds;
     private final PulledBlocks blocks;
+    private final Map<Broker, QueueEnds> ends = new ConcurrentHashMap<>();
     private volatile NamespaceOwners owners = new NamespaceOwners(Set.of(), Tenants.none());
 
     BrokerCalls(BrokerConnections connections) {
@@ -354,9 +356,27 @@ public final class BrokerCalls {
 
     /** The version of a slave is not known. */
     private CompletionStage<Long> endAt(QueueAddress queue, Replica server) {
+        if (server.isMaster() && sharesQuestions(queue)) {
+            return ends.computeIfAbsent(queue.broker(), this::newEnds).of(queue.topic());
+        }
         return !server.isMaster() || queue.broker().capabilities().createsQueuesWhenAsked()
                 ? maxOffsetIfExists(queue, server).thenApply(end -> end.orElse(0L))
                 : maxOffset(queue, server);
+    }
+
+    private static boolean sharesQuestions(QueueAddress queue) {
+        return MixAll.isLmq(queue.topic()) && queue.broker().capabilities().tellsManyEnds();
+    }
+
+    private QueueEnds newEnds(Broker broker) {
+        return new QueueEnds(broker, connections, name -> maxOffset(QueueAddress.ofLightQueue(broker, name)));
+    }
+
+    /** Like {@link #endAtMaster}, but does not create the queue at a broker whose version is not known either. */
+    public CompletionStage<Long> endIfExists(QueueAddress queue) {
+        return sharesQuestions(queue)
+                ? endAtMaster(queue)
+                : maxOffsetIfExists(queue).thenApply(end -> end.orElse(0L));
     }
 
     private CompletionStage<Long> maxOffset(QueueAddress queue, Replica server) {

@@ -77,6 +77,13 @@ public record BrokerCapabilities(
                 .isPresent();
     }
 
+    /** Whether one request tells the ends of many light queues, and creates none. */
+    boolean tellsManyEnds() {
+        return BrokerVersion.parse(version)
+                .filter(known -> !known.isBefore(5, 5, 0))
+                .isPresent();
+    }
+
     public BrokerCapabilities withoutPropertyFilter() {
         return new BrokerCapabilities(
                 version, findings, hasLightQueues, false, indexesAfterFlush, sends, indexesAfterSlaves, waitsForSlave);

@@ -204,9 +204,9 @@ public final class LightQueue {
 
     private CompletionStage<Long> endOfEarlier() {
         return ask(
-                () -> endAtMaster(own),
+                () -> calls.endIfExists(own),
                 Long::longValue,
-                merged -> endAtMaster(own).thenCombine(endAtMaster(bucket()), Long::sum));
+                merged -> calls.endIfExists(own).thenCombine(calls.endIfExists(bucket()), Long::sum));
     }
 
     /** Begins to collect the feed's entries from an offset on. */
@@ -262,10 +262,6 @@ public final class LightQueue {
         return ofEnd == null || broker().readSource().serverId() != MixAll.MASTER_ID
                 ? CompletableFuture.completedStage(ofEnd == null)
                 : calls.endAtMaster(part).thenApply(ofEnd::test);
-    }
-
-    private CompletionStage<Long> endAtMaster(QueueAddress queue) {
-        return calls.maxOffsetIfExists(queue).thenApply(end -> end.orElse(0L));
     }
 
     private <T> CompletionStage<T> askEither(

@@ -29,7 +29,7 @@ public final class AccessRights {
                 String.format(MQADMIN, nameServers, cluster, user, "Topic:*", "Pub,Sub,Get,Create"),
                 String.format(
                         MQADMIN, nameServers, cluster, user, "Topic:%LMQ%*,Topic:" + CHECK_TOPICS + "*", "Delete"),
-                String.format(MQADMIN, nameServers, cluster, user, "Group:" + GROUP, "Sub"),
+                String.format(MQADMIN, nameServers, cluster, user, "Group:" + GROUP, "Sub,Get"),
                 String.format(MQADMIN, nameServers, cluster, user, "Cluster:" + cluster, "Get"));
     }
 

@@ -412,12 +412,17 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
         CompletionStage<Void> stored = withMemory(publication, () -> {
             senders.arrivals().onSend(publication.queues(), publication.done());
             senders.context().barrier().enter(publication.message().publisher(), publication.done(), () -> {
-                if (!wills.offer(publication)) {
+                if (followsMessages(publication) || !wills.offer(publication)) {
                     storeInOrder(publication);
                 }
             });
         });
         return id == null ? stored : stored.thenRun(() -> tracer.add(TraceStep.ofStored(publication.message(), id)));
+    }
+
+    private boolean followsMessages(Publication publication) {
+        ClientId publisher = publication.message().publisher();
+        return publication.deduplication() != null && publisher != null && sequences.has(publisher);
     }
 
     private SenderKey keyOf(String parent, Message message) {

@@ -14,7 +14,7 @@ import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Once;
 
 /**
- * Stores the wills of a dead gateway in bursts, although they have different publishers: a burst takes a few requests
+ * Stores wills in bursts, although they have different publishers: a burst takes a few requests
  * instead of one for each will. Each parent topic has its own queue, so that one that cannot be stored does not hold
  * the others back. The memory limit of the {@link LmqMessageStore} includes waiting wills. The main loop owns them.
  */

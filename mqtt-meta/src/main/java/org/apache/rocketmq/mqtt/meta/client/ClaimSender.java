@@ -102,7 +102,8 @@ final class ClaimSender {
         return outcome.result() instanceof Result.ClaimedInParts large
                 ? new PartReader(groups)
                         .complete(large)
-                        .thenApply(claimed -> new Outcome(new Result.Claimed(claimed), outcome.revision()))
+                        .thenApply(claimed ->
+                                new Outcome(new Result.Claimed(claimed, large.dueWills()), outcome.revision()))
                 : CompletableFuture.completedStage(outcome);
     }
 

@@ -23,7 +23,9 @@ import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.exceptions.TimeoutIOException;
 import org.apache.ratis.util.TimeDuration;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.meta.member.RaftMembers;
@@ -32,8 +34,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connection to one member. It is replaced after a failure, because an old connection waits longer and longer
- * before it reconnects. Safe for any thread. Closing takes some seconds if the member does not respond, so another
+ * The connection to one member. It is replaced when it is broken, because an old one waits longer and longer before it
+ * reconnects. It stays through slow answers and searches for the leader: a new one costs both sides a TLS handshake, which
+ * would slow them further. Safe for any thread. Closing takes some seconds if the member does not respond, so another
  * thread does it.
  */
 final class MemberConnection implements MemberLink {
@@ -51,7 +54,7 @@ final class MemberConnection implements MemberLink {
     private final AtomicLong calls = new AtomicLong();
 
     // guarded by this
-    private final Map<Lane, RaftClientRpc> connections = new EnumMap<>(Lane.class);
+    private final Map<Lane, Connection> connections = new EnumMap<>(Lane.class);
     private boolean closed;
 
     /** Each has its own socket, because the library handles the requests and answers of one in turn. */
@@ -61,6 +64,8 @@ final class MemberConnection implements MemberLink {
         /** Thousands at once when a fleet subscribes, and some answers are large. */
         QUERIES
     }
+
+    private record Connection(RaftClientRpc rpc, AtomicLong answers) {}
 
     /** @param factory creates the connections to all members of a group */
     MemberConnection(String address, GroupResolver group, GrpcFactory factory, Executor closer) {
@@ -73,9 +78,12 @@ final class MemberConnection implements MemberLink {
     @Override
     public CompletionStage<ByteBuffer> send(Kind kind, byte[] request) {
         Lane lane = kind == Kind.QUERY ? Lane.QUERIES : Lane.STATE;
-        RaftClientRequest.Type type = kind == Kind.ENTRY
-                ? RaftClientRequest.writeRequestType()
-                : RaftClientRequest.readRequestType(kind == Kind.LEADER_CHECK);
+        RaftClientRequest.Type type = switch (kind) {
+            case ENTRY -> RaftClientRequest.writeRequestType();
+            case QUERY, ROUTES -> RaftClientRequest.readRequestType(false);
+            // The library's own refusal of a follower would end the connection. The state machine's does not.
+            case LEADER_CHECK -> RaftClientRequest.staleReadRequestType(0);
+        };
         return group.idFrom(peer.getAddress())
                 .thenCompose(id -> send(id, lane, type, RaftMembers.message(request)))
                 .thenApply(MemberConnection::content);
@@ -90,8 +98,8 @@ final class MemberConnection implements MemberLink {
 
     private CompletionStage<RaftClientReply> send(
             RaftGroupId id, Lane lane, RaftClientRequest.Type type, Message message) {
-        RaftClientRpc rpc = connection(lane);
-        if (rpc == null) {
+        Connection connection = connection(lane);
+        if (connection == null) {
             return CompletableFuture.failedStage(new GatewayException(Category.RETRY, "closed"));
         }
         RaftClientRequest request = RaftClientRequest.newBuilder()
@@ -102,26 +110,30 @@ final class MemberConnection implements MemberLink {
                 .setMessage(message)
                 .setType(type)
                 .build();
-        return rpc.sendRequestAsyncUnordered(request).whenComplete((reply, fault) -> {
-            if (fault != null) {
-                drop(rpc);
+        long answersBefore = connection.answers.get();
+        return connection.rpc.sendRequestAsyncUnordered(request).whenComplete((reply, fault) -> {
+            if (fault == null) {
+                connection.answers.incrementAndGet();
+            } else if (!(Stages.causeOf(fault) instanceof TimeoutIOException)
+                    || connection.answers.get() == answersBefore) {
+                drop(connection);
             }
         });
     }
 
-    private synchronized @Nullable RaftClientRpc connection(Lane lane) {
-        RaftClientRpc connection = connections.get(lane);
+    private synchronized @Nullable Connection connection(Lane lane) {
+        Connection connection = connections.get(lane);
         if (connection == null && !closed) {
             RaftProperties properties = new RaftProperties();
             RaftClientConfigKeys.Rpc.setRequestTimeout(properties, TIMEOUT);
-            connection = factory.newRaftClientRpc(clientId, properties);
-            connection.addRaftPeers(List.of(peer));
+            connection = new Connection(factory.newRaftClientRpc(clientId, properties), new AtomicLong());
+            connection.rpc.addRaftPeers(List.of(peer));
             connections.put(lane, connection);
         }
         return connection;
     }
 
-    private void drop(RaftClientRpc old) {
+    private void drop(Connection old) {
         synchronized (this) {
             if (!connections.values().remove(old)) {
                 return;
@@ -130,7 +142,7 @@ final class MemberConnection implements MemberLink {
         try {
             closer.execute(() -> {
                 try {
-                    old.close();
+                    old.rpc.close();
                 } catch (IOException e) {
                     LOG.debug("cannot close the connection to member={}", peer, e);
                 }
@@ -142,7 +154,7 @@ final class MemberConnection implements MemberLink {
 
     /** Open requests fail, and the next one connects again. */
     void disconnect() {
-        List<RaftClientRpc> open;
+        List<Connection> open;
         synchronized (this) {
             open = List.copyOf(connections.values());
         }

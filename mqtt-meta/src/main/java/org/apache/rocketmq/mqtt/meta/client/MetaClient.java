@@ -226,7 +226,6 @@ final class MetaClient implements AutoCloseable {
 
     /** Sends an entry with the waiting commands. */
     private void next() {
-        refuseLateClaims();
         batch = take();
         if (batch.isEmpty()) {
             return;
@@ -236,23 +235,6 @@ final class MetaClient implements AutoCloseable {
         entries.increment();
         sentAt = host.nanos();
         attempt(MetaCodec.ENCODED_ENTRY.encode(new Entry.Encoded(0, sender, ++sequence, commands)));
-    }
-
-    /**
-     * While more commands wait than an entry takes, claims that have waited for long are not sent. Their clients would leave
-     * before the answer, so each would cost a claim and a release, and come again: no claim would be in time any more.
-     */
-    private void refuseLateClaims() {
-        long before = host.nanos() - patience.toNanos() / 2;
-        List<PendingCommand> late = new ArrayList<>();
-        synchronized (queue) {
-            if (queue.size() > entrySize.commands() || queuedBytes > ENTRY_BYTES) {
-                queue.removeIf(pending -> pending.isClaimFrom(before) && late.add(pending));
-                late.forEach(pending -> addQueued(pending, -pending.weight()));
-            }
-        }
-        refused.add(late.size());
-        fail(late, "the metadata is overloaded");
     }
 
     private List<PendingCommand> take() {
@@ -405,10 +387,6 @@ final class MetaClient implements AutoCloseable {
          */
         boolean isLate(long beforeNanos) {
             return RETRIED_BY_CALLER.contains(kind) && atNanos - beforeNanos <= 0;
-        }
-
-        boolean isClaimFrom(long beforeNanos) {
-            return kind == Command.ClaimSession.class && atNanos - beforeNanos <= 0;
         }
 
         /** Whether a full queue accepts the command, because it keeps the lease or lets other nodes continue. */

@@ -113,7 +113,12 @@ final class MetaSessionStore
                 ? new PartReader(groups)
                         .complete(other.session().state(), other.parts())
                         .<Answer>thenApply(other.session()::with)
-                : claimed(request.client(), sent).<Answer>thenApply(Granted::new));
+                : claimed(request.client(), sent)
+                        .<Answer>thenApply(claimed -> new Granted(claimed, dueWillsIn(outcome.result()))));
+    }
+
+    private static List<Long> dueWillsIn(Result claim) {
+        return claim instanceof Result.ClaimedInParts large ? large.dueWills() : ((Result.Claimed) claim).dueWills();
     }
 
     @Override

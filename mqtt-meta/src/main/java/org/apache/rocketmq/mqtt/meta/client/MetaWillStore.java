@@ -61,6 +61,7 @@ final class MetaWillStore implements WillStore, UntriedWills, FencedWills {
     private final String node;
     private final LongSupplier incarnation;
     private final Scheduler scheduler;
+    private final AwaitedWills awaited;
     private final List<Consumer<DueWill>> listeners = new CopyOnWriteArrayList<>();
 
     // guarded by this
@@ -92,6 +93,7 @@ final class MetaWillStore implements WillStore, UntriedWills, FencedWills {
         this.node = nodes.self();
         this.incarnation = incarnation;
         this.scheduler = scheduler;
+        this.awaited = new AwaitedWills(meta, scheduler);
     }
 
     @Override
@@ -255,6 +257,11 @@ final class MetaWillStore implements WillStore, UntriedWills, FencedWills {
         }
         return meta.ask(new Query.FindDueWill(node, incarnation.getAsLong(), claim.epoch()))
                 .thenApply(answer -> !((Answer.WillPage) answer).wills().isEmpty());
+    }
+
+    @Override
+    public CompletionStage<Void> whenNotDue(Claim ended) {
+        return awaited.add(ended.epoch());
     }
 
     @Override

@@ -12,6 +12,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.LeaseRenewals;
 import org.apache.rocketmq.mqtt.common.internal.RouteCopy;
@@ -275,11 +276,19 @@ final class NodeLease implements AutoCloseable {
         return sendJoin(gone).thenCompose(outcome -> {
             if (!features.equals(FEATURES) && outcome.result() instanceof Result.Refused) {
                 LOG.warn("compatibleWith has no effect, because the cluster already uses newer formats node={}", node);
-                features = FEATURES;
-                return sendJoin(gone);
+                features = ofNextFormat(); // one at a time, so that the way back stays as open as it is
+                return join(gone);
             }
             return CompletableFuture.completedStage(outcome);
         });
+    }
+
+    private Set<String> ofNextFormat() {
+        return Stream.of("3", "4")
+                .map(format -> namesOf(Feature.compatibleWith(format)))
+                .filter(names -> names.size() > features.size())
+                .findFirst()
+                .orElse(FEATURES);
     }
 
     /** The root comes last, so a node that it lists has joined all its groups. */

@@ -173,6 +173,8 @@ public sealed interface Answer {
     /** A live gateway node and the time since its lease was renewed. */
     record Living(Node node, long silentMillis) {}
 
+    record Epochs(List<Long> epochs) implements Answer {}
+
     record QuotaPage(Quotas.Page page) implements Answer {}
 
     record QuotaRefusals(List<Quotas.Refused> refusals) implements Answer {}

@@ -254,10 +254,12 @@ public final class MetaCodec {
             .add(57, Command.RemoveTenant.class, TEXT, TENANT, record(Result.Remaining.class, SMALL, PAYLOAD))
             .versionedCodec();
 
-    private static final Codec<Result> RESULT = result(DUE_WILL, absent(Claimed.UNKNOWN));
-    private static final Codec<Result> RESULT_5 = result(DUE_WILL_5, absent(Claimed.UNKNOWN));
-    private static final Codec<Result> RESULT_AHEAD = result(DUE_WILL_5, NUMBER);
-    private static final Codec<Result> RESULT_BY = result(DUE_WILL_BY, NUMBER);
+    private static final Codec<List<Long>> NO_EPOCHS = absent(List.of());
+    private static final Codec<Result> RESULT = result(DUE_WILL, absent(Claimed.UNKNOWN), NO_EPOCHS);
+    private static final Codec<Result> RESULT_5 = result(DUE_WILL_5, absent(Claimed.UNKNOWN), NO_EPOCHS);
+    private static final Codec<Result> RESULT_AHEAD = result(DUE_WILL_5, NUMBER, NO_EPOCHS);
+    private static final Codec<Result> RESULT_BY = result(DUE_WILL_BY, NUMBER, NO_EPOCHS);
+    private static final Codec<Result> RESULT_AFTER_WILLS = result(DUE_WILL_BY, NUMBER, Codec.ASCENDING);
 
     /** A change of the routes, or a row of a snapshot. */
     public static final Codec<RouteRow> ROUTE =
@@ -310,6 +312,7 @@ public final class MetaCodec {
             .add(21, Query.ListLeaving.class, TEXT.optional())
             .add(22, Query.ListLeavingRetained.class, FLAG, TEXT.optional())
             .add(23, Query.FindLeavingRetained.class, TOPIC)
+            .add(24, Query.WhichWillsAreDue.class, Codec.ASCENDING)
             .versionedCodec();
 
     private static final Codec<Node> NODE = record(Node.class, TEXT, TEXT, I64);
@@ -360,6 +363,7 @@ public final class MetaCodec {
             .add(16, Answer.LateEnd.class, CHANGES_AHEAD.optional())
             .add(17, Answer.FoundRoutes.class, ROUTE.list(), NUMBER)
             .add(18, Answer.LeavingPage.class, LEAVING_RETAINED.list(), TEXT.optional())
+            .add(19, Answer.Epochs.class, Codec.ASCENDING)
             .versionedCodec();
 
     public static final Codec<Entry> ENTRY =
@@ -375,7 +379,8 @@ public final class MetaCodec {
                     record(Reply.class, NUMBER, RESULT.list()),
                     record(Reply.class, NUMBER, RESULT_5.list()),
                     record(Reply.class, NUMBER, RESULT_AHEAD.list()),
-                    record(Reply.class, NUMBER, RESULT_BY.list())));
+                    record(Reply.class, NUMBER, RESULT_BY.list()),
+                    record(Reply.class, NUMBER, RESULT_AFTER_WILLS.list())));
 
     /** The position of the time in an encoded entry. */
     private static final int TIME_AT = 1;
@@ -437,12 +442,12 @@ public final class MetaCodec {
                 .add(10, SessionChange.Taken.class, DELIVERY_5, CLIENT, I64, SMALL);
     }
 
-    private static Codec<Result> result(Codec<DueWill> dueWill, Codec<Long> fencedEpoch) {
+    private static Codec<Result> result(Codec<DueWill> dueWill, Codec<Long> fencedEpoch, Codec<List<Long>> dueWills) {
         Codec<Claimed> claimed =
                 record(Claimed.class, CLAIM, FLAG, STATE, dueWill.optional(), TEXT.optional(), fencedEpoch);
         return new Union<Result>("result")
                 .add(1, Result.Done.class)
-                .add(2, Result.Claimed.class, claimed)
+                .add(2, Result.Claimed.class, claimed, dueWills)
                 .add(3, Result.Expired.class, SMALL)
                 .add(4, Result.Refused.class, TEXT)
                 .add(5, Result.Compared.class, FLAG)
@@ -452,7 +457,7 @@ public final class MetaCodec {
                 .add(9, Result.NotTaken.class, SMALL.list())
                 .add(10, Result.StillEnding.class)
                 .add(11, Result.Moving.class)
-                .add(12, Result.ClaimedInParts.class, claimed, NUMBER)
+                .add(12, Result.ClaimedInParts.class, claimed, NUMBER, dueWills)
                 .add(
                         13,
                         Result.Occupied.class,

@@ -84,6 +84,9 @@ public sealed interface Query {
     /** Returns an {@link Answer.WillPage}, which is empty unless the will is due to this run of the node. */
     record FindDueWill(String node, long incarnation, long epoch) implements Query {}
 
+    /** Returns {@link Answer.Epochs}: those of the ascending epochs whose wills are due to any node. */
+    record WhichWillsAreDue(List<Long> epochs) implements Query {}
+
     /** The last changes of a claim that ended after it was fenced. Returns {@link Answer.LateEnd}. */
     record FindLateEnd(long epoch) implements Query {}
 

@@ -16,17 +16,23 @@ public sealed interface Result {
 
     record Done() implements Result {}
 
-    record Claimed(SessionStore.Claimed outcome) implements Result {}
+    /** @param dueWills see {@link OwnedSessions.Granted} */
+    record Claimed(SessionStore.Claimed outcome, List<Long> dueWills) implements Result {
+
+        public Claimed(SessionStore.Claimed outcome) {
+            this(outcome, List.of());
+        }
+    }
 
     /** Like {@link Claimed}, but the state lacks what {@link Query.ReadParts} returns. */
-    record ClaimedInParts(SessionStore.Claimed outcome, long parts) implements Result {}
+    record ClaimedInParts(SessionStore.Claimed outcome, long parts, List<Long> dueWills) implements Result {}
 
     /** Nothing changed, because the client id belongs to another user. The parts are as in {@link #ofClaim}. */
     record Occupied(OwnedSessions.Occupied session, long parts) implements Result {}
 
     /** @param parts 0 if the state is complete */
-    static Result ofClaim(SessionStore.Claimed outcome, long parts) {
-        return parts == 0 ? new Claimed(outcome) : new ClaimedInParts(outcome, parts);
+    static Result ofClaim(SessionStore.Claimed outcome, long parts, List<Long> dueWills) {
+        return parts == 0 ? new Claimed(outcome, dueWills) : new ClaimedInParts(outcome, parts, dueWills);
     }
 
     /** @param sessions number of deleted sessions, or retained messages; if it is the requested maximum, there may be more */

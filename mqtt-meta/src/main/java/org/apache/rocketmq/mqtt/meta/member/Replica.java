@@ -137,7 +137,9 @@ public final class Replica implements AutoCloseable {
             return CompletableFuture.failedFuture(new StateMachineException("this member does not lead"));
         }
         if (request instanceof MemberRequest.ConfirmLeader) {
-            return CompletableFuture.completedFuture(Codec.I64.encode(term));
+            return leadership.leadsForMillis() < 0
+                    ? CompletableFuture.failedFuture(new StateMachineException("this leader is not ready"))
+                    : CompletableFuture.completedFuture(Codec.I64.encode(term));
         }
         if (request instanceof MemberRequest.PollRoutes poll) {
             return routePolls.poll(poll.query(), poll.waitMillis()).thenApply(MetaCodec.ANSWER::encode);

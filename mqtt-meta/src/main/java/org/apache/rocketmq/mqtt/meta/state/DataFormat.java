@@ -16,15 +16,19 @@ public final class DataFormat {
     /** A gateway with features has joined. Release 9dc8cae3 can read this. */
     public static final int WITH_FEATURES = 3;
 
-    /** A gateway with {@link Feature#FLEETS} has joined. */
+    /** A gateway with {@link Feature#FLEETS} has joined. Release 2.0.0 can read this. */
     public static final int WITH_FLEETS = 4;
 
-    public static final int NEWEST = WITH_FLEETS;
+    /** A gateway with {@link Feature#FORMAT_5} has joined. */
+    public static final int NEWEST = 5;
 
     private DataFormat() {}
 
     /** The format that a gateway with these features needs. */
     static int neededFor(Set<String> features) {
+        if (features.contains(Feature.FORMAT_5.name())) {
+            return NEWEST;
+        }
         if (features.contains(Feature.FLEETS.name())) {
             return WITH_FLEETS;
         }

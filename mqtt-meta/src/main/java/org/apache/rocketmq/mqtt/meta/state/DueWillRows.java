@@ -1,8 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.state;
 
+import java.util.List;
 import java.util.SortedMap;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.Codec;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +23,30 @@ record DueWillRows(StateTransaction transaction) {
 
     void add(DueWillRow due) {
         put(due, due.mustTell() && transaction.head.uses(Feature.STEPWISE_ENDS) ? UNTRIED : Table.NONE);
+        Claim claim = due.will().claim();
+        if (transaction.head.uses(Feature.FORMAT_5)) {
+            putOf(claim.client(), Stream.concat(of(claim.client()).stream(), Stream.of(claim.epoch())));
+        }
         transaction.head.dueWills++;
+    }
+
+    /** The epochs of a client's due wills, ascending. Those that became due before format 5 are missing. */
+    List<Long> of(ClientId client) {
+        byte[] row = transaction.head.dueWills == 0 ? null : transaction.get(Table.REMOVED, keyOf(client));
+        return row == null ? List.of() : Codec.ASCENDING.decode(row);
+    }
+
+    private void putOf(ClientId client, Stream<Long> epochs) {
+        List<Long> all = epochs.sorted().toList();
+        if (all.isEmpty()) {
+            transaction.delete(Table.REMOVED, keyOf(client));
+        } else {
+            transaction.put(Table.REMOVED, keyOf(client), Codec.ASCENDING.encode(all));
+        }
+    }
+
+    private static byte[] keyOf(ClientId client) {
+        return Keys.join(Keys.OF_DUE_WILLS, Keys.of(client.value()));
     }
 
     void published(long epoch) {
@@ -26,8 +54,12 @@ record DueWillRows(StateTransaction transaction) {
         if (due != null) {
             transaction.delete(Table.DUE, Keys.of(epoch));
             deleteByNode(due);
+            ClientId client = due.will().claim().client();
+            if (transaction.head.uses(Feature.FORMAT_5)) {
+                putOf(client, of(client).stream().filter(other -> other != epoch));
+            }
             transaction.head.dueWills--;
-            new QuotaRows(transaction).published(due.will().claim().client(), Long.toString(epoch));
+            new QuotaRows(transaction).published(client, Long.toString(epoch));
         }
     }
 

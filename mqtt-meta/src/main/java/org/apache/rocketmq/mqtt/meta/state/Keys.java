@@ -46,6 +46,9 @@ final class Keys {
 
     static final byte[] OF_FOREIGN_CLAIM = {26};
 
+    /** In {@link Table#REMOVED}, by client: the epochs of its due wills. */
+    static final byte[] OF_DUE_WILLS = {27};
+
     /** The {@link AccessRows} in {@link Table#REMOVED}, their log, and the single key of their revision. */
     static final byte[] OF_ACCESS = {32};
 

@@ -47,6 +47,10 @@ record QueryHandler(
             return wills(wills);
         } else if (query instanceof Query.FindDueWill find) {
             return will(find);
+        } else if (query instanceof Query.WhichWillsAreDue which) {
+            return new Answer.Epochs(which.epochs().stream()
+                    .filter(epoch -> store.get(Table.DUE, Keys.of(epoch)) != null)
+                    .toList());
         } else if (query instanceof Query.FindLateEnd find) {
             return new Answer.LateEnd(lateEnds.find(find.epoch()));
         } else if (query instanceof Query.Status) {

@@ -107,7 +107,8 @@ record SessionRows(
         long fenced = open == null ? 0 : open.epoch();
         Claimed claimed =
                 new Claimed(claim, isResumed, state, overtaken, previous, knowsSentAhead ? fenced : Claimed.UNKNOWN);
-        return Result.ofClaim(command.expirySeconds() == null ? PlainParts.of(claimed) : claimed, parts);
+        return Result.ofClaim(
+                command.expirySeconds() == null ? PlainParts.of(claimed) : claimed, parts, wills.of(client));
     }
 
     /** A key that was reserved in a backup may have been used since. A new message would count as a repeat of that one. */

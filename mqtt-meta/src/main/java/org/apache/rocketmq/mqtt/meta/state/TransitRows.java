@@ -74,7 +74,7 @@ record TransitRows(
                         row.epochOfConnect(),
                         row.holder()));
         return Result.ofClaim(
-                new Claimed(new Claim(client, epoch), true, stored.state(), null, null, 0), stored.parts());
+                new Claimed(new Claim(client, epoch), true, stored.state(), null, null, 0), stored.parts(), List.of());
     }
 
     Result abandon(Command.AbandonUnpark command) {

@@ -108,33 +108,6 @@ final class MetaClientTest {
     }
 
     @Test
-    void sendsALateClaimOnlyIfTheQueueFitsIntoOneEntry() {
-        Command claim = new Command.ClaimSession(new ClientId("c"), "n", true, null, Map.of(), null);
-        Command release = new Command.ReleaseDuty("n", 1, "d");
-        try (MetaClient impatient =
-                new MetaClient(log, "sender-2", Duration.ZERO, failures::add, meters, scheduler, Host.system())) {
-            impatient.send(release);
-            log.awaitEntries(1);
-            impatient.send(claim);
-            log.answer(0);
-            log.awaitEntries(2);
-            assertThat(log.entries.get(1).commands()).containsExactly(claim);
-
-            CompletionStage<Outcome> crowded = impatient.send(claim);
-            for (int i = 0; i < EntrySize.FEWEST; i++) {
-                impatient.send(release);
-            }
-            log.answer(1);
-            log.awaitEntries(3);
-
-            assertThat(GatewayException.of(catchThrowable(() -> done(crowded))).category())
-                    .isEqualTo(Category.RETRY);
-            assertThat(log.entries.get(2).commands()).containsOnly(release).hasSize(EntrySize.FEWEST);
-            assertThat(meters.discarded("meta_queue_full")).isOne();
-        }
-    }
-
-    @Test
     void limitsTheSizeOfAnEntry() {
         client.send(bookmark(0));
         log.awaitEntries(1);

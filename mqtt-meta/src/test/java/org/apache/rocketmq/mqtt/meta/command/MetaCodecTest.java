@@ -111,6 +111,8 @@ final class MetaCodecTest {
             SessionState state = SessionState.EMPTY.after(samples.changes()).after(samples.changes());
             results.add(new Result.Claimed(new SessionStore.Claimed(claim, true, state, null, null, i - 1)));
         }
+        results.add(new Result.Claimed(
+                new SessionStore.Claimed(claim, false, SessionState.EMPTY, null, null, 0), List.of(3L, 1L << 40)));
         Reply reply = new Reply(42, results);
 
         Reply read = MetaCodec.REPLY.decode(MetaCodec.REPLY.encode(reply));
@@ -150,6 +152,7 @@ final class MetaCodecTest {
                 new Query.ListLeaving("c"),
                 new Query.ListLeavingRetained(true, "t"),
                 new Query.FindLeavingRetained(new TopicName("t")),
+                new Query.WhichWillsAreDue(List.of(3L, 300L)),
                 new Query.FindClient(new ClientId("é"), false),
                 new Query.FindClient(new ClientId("é"), true),
                 new Query.RouteChanges("n", -5, -1, 1, null, -1, true),
@@ -203,6 +206,7 @@ final class MetaCodecTest {
                         SessionState.EMPTY,
                         12),
                 new Answer.LeavingPage(List.of(), "t"),
+                new Answer.Epochs(List.of(3L, 300L)),
                 new Answer.ClientPage(List.of(new Answer.Client(new ClientId("c"), 7, true, 99, null, 60)), "c"));
         assertThat(answers).extracting(Object::getClass).contains(Answer.class.getPermittedSubclasses());
 
@@ -316,9 +320,9 @@ final class MetaCodecTest {
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("entry version: 7 (expected: 1..1)");
         assertThatThrownBy(() -> MetaCodec.QUERY.decode(new byte[] {77, 1}))
-                .hasMessage("query tag: 77 (expected: 1..23)");
+                .hasMessage("query tag: 77 (expected: 1..24)");
         assertThatThrownBy(() -> MetaCodec.ANSWER.decode(new byte[] {0, 1}))
-                .hasMessage("answer tag: 0 (expected: 1..18)");
+                .hasMessage("answer tag: 0 (expected: 1..19)");
         assertThatThrownBy(() -> MetaCodec.REPLY.decode(new byte[] {1, 0, 1, 99}))
                 .hasMessage("result tag: 99 (expected: 1..22)");
     }

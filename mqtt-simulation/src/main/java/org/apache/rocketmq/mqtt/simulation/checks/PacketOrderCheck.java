@@ -4,11 +4,13 @@ package org.apache.rocketmq.mqtt.simulation.checks;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.simulation.history.Change;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.Delivery;
@@ -33,6 +35,7 @@ record PacketOrderCheck(History history, Excuses excuses, Verdict verdict) {
                 storedInOrder(own);
                 groupInOrder(own);
                 willLast(connection, own);
+                earlierWillsFirst(connection, own);
                 plain.forEach(subscription -> ownMessagesFirst(subscription, own));
                 backlogFirst(session, connection);
             }
@@ -88,6 +91,27 @@ record PacketOrderCheck(History history, Excuses excuses, Verdict verdict) {
                                 .storedLater(message, will)
                                 .or(() -> excuses.connections().endUnseen(connection)),
                         () -> message + " was stored after the " + will);
+            }
+        }
+    }
+
+    /** Earlier formats order only the wills that the client's new gateway stores itself. */
+    private void earlierWillsFirst(Connection connection, List<Message> own) {
+        if (own.isEmpty() || !excuses.limits().features().contains(Feature.FORMAT_5)) {
+            return;
+        }
+        Message first =
+                own.stream().min(Comparator.comparingLong(Message::firstStored)).orElseThrow();
+        for (Connection earlier : history.connections) {
+            Message will = earlier.will;
+            if (will != null
+                    && will.firstStored() != NEVER
+                    && earlier.client.equals(connection.client)
+                    && earlier.accepted < connection.opened) {
+                verdict.check(
+                        "will-follows-return",
+                        will.firstStored() < first.firstStored(),
+                        () -> "The " + will + " was stored after " + first + " of a later connection");
             }
         }
     }

@@ -68,10 +68,7 @@ final class SimMember implements Replica.Owner, RaftServer.StateMachine {
         return switch (kind) {
             case ENTRY -> write(request).thenApply(MetaCodec.REPLY::encode);
             case QUERY, ROUTES -> raft.caughtUp().thenCompose(done -> replica.read(ByteBuffer.wrap(request)));
-            case LEADER_CHECK -> {
-                RaftLeader unused = raft.readyLeader();
-                yield replica.read(ByteBuffer.wrap(request));
-            }
+            case LEADER_CHECK -> replica.read(ByteBuffer.wrap(request));
         };
     }
 

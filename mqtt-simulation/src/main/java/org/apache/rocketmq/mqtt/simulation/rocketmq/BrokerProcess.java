@@ -75,6 +75,7 @@ final class BrokerProcess {
             case RequestCode.VIEW_MESSAGE_BY_ID -> queries.messageAt(request);
             case RequestCode.QUERY_MESSAGE -> queries.withKey(request);
             case RequestCode.GET_TOPIC_STATS_INFO -> queries.topicStats(request);
+            case RequestCode.GET_CONSUME_STATS -> queries.consumeStats(request);
             case RequestCode.GET_BROKER_CONFIG -> request.succeed(status.configuration());
             case RequestCode.GET_BROKER_RUNTIME_INFO -> request.succeed(status.runtimeInfo());
             case RequestCode.UPDATE_AND_CREATE_TOPIC -> {

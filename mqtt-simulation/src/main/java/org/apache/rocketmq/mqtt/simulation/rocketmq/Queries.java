@@ -2,10 +2,14 @@
 package org.apache.rocketmq.mqtt.simulation.rocketmq;
 
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.apache.rocketmq.common.TopicConfig;
 import org.apache.rocketmq.common.message.MessageQueue;
 import org.apache.rocketmq.remoting.protocol.RemotingSerializable;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
+import org.apache.rocketmq.remoting.protocol.admin.ConsumeStats;
+import org.apache.rocketmq.remoting.protocol.admin.OffsetWrapper;
 import org.apache.rocketmq.remoting.protocol.admin.TopicOffset;
 import org.apache.rocketmq.remoting.protocol.admin.TopicStatsTable;
 import org.apache.rocketmq.remoting.protocol.body.ConsumeQueueData;
@@ -17,13 +21,25 @@ record Queries(BrokerProcess broker) {
     private static final int MOST_WITH_KEY = 64;
 
     void maxOffset(Request request) {
-        QueueKey queue = request.queue();
+        request.answer(ResponseCode.SUCCESS, null, "offset", endOf(request.queue()));
+    }
+
+    private int endOf(QueueKey queue) {
         boolean staysMissing = broker.setup.isV5() && !broker.setup.rocksDb() && !broker.index.has(queue);
-        request.answer(
-                ResponseCode.SUCCESS,
-                null,
-                "offset",
-                staysMissing ? 0 : broker.index.open(queue).size());
+        return staysMissing ? 0 : broker.index.open(queue).size();
+    }
+
+    /** Only for light queues. RocketMQ 4.9 ignores the list. */
+    void consumeStats(Request request) {
+        ConsumeStats stats = new ConsumeStats();
+        Map<MessageQueue, OffsetWrapper> table = new TreeMap<>();
+        for (String name : broker.setup.isV5() ? request.text("topicList").split(";", -1) : new String[0]) {
+            OffsetWrapper offsets = new OffsetWrapper();
+            offsets.setBrokerOffset(endOf(new QueueKey(name, 0)));
+            table.put(new MessageQueue(name, broker.group.name(), 0), offsets);
+        }
+        stats.setOffsetTable(table);
+        request.succeed(stats.encode());
     }
 
     void entries(Request request) {

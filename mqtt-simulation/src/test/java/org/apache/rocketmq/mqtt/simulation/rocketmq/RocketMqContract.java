@@ -32,6 +32,7 @@ import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RemotingSerializable;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
+import org.apache.rocketmq.remoting.protocol.admin.ConsumeStats;
 import org.apache.rocketmq.remoting.protocol.admin.TopicStatsTable;
 import org.apache.rocketmq.remoting.protocol.body.ClusterInfo;
 import org.apache.rocketmq.remoting.protocol.body.ConsumeQueueData;
@@ -141,6 +142,24 @@ abstract class RocketMqContract {
         has(ask(pull(topic, 0, 0)), ResponseCode.TOPIC_NOT_EXIST);
         has(ask(RequestCode.GET_TOPIC_STATS_INFO, "topic", topic), ResponseCode.TOPIC_NOT_EXIST);
         has(ask(RequestCode.GET_TOPIC_CONFIG, "topic", topic), sinceV5(ResponseCode.TOPIC_NOT_EXIST));
+    }
+
+    @Test
+    void tellsTheEndsOfSeveralLightQueuesSinceVersion5() {
+        MessageExt unused = store("a");
+
+        RemotingCommand answer = ask(
+                RequestCode.GET_CONSUME_STATS,
+                "consumerGroup",
+                "CID_RMQ_SYS_MQTT_PULL",
+                "topicList",
+                light + ";" + light + "none");
+
+        Map<String, Long> ends = new HashMap<>();
+        body(answer, ConsumeStats.class)
+                .getOffsetTable()
+                .forEach((queue, offsets) -> ends.put(queue.getTopic(), offsets.getBrokerOffset()));
+        assertThat(ends).isEqualTo(setup.isV5() ? Map.of(light, 1L, light + "none", 0L) : Map.of());
     }
 
     @Test

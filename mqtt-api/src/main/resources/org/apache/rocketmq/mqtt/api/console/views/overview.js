@@ -34,11 +34,11 @@ export const overview = {
     ]);
     const last = hour.items?.at(-1);
     const now = { ...(last && Date.now() - Date.parse(last.at) < FRESH_MILLIS ? last : {}), connections: connections(state) };
-    return { state, cluster, lists, charts: longer ?? hour, now };
+    return { state, cluster, lists, charts: longer ?? hour, now, admitted: admittedPerSecond(state) };
   },
 
-  render: ({ state, cluster, lists, charts, now }) => html`
-    <div class="summary">${verdict(findings(state, lists))} ${figures(parts(state, cluster))}</div>
+  render: ({ state, cluster, lists, charts, now, admitted }) => html`
+    <div class="summary">${verdict(findings(state, lists))} ${figures([...admission(state, admitted), ...parts(state, cluster)])}</div>
     <div class="board">
       ${charts.problem ? problemBox(charts.problem) : trends(charts, now)}
       <div class="side">${attentionCard(lists)} ${charts.problem ? nothing : markList(charts)}</div>
@@ -48,6 +48,28 @@ export const overview = {
 
 /** As in the chart: the metadata also counts the sessions of shared groups. */
 const connections = ({ gateways }) => gateways.reduce((sum, gateway) => sum + (gateway.connections ?? 0), 0);
+
+/** What each gateway had accepted at the last load. */
+let before = { at: 0, accepted: new Map() };
+
+/** Undefined without a recent load to compare with. */
+function admittedPerSecond({ gateways }) {
+  const last = before;
+  before = { at: Date.now(), accepted: new Map(gateways.map(({ name, connects }) => [name, connects?.accepted ?? 0])) };
+  const added = [...before.accepted].reduce((sum, [name, total]) => sum + Math.max(0, total - (last.accepted.get(name) || total)), 0);
+  const millis = before.at - last.at;
+  return millis > 0 && millis < FRESH_MILLIS ? Math.round((added * 1000) / millis) : undefined;
+}
+
+/** Shown only while clients wait, as when a fleet returns. */
+function admission({ gateways }, admitted) {
+  const waiting = gateways.reduce((sum, { connects }) => sum + (connects?.waiting ?? 0), 0);
+  if (waiting === 0) return [];
+  return [
+    { label: t('figure.waiting'), value: number(waiting), severity: 'warning' },
+    { label: t('figure.admitted'), value: admitted === undefined ? '–' : number(admitted) },
+  ];
+}
 
 function findings({ verdict: judgement, problems }, lists) {
   if (problems.length > 0) return findingsOf(problems);

@@ -38,7 +38,9 @@ public enum Feature {
     PLANNED_RESTARTS,
 
     /** The formats for large fleets: all that release 9dc8cae3 lacks. */
-    FLEETS;
+    FLEETS,
+    /** All that release 2.0.0 lacks. A claim names the due wills of its client. */
+    FORMAT_5;
 
     /** Why something is refused that needs a feature. */
     public static final String NOT_YET =
@@ -48,9 +50,10 @@ public enum Feature {
     public static Set<Feature> compatibleWith(String release) {
         return switch (release) {
             case "none" -> EnumSet.allOf(Feature.class);
+            case "4", "2.0.0" -> EnumSet.range(REFERENCES, FLEETS);
             case "3", "9dc8cae3" -> EnumSet.range(REFERENCES, PLANNED_RESTARTS);
             case "2", "d44a9946" -> EnumSet.noneOf(Feature.class);
-            default -> throw new IllegalArgumentException("release: " + release + " (expected: none, 2 or 3)");
+            default -> throw new IllegalArgumentException("release: " + release + " (expected: none, 2, 3 or 4)");
         };
     }
 }

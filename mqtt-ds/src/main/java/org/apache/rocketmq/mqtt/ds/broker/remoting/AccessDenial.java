@@ -38,6 +38,7 @@ public record AccessDenial(LogThrottle throttle) {
     /** @return whether it was logged */
     boolean check(String server, int request, @Nullable CommandCustomHeader header, RemotingCommand response) {
         if (response.getCode() == ResponseCode.SUCCESS
+                || request == RequestCode.GET_CONSUME_STATS // it only saves requests
                 || !isIn(response)
                 || !throttle.isDue(new Missing(server, right(request)))) {
             return false;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker.remoting;
 
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.rocketmq.common.TopicFilterType;
@@ -12,6 +13,7 @@ import org.apache.rocketmq.common.topic.TopicValidator;
 import org.apache.rocketmq.mqtt.ds.capability.AccessRights;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.remoting.protocol.header.CreateTopicRequestHeader;
+import org.apache.rocketmq.remoting.protocol.header.GetConsumeStatsRequestHeader;
 import org.apache.rocketmq.remoting.protocol.header.GetMaxOffsetRequestHeader;
 import org.apache.rocketmq.remoting.protocol.header.GetTopicConfigRequestHeader;
 import org.apache.rocketmq.remoting.protocol.header.GetTopicStatsInfoRequestHeader;
@@ -24,6 +26,9 @@ import org.apache.rocketmq.remoting.protocol.header.ViewMessageRequestHeader;
 
 /** Builds the headers of requests that more than one class sends. */
 public final class RequestHeaders {
+
+    /** Between the topics of {@link #consumeStats}. */
+    public static final String TOPIC_SEPARATOR = ";";
 
     private static final String SEND_GROUP = "GID_MQTT_SEND";
 
@@ -83,6 +88,13 @@ public final class RequestHeaders {
         GetMaxOffsetRequestHeader header = new GetMaxOffsetRequestHeader();
         header.setTopic(topic);
         header.setQueueId(queueId);
+        return header;
+    }
+
+    public static GetConsumeStatsRequestHeader consumeStats(List<String> topics) {
+        GetConsumeStatsRequestHeader header = new GetConsumeStatsRequestHeader();
+        header.setConsumerGroup(AccessRights.GROUP);
+        header.setTopicList(String.join(TOPIC_SEPARATOR, topics));
         return header;
     }
 

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.session;
+
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.Future;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.SessionOwner;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the messages of a new connection until what must precede them is stored, such as the will of the client's last
+ * connection. They are neither retained nor stored before, and keep their order. {@link PendingRequests} limits them.
+ * Event loop only.
+ */
+final class MessageHold {
+
+    /** The messages of a closed connection then fail, so that the attempts of a client cannot fill the memory. */
+    static final Duration LONGEST_AFTER_END = Duration.ofSeconds(10);
+
+    /** Completes on the event loop, when the held messages are on their way to the store or have failed. */
+    final CompletableFuture<Void> released = new CompletableFuture<>();
+
+    private final EventExecutor loop;
+    private final ArrayDeque<CompletableFuture<Void>> held = new ArrayDeque<>(1);
+
+    /** @param earlier completes on any thread */
+    MessageHold(CompletionStage<Void> earlier, SessionOwner owner, EventExecutor loop) {
+        this.loop = loop;
+        PortCall.call(owner, () -> earlier, stored -> release(null), this::release);
+    }
+
+    /** To be called before it is released. */
+    CompletionStage<Void> add(Supplier<CompletionStage<Void>> store) {
+        CompletableFuture<Void> allowed = new CompletableFuture<>();
+        held.add(allowed);
+        return allowed.thenCompose(done -> store.get());
+    }
+
+    /** The connection has ended. */
+    void close() {
+        if (held.isEmpty()) {
+            release(null);
+        } else if (!loop.isShuttingDown()) {
+            Runnable giveUp = () -> release(
+                    new GatewayException(Category.RETRY, "the will of the client's last connection is not stored"));
+            Future<?> timer = loop.schedule(giveUp, LONGEST_AFTER_END.toNanos(), TimeUnit.NANOSECONDS);
+            CompletionStage<Void> unused = released.thenRun(() -> timer.cancel(false));
+        }
+    }
+
+    /** A message that comes meanwhile still gets in line. */
+    private void release(@Nullable Throwable fault) {
+        for (CompletableFuture<Void> next = held.poll(); next != null; next = held.poll()) {
+            if (fault == null) {
+                next.complete(null);
+            } else {
+                next.completeExceptionally(fault);
+            }
+        }
+        released.complete(null);
+    }
+}

@@ -1,0 +1,240 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.connect;
+
+import static org.apache.rocketmq.mqtt.cs.Bytes.connect;
+import static org.apache.rocketmq.mqtt.cs.Bytes.publish;
+import static org.apache.rocketmq.mqtt.cs.ConnectQueue.PERMITS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.FakePorts;
+import org.apache.rocketmq.mqtt.cs.TestClient;
+import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** More clients connect than the metadata can take at once. */
+final class ReturningFleetTest {
+
+    private final FakePorts fakes = new FakePorts();
+    private final TestGateway gateway = new TestGateway(fakes, ConnectSettings.builder());
+
+    @AfterEach
+    void leavesNoClientWaiting() {
+        gateway.close();
+        assertThat(waiting()).isZero();
+    }
+
+    private TestClient begin(String id) {
+        TestClient client = gateway.open();
+        client.send(connect(id));
+        return client;
+    }
+
+    private List<TestClient> begin(String prefix, int count) {
+        return IntStream.range(0, count).mapToObj(i -> begin(prefix + i)).toList();
+    }
+
+    private void takeAllPermits() {
+        fakes.claims.shut();
+        List<TestClient> unused = begin("early-", PERMITS);
+    }
+
+    private void answerOldestClaim() {
+        fakes.claims.carryOut(0);
+        gateway.run();
+    }
+
+    private long waiting() {
+        return fakes.meters.gauge("mqtt_connects_waiting");
+    }
+
+    @Test
+    void sendsClaimsAtThePaceOfTheAnswers() {
+        fakes.claims.shut();
+        List<TestClient> fleet = begin("device-", PERMITS + 10);
+        gateway.pass(Duration.ofSeconds(2));
+        assertThat(fakes.claims.size()).isEqualTo(PERMITS);
+        assertThat(waiting()).isEqualTo(10);
+
+        answerOldestClaim();
+        assertThat(fakes.claims.size()).isEqualTo(PERMITS);
+        assertThat(waiting()).isEqualTo(9);
+
+        fakes.claims.open();
+        gateway.run();
+        assertThat(fleet).allSatisfy(client -> assertThat(client.received()).containsExactly("CONNACK 0"));
+    }
+
+    @Test
+    void aClientThatGivesUpCostsNeitherALoginNorAClaim() {
+        takeAllPermits();
+        fakes.logins.shut();
+        begin("impatient").drop();
+
+        fakes.claims.open();
+        gateway.run();
+
+        assertThat(fakes.logins.size()).isZero();
+        assertThat(fakes.meters.count("mqtt_connects", "result", "accepted")).isEqualTo(PERMITS);
+    }
+
+    @Test
+    void aClaimKeepsItsPermitWhenItsClientHasLeft() {
+        fakes.claims.shut();
+        begin("gone-", PERMITS).forEach(TestClient::drop);
+
+        begin("next");
+
+        assertThat(fakes.claims.size()).isEqualTo(PERMITS);
+        assertThat(waiting()).isOne();
+    }
+
+    @Test
+    void admitsTheNewestFirstWhenOthersMayHaveGivenUp() {
+        takeAllPermits();
+        TestClient old = begin("old");
+        gateway.pass(Duration.ofSeconds(4));
+        TestClient fresh = begin("fresh");
+
+        answerOldestClaim();
+        fakes.claims.carryOut(PERMITS - 1);
+        gateway.run();
+
+        assertThat(fresh.received()).containsExactly("CONNACK 0");
+        assertThat(old.received()).isEmpty();
+    }
+
+    @Test
+    void anAttemptThatHasWaitedDoesNotTakeOverALaterOne() {
+        takeAllPermits();
+        TestClient abandoned = begin("device");
+        gateway.pass(Duration.ofSeconds(4));
+        TestClient present = begin("device");
+        answerOldestClaim();
+        fakes.claims.carryOut(PERMITS - 1);
+        gateway.run();
+
+        fakes.claims.open();
+        gateway.run();
+
+        assertThat(present.received()).containsExactly("CONNACK 0");
+        assertThat(present.isOpen()).isTrue();
+        assertThat(abandoned.received()).isEmpty();
+        assertThat(abandoned.isOpen()).isFalse();
+    }
+
+    @Test
+    void anAttemptThatHasWaitedDoesNotTakeOverOneWhoseClaimIsUnderWay() {
+        takeAllPermits();
+        TestClient abandoned = begin("device");
+        gateway.pass(Duration.ofSeconds(4));
+        TestClient present = begin("device");
+        answerOldestClaim();
+        answerOldestClaim();
+
+        fakes.claims.open();
+        gateway.run();
+
+        assertThat(present.received()).containsExactly("CONNACK 0");
+        assertThat(present.isOpen()).isTrue();
+        assertThat(abandoned.received()).isEmpty();
+        assertThat(abandoned.isOpen()).isFalse();
+    }
+
+    @Test
+    void aClientThatLeavesAfterItsLoginLeavesTheQueue() {
+        fakes.logins.shut();
+        TestClient leaving = begin("leaving");
+        gateway.pass(Duration.ofMillis(60));
+        List<TestClient> unused = begin("device-", PERMITS);
+        fakes.claims.shut();
+        IntStream.range(0, PERMITS).forEach(i -> fakes.logins.carryOut(1));
+        gateway.run();
+        fakes.logins.open();
+        gateway.run();
+        assertThat(waiting()).isOne();
+
+        leaving.drop();
+
+        assertThat(waiting()).isZero();
+        fakes.claims.open();
+    }
+
+    @Test
+    void aLaterAttemptTakesOverOneThatWasAdmittedBeforeIt() {
+        takeAllPermits();
+        TestClient abandoned = begin("device");
+        gateway.pass(Duration.ofMillis(100));
+        TestClient present = begin("device");
+        gateway.pass(Duration.ofSeconds(2));
+        answerOldestClaim();
+        fakes.claims.carryOut(PERMITS - 1);
+        gateway.run();
+
+        fakes.claims.open();
+        gateway.run();
+        gateway.pass(Duration.ofSeconds(1));
+
+        assertThat(present.received()).containsExactly("CONNACK 0");
+        assertThat(abandoned.isOpen()).isFalse();
+    }
+
+    @Test
+    void theWaitDoesNotCountForTheTimeOut() {
+        takeAllPermits();
+        TestClient patient = begin("patient");
+        gateway.pass(Duration.ofSeconds(15));
+
+        fakes.claims.open();
+        gateway.run();
+
+        assertThat(patient.received()).containsExactly("CONNACK 0");
+    }
+
+    @Test
+    void silentClientsAndWaitingLoginsLetOthersIn() {
+        IntStream.range(0, 2 * PERMITS).forEach(i -> gateway.open());
+        fakes.logins.shut();
+        List<TestClient> unused = begin("checked-", PERMITS);
+        TestClient next = begin("next");
+        assertThat(fakes.logins.size()).isEqualTo(PERMITS);
+
+        gateway.pass(Duration.ofMillis(60));
+        fakes.logins.carryOut(PERMITS);
+        gateway.run();
+
+        assertThat(next.received()).containsExactly("CONNACK 0");
+    }
+
+    @Test
+    void loginsThatEndTogetherStillWaitForPermits() {
+        fakes.logins.shut();
+        fakes.claims.shut();
+        List<TestClient> unused = begin("device-", 2 * PERMITS);
+        gateway.pass(Duration.ofMillis(60));
+        gateway.pass(Duration.ofMillis(60));
+
+        fakes.logins.open();
+        gateway.run();
+
+        assertThat(fakes.claims.size()).isEqualTo(PERMITS);
+        assertThat(waiting()).isEqualTo(PERMITS);
+        fakes.claims.open();
+    }
+
+    @Test
+    void servesConnectedClientsMeanwhile() {
+        TestClient connected = gateway.connect("connected");
+        takeAllPermits();
+        List<TestClient> unused = begin("waiting-", 10);
+
+        connected.subscribe("t", 0);
+        connected.send(publish("t", "hello"));
+
+        assertThat(connected.payloads()).containsExactly("hello");
+    }
+}
