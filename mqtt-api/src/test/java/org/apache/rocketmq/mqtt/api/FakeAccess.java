@@ -83,7 +83,7 @@ final class FakeAccess implements AccessSource, AccessSource.Users, Authorizer {
 
     @Override
     public void check(String name, String hash) {
-        if (!hash.startsWith("hash")) {
+        if (!hash.startsWith("hash") && !hash.startsWith("$sha256$")) {
             throw new IllegalArgumentException("unknown hash format");
         }
     }

@@ -111,7 +111,8 @@ final class ClusterCheckTest {
                         "ok      the message by its key",
                         "ok      the message by its log position",
                         "ok      the message by a property",
-                        "ok      offsets in queues")
+                        "ok      offsets in queues",
+                        "ok      the ends of many queues")
                 .contains("warning topics of other applications", "otherTopics=closed", "warning privateP2pMessages")
                 .contains("ok      a message through a light queue");
     }

@@ -131,7 +131,7 @@ final class SettingsTest {
     }
 
     @Test
-    void furtherGroupsFollowTheRootAndNeedTheNewestFormats() {
+    void furtherGroupsFollowTheRootAndNeedFormat4() {
         Map<String, String> keys = new HashMap<>(Map.of(
                 "MQTT_META_ADDR",
                 "a:1",
@@ -148,7 +148,9 @@ final class SettingsTest {
         assertThat(TestSettings.faults(() -> load(keys)))
                 .singleElement()
                 .asString()
-                .contains("none, because of metaGroups");
+                .contains("none or 4, because of metaGroups");
+        keys.put("MQTT_COMPATIBLE_WITH", "2.0.0");
+        assertThat(load(keys).metadata().groups()).hasSize(3);
         keys.remove("MQTT_COMPATIBLE_WITH");
         for (String wrong : List.of("b:1;;c:1", "b:1;b:1", "b")) {
             keys.put("MQTT_META_GROUPS", wrong);

@@ -184,6 +184,12 @@ final class BrokerTrial {
                 on("Get", lightQueue, messages::findEnd),
                 on("Get", lightQueue, messages::findEntries),
                 on("Get", topic, messages::findByTime));
+        if (isAtLeast(5, 5, 0)) {
+            rows.want(
+                    "the ends of many queues",
+                    "a returning fleet costs more requests",
+                    new Request("Get on Group:" + AccessRights.GROUP, messages::findManyEnds));
+        }
         if (SendSupport.of(facts).largestBatch() > 0) {
             rows.need(
                     "a batch of messages",

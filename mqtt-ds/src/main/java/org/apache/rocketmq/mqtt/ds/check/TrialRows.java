@@ -42,7 +42,9 @@ final class TrialRows {
         for (Request request : requests) {
             TrialResult result = Answers.to(request.call());
             if (result.isForbidden()) {
-                boolean isOfGroup = result.answer().contains(AccessRights.GROUP); // each pull needs that right too
+                // each pull needs a right on the group too
+                boolean isOfGroup = result.answer().contains(AccessRights.GROUP)
+                        && !request.right().endsWith(AccessRights.GROUP);
                 denied.putIfAbsent(isOfGroup ? "Sub on Group:" + AccessRights.GROUP : request.right(), result.answer());
             }
             if (!result.isDone()) {

@@ -30,6 +30,9 @@ final class OrderedSender extends Owners.Owner<List<Outgoing>> {
     private static final Logger LOG = LoggerFactory.getLogger(OrderedSender.class);
     private static final Backoff RETRIES = new Backoff(20, 1_000);
 
+    /** Such an attempt costs no request, and the agreement takes about a second. */
+    private static final Backoff WHILE_AGREEING = new Backoff(20, 80);
+
     private static final int MOST_IN_FLIGHT = 64;
     private static final long MOST_BYTES_IN_FLIGHT = 1 << 16;
 
@@ -220,7 +223,7 @@ final class OrderedSender extends Owners.Owner<List<Outgoing>> {
             drop(message, false, fault); // [MQTT-4.3.1-1]
         } else {
             new Retry(
-                            RETRIES,
+                            message.awaitsBuckets ? WHILE_AGREEING : RETRIES,
                             (millis, task) -> context.scheduler().after(millis, () -> loop.execute(task)),
                             () -> !message.isLate())
                     .after(fault, failures, () -> sendAgain(message), () -> drop(message, retry, fault));
@@ -229,6 +232,7 @@ final class OrderedSender extends Owners.Owner<List<Outgoing>> {
 
     private void sendAgain(Outgoing message) {
         failures++;
+        message.awaitsBuckets = false;
         sendFrom(message);
     }
 

@@ -99,6 +99,9 @@ final class Outgoing {
     /** Adds the message to the light queues that lack it after a search has found it. Set before the sender owns it. */
     Function<Stored, CompletionStage<Void>> whenFound = found -> CompletableFuture.completedStage(null);
 
+    /** Whether its last attempt has met an agreement of the gateways on buckets. Owned by the sender. */
+    boolean awaitsBuckets;
+
     // Owned by the sender while this is its oldest message:
     private boolean mayBeStored;
     private boolean mayHaveCopy;

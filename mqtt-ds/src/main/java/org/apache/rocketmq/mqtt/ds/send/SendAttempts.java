@@ -203,6 +203,7 @@ record SendAttempts(SenderKey key, SendContext context) {
             return retry("topic " + key.parent() + ": turned out to have no light queues");
         }
         if (message.needsLightQueues() && context.placement().mustWait(home.broker())) {
+            message.awaitsBuckets = true;
             return retry("topic " + key.parent() + ": the gateways are just beginning to use buckets");
         }
         String sought = message.keyToFind(context.pauses(), context.nodes());

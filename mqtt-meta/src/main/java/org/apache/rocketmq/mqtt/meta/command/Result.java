@@ -25,10 +25,19 @@ public sealed interface Result {
     }
 
     /** Like {@link Claimed}, but the state lacks what {@link Query.ReadParts} returns. */
-    record ClaimedInParts(SessionStore.Claimed outcome, long parts, List<Long> dueWills) implements Result {}
+    record ClaimedInParts(SessionStore.Claimed outcome, long parts, List<Long> dueWills) implements Result {
+
+        public ClaimedInParts(SessionStore.Claimed outcome, long parts) {
+            this(outcome, parts, List.of());
+        }
+    }
 
     /** Nothing changed, because the client id belongs to another user. The parts are as in {@link #ofClaim}. */
     record Occupied(OwnedSessions.Occupied session, long parts) implements Result {}
+
+    static Result ofClaim(SessionStore.Claimed outcome, long parts) {
+        return ofClaim(outcome, parts, List.of());
+    }
 
     /** @param parts 0 if the state is complete */
     static Result ofClaim(SessionStore.Claimed outcome, long parts, List<Long> dueWills) {

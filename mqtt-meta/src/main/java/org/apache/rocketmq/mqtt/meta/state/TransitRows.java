@@ -74,7 +74,7 @@ record TransitRows(
                         row.epochOfConnect(),
                         row.holder()));
         return Result.ofClaim(
-                new Claimed(new Claim(client, epoch), true, stored.state(), null, null, 0), stored.parts(), List.of());
+                new Claimed(new Claim(client, epoch), true, stored.state(), null, null, 0), stored.parts());
     }
 
     Result abandon(Command.AbandonUnpark command) {

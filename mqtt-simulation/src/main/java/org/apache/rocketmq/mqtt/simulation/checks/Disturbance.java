@@ -28,6 +28,8 @@ public record Disturbance(Kind kind, int gateway, int other, long from, long to)
         LAYOUT_CHANGED,
         /** The gateways agree on the boundary of a broker. Alone, it excuses nothing. */
         BOUNDARY_CHOSEN,
+        /** Clients change their group of the metadata from now on. */
+        GROUPS_ADDED,
         INDEX_LAG,
         /** A broker answers held pulls late. Readers of light queues replace these. */
         MISSED_WAKE_UPS,

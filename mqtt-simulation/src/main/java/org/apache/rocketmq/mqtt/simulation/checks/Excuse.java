@@ -74,6 +74,8 @@ enum Excuse {
     WITHDRAWN,
     /** Each CONNECT takes the session over [MQTT-3.1.4-2]. */
     LATE_CONNECT,
+    /** A client has moved to another metadata group while its will was due. */
+    GROUP_CHANGED,
     /** A late will with RETAIN is dropped if its client has retained another message since (adr/008). */
     WILL_REPLACED,
     /** No other member gets a message of QoS 2 whose member's session has ended [MQTT5-4.8.2-5]. */

@@ -67,7 +67,7 @@ record WillExcuses(Disturbances faults, Causes causes, ConnectionExcuses connect
         return Excuse.PEERS_APART.when(next != null
                 && next.opened < connection.ended + SECOND / 10
                 && (connection.gateway == ANY || connection.gateway != next.gateway)
-                && stored <= Math.min(next.accepted, next.opened + TAKEOVER_SILENCE)
+                && stored <= Math.min(next.accepted + SECOND / 10, next.opened + TAKEOVER_SILENCE)
                 && causes.crashOf(connection, due).isEmpty() // then the time limit holds
                 && faults.hit(connection.gateway, next.opened, due, PEER_CUT)
                 && faults.hit(next.gateway, next.opened, due, PEER_CUT));
@@ -87,6 +87,11 @@ record WillExcuses(Disturbances faults, Causes causes, ConnectionExcuses connect
                 .or(() -> connection.client.willDelaySeconds() > 0
                         ? causes.clocks(connection.heard, stored)
                         : Optional.empty());
+    }
+
+    /** The client's new group of the metadata does not know the wills that are due in its former one. */
+    Optional<Excuse> afterReturn(Connection later) {
+        return Excuse.GROUP_CHANGED.when(faults.hit(ANY, 0, later.accepted, Disturbance.Kind.GROUPS_ADDED));
     }
 
     /** A new leader starts all leases again. */

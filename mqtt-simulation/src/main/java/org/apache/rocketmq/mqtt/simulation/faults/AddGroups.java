@@ -3,11 +3,11 @@ package org.apache.rocketmq.mqtt.simulation.faults;
 
 import java.time.Duration;
 import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.simulation.checks.Disturbance;
 import org.apache.rocketmq.mqtt.simulation.cluster.Cluster;
 
 /**
- * An operator starts two further groups of the metadata, and restarts the gateways in turn until all have them. Only the
- * restarts excuse anything.
+ * An operator starts two further groups of the metadata, and restarts the gateways in turn until all have them.
  *
  * @param lasts for how long the clients are busy, so that the change meets messages
  */
@@ -20,6 +20,7 @@ public record AddGroups(Duration at, Duration lasts) implements Fault {
     @Override
     public void inject(Cluster cluster, FaultLog log) {
         cluster.addGroups(GROUPS);
+        log.add(Disturbance.Kind.GROUPS_ADDED, Disturbance.ANY, Disturbance.ANY, Duration.ZERO);
         restartNext(cluster, log);
     }
 

@@ -185,7 +185,9 @@ final class BridgeScene {
     }
 
     private static boolean isPlanned(Disturbance fault) {
-        return fault.kind() == Disturbance.Kind.GATEWAY_STOPPED || fault.kind() == Disturbance.Kind.LAYOUT_CHANGED;
+        return fault.kind() == Disturbance.Kind.GATEWAY_STOPPED
+                || fault.kind() == Disturbance.Kind.LAYOUT_CHANGED
+                || fault.kind() == Disturbance.Kind.GROUPS_ADDED;
     }
 
     private void acknowledged(Message inbound) {

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ResumeCostTest {
     private static final Profile WRITER = Profile.of("writer", Profile.Protocol.MQTT5, 2, Profile.LASTING);
     private static final int DEVICES = 20;
+    private static final int FLEET = 200;
     private static final List<String> TOPICS =
             IntStream.range(0, DEVICES).mapToObj(i -> "a/x/" + i).toList();
     /** As many as in a fleet of 200,000. */
@@ -38,7 +39,7 @@ final class ResumeCostTest {
 
     /** With room for few light queues, buckets are used from the start, or from when most filters have a queue. */
     @ParameterizedTest
-    @CsvSource({"10000, 6", "4, 13", "6115, 15"})
+    @CsvSource({"10000, 5", "4, 10", "6115, 10"})
     void aResumeAndTheNextMessageCostFewRequests(int maxLightQueues, double most) {
         long requests = requests(maxLightQueues, true) - requests(maxLightQueues, false);
 
@@ -51,7 +52,38 @@ final class ResumeCostTest {
     void devicesOfOneBucketReturnWithFewRequests(boolean isBurst) {
         long requests = requestsOfOneBucket(isBurst, true) - requestsOfOneBucket(isBurst, false);
 
-        assertThat((double) requests / IN_ONE_BUCKET.size()).isBetween(1.0, 7.0);
+        assertThat((double) requests / IN_ONE_BUCKET.size()).isPositive().isLessThan(2.0);
+    }
+
+    /** A fleet leaves, and returns within a fifth of a second. */
+    @ParameterizedTest
+    @CsvSource({"NO_MESSAGE, 0.3", "ONE_WAITS, 2.0", "ONE_WAS_DELIVERED, 1.3"})
+    void aFleetSharesItsQuestionsForTheEndsOfQueues(Past past, double most) {
+        long requests = requestsOfFleet(past, true) - requestsOfFleet(past, false);
+
+        assertThat((double) requests / FLEET).isPositive().isLessThan(most);
+    }
+
+    enum Past {
+        NO_MESSAGE,
+        ONE_WAITS,
+        ONE_WAS_DELIVERED
+    }
+
+    private static long requestsOfFleet(Past past, boolean leaves) {
+        List<Step> steps = new ArrayList<>();
+        for (int i = 0; i < FLEET; i++) {
+            Profile device = Profile.of("device" + i, Profile.Protocol.MQTT5, 0, Profile.LASTING);
+            steps.add(new ClientStep(Plans.BEGIN, new Action.Subscribe(device, "a/x/" + i, 1, List.of())));
+            if (past != Past.NO_MESSAGE) {
+                Content command = new Content(List.of("a/x/" + i), 1, Content.Option.NONE, 0);
+                steps.add(at((past == Past.ONE_WAITS ? 14_000 : 8_000) + 5L * i, new Action.Publish(WRITER, command)));
+            }
+            if (leaves) {
+                steps.add(at(12_000, new Action.Leave(device, Connection.End.DISCONNECTED, 8_000 + i, 0)));
+            }
+        }
+        return requests(10_000, steps);
     }
 
     private static long requestsOfOneBucket(boolean isBurst, boolean leaves) {

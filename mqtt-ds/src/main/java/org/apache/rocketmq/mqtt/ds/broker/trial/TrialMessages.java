@@ -123,6 +123,10 @@ public final class TrialMessages {
                 response -> Long.parseLong(field(response, "offset")) > 0);
     }
 
+    public CompletionStage<TrialResult> findManyEnds() {
+        return ask(RequestCode.GET_CONSUME_STATS, RequestHeaders.consumeStats(List.of(lightQueue)), response -> true);
+    }
+
     public CompletionStage<TrialResult> findByTime() {
         return ask(
                 RequestCode.SEARCH_OFFSET_BY_TIMESTAMP,
