@@ -6,6 +6,7 @@ import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
@@ -133,7 +134,7 @@ public final class ConnectQueue {
     }
 
     @SuppressWarnings("EnumOrdinal") // the order of the steps is their priority
-    private TreeMap<Long, Ticket> waitingFor(Step step) {
+    private NavigableMap<Long, Ticket> waitingFor(Step step) {
         return waiting.get(step.ordinal());
     }
 
