@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.Map;
-import java.util.UUID;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.ds.broker.memory.MemoryRocketMq;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
@@ -52,7 +52,7 @@ final class TrialMain {
                             "MQTT_MQTT_PORT", "0",
                             "MQTT_EXPORTER_PORT", "0",
                             "MQTT_CLUSTER_NODES", "127.0.0.1:" + freePort(),
-                            "MQTT_CLUSTER_SECRET", UUID.randomUUID().toString(),
+                            "MQTT_CLUSTER_SECRET", newSecret(),
                             "MQTT_PEER_BIND_ADDRESS", "127.0.0.1",
                             "MQTT_CS_RPC_PORT", "0"));
             try (Gateway gateway = Gateway.start(settings, WarmUp.begin())) {
@@ -61,6 +61,12 @@ final class TrialMain {
                 }
             }
         }
+    }
+
+    private static String newSecret() {
+        byte[] secret = new byte[32];
+        Host.system().secrets().nextBytes(secret);
+        return HexFormat.of().formatHex(secret);
     }
 
     /** The list of nodes needs the port before the member listens. */

@@ -70,7 +70,7 @@ public final class ServerSockets {
     /**
      * Binds a listener for clients.
      *
-     * @param handshakes the queue of each event loop
+     * @param queues the queue of each event loop
      * @throws GatewayException FATAL if the address cannot be bound
      */
     public void bind(Transport transport, ServerBootstrap bootstrap, Function<EventExecutor, ConnectQueue> queues) {

@@ -111,7 +111,7 @@ record PacketOrderCheck(History history, Excuses excuses, Verdict verdict) {
                 verdict.check(
                         "will-follows-return",
                         will.firstStored() < first.firstStored(),
-                        () -> excuses.wills().afterReturn(connection),
+                        () -> excuses.wills().afterReturn(earlier, connection),
                         () -> "The " + will + " was stored after " + first + " of a later connection");
             }
         }

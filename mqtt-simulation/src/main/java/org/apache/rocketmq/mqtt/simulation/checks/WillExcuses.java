@@ -89,9 +89,17 @@ record WillExcuses(Disturbances faults, Causes causes, ConnectionExcuses connect
                         : Optional.empty());
     }
 
-    /** The client's new group of the metadata does not know the wills that are due in its former one. */
-    Optional<Excuse> afterReturn(Connection later) {
-        return Excuse.GROUP_CHANGED.when(faults.hit(ANY, 0, later.accepted, Disturbance.Kind.GROUPS_ADDED));
+    /**
+     * A client's new group of the metadata does not know the wills of its former one. And a broker still takes the send
+     * of a gateway that has lost its lease.
+     */
+    Optional<Excuse> afterReturn(Connection earlier, Connection later) {
+        return Excuse.GROUP_CHANGED
+                .when(faults.hit(ANY, 0, later.accepted, Disturbance.Kind.GROUPS_ADDED))
+                .or(() -> Excuse.LATE_SEND.when(faults.during(
+                                ANY, earlier.heard, later.accepted, Disturbance.Kind.BROKER_FAILED, GATEWAY_PAUSED)
+                        .anyMatch(fault ->
+                                fault.gateway() != ANY && faults.hitLease(fault.gateway(), fault.from(), fault.to()))));
     }
 
     /** A new leader starts all leases again. */
