@@ -119,7 +119,17 @@ record Causes(History history, Limits limits, Disturbances faults) {
     Optional<Excuse> noService(Connection connection, boolean needsCluster, long from, long to) {
         return unreachable(connection, from, to)
                 .or(() -> brokerAway(connection.gateway, from, to))
-                .or(() -> Excuse.NO_METADATA.when(needsCluster && faults.hitCluster(from, to)));
+                .or(() -> Excuse.NO_METADATA.when(needsCluster && faults.hitCluster(from, to)))
+                .or(() -> Excuse.AWAITS_WILL.when(mayAwaitWill(connection, to)));
+    }
+
+    /** The gateway of the client's last will has been without its broker or the metadata since before this connection. */
+    private boolean mayAwaitWill(Connection connection, long to) {
+        return history.connections.stream()
+                .filter(last -> last.next == connection && last.will != null)
+                .flatMap(last -> faults.during(
+                        last.gateway, to, to, BROKER_FAILED, GATEWAY_CRASHED, GATEWAY_PAUSED, META_CUT))
+                .anyMatch(fault -> fault.from() <= connection.accepted);
     }
 
     Optional<Excuse> unreachable(Connection connection, long from, long to) {

@@ -74,6 +74,8 @@ enum Excuse {
     WITHDRAWN,
     /** Each CONNECT takes the session over [MQTT-3.1.4-2]. */
     LATE_CONNECT,
+    /** The messages of a client wait for the will of its last connection. */
+    AWAITS_WILL,
     /** A client has moved to another metadata group while its will was due. */
     GROUP_CHANGED,
     /** A late will with RETAIN is dropped if its client has retained another message since (adr/008). */
