@@ -326,6 +326,11 @@ public final class FakePorts {
         }
 
         @Override
+        public CompletionStage<Void> offerToClientsNode(Claim ended) {
+            return CompletableFuture.completedStage(null); // there is no other
+        }
+
+        @Override
         public CompletionStage<Void> whenNotDue(Claim ended) {
             throw new AssertionError("these claims name no due wills");
         }

@@ -19,6 +19,12 @@ public interface FencedWills {
     /** False if the will was discarded or published before this call, or is due to another node or run. */
     CompletionStage<Boolean> isDueHere(Claim claim);
 
+    /**
+     * Gives a will that this node has failed to store to the node of its client's present connection, whose messages wait for
+     * it. {@link #isDueHere} tells the result.
+     */
+    CompletionStage<Void> offerToClientsNode(Claim ended);
+
     /** Completes when a node has stored a will that {@link OwnedSessions.Granted} names, or it is discarded. Never fails. */
     CompletionStage<Void> whenNotDue(Claim ended);
 

@@ -324,7 +324,9 @@ public final class WillPublisher {
                         : repeats.run(
                                 firstLevelOf(message.topic()),
                                 loop,
-                                () -> storeIfDue(will, message, attempts.apply(failures), losses)))
+                                () -> offer(will)
+                                        .thenCompose(offered ->
+                                                storeIfDue(will, message, attempts.apply(failures), losses))))
                 .exceptionallyCompose(fault -> {
                     if (GatewayException.of(fault).category() == Category.RETRY) {
                         return CompletableFuture.failedStage(fault); // this node stops, and another one publishes it
@@ -337,6 +339,12 @@ public final class WillPublisher {
                             fault);
                     return CompletableFuture.completedStage(true);
                 });
+    }
+
+    /** A client may have left this node because it cannot reach a broker. */
+    private CompletionStage<Void> offer(DueWill will) {
+        FencedWills store = fence();
+        return store == null ? CompletableFuture.completedStage(null) : store.offerToClientsNode(will.claim());
     }
 
     private static String firstLevelOf(TopicName topic) {

@@ -256,7 +256,23 @@ final class MetaWillStore implements WillStore, UntriedWills, FencedWills {
                             : isDueAfterTakeover(claim));
         }
         return meta.ask(new Query.FindDueWill(node, incarnation.getAsLong(), claim.epoch()))
-                .thenApply(answer -> !((Answer.WillPage) answer).wills().isEmpty());
+                .thenApply(answer -> isStillDue(claim, (Answer.WillPage) answer));
+    }
+
+    @Override
+    public CompletionStage<Void> offerToClientsNode(Claim ended) {
+        if (!nodes.allSupport(Feature.FORMAT_5)) {
+            return CompletableFuture.completedStage(null);
+        }
+        return meta.done(new Command.PassWill(node, ended), Category.RETRY).thenApply(outcome -> null);
+    }
+
+    /** A will that this node has given away may return. */
+    private synchronized boolean isStillDue(Claim claim, Answer.WillPage found) {
+        if (found.wills().isEmpty()) {
+            reportedAt.computeIfPresent(claim, (same, at) -> meta.host().nanos() - REPEAT_NANOS);
+        }
+        return !found.wills().isEmpty();
     }
 
     @Override

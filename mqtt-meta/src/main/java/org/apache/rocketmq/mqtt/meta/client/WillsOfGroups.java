@@ -49,6 +49,11 @@ record WillsOfGroups(Groups groups) implements WillStore, UntriedWills, FencedWi
     }
 
     @Override
+    public CompletionStage<Void> offerToClientsNode(Claim ended) {
+        return groups.of(ended).wills().offerToClientsNode(ended);
+    }
+
+    @Override
     public CompletionStage<Void> whenNotDue(Claim ended) {
         return groups.of(ended).wills().whenNotDue(ended);
     }

@@ -146,6 +146,9 @@ public sealed interface Command {
     /** Deletes the will of a claim, whether that is live, waits for its delay or is due, unless it may be retained already. */
     record DiscardWill(Claim claim) implements Command {}
 
+    /** A node has failed to store a will that is due to it. If the client is connected to another node, that one gets it. */
+    record PassWill(String node, Claim claim) implements Command {}
+
     /** The due will of a claim was stored as a message. */
     record WillPublished(Claim claim) implements Command {}
 

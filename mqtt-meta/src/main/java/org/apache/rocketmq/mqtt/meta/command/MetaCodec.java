@@ -252,6 +252,7 @@ public final class MetaCodec {
                     record(Quotas.Demand.class, TENANT, QuotaKind.CODEC, SMALL, NUMBER, NUMBER, NUMBER)
                             .list())
             .add(57, Command.RemoveTenant.class, TEXT, TENANT, record(Result.Remaining.class, SMALL, PAYLOAD))
+            .add(58, Command.PassWill.class, TEXT, CLAIM)
             .versionedCodec();
 
     private static final Codec<List<Long>> NO_EPOCHS = absent(List.of());

@@ -83,6 +83,15 @@ record DueWillRows(StateTransaction transaction) {
         return due == null || due.mustTell() || !due.node().equals(node) ? null : due.will();
     }
 
+    /** Has no effect unless the will is due to the first node. */
+    void pass(long epoch, String from, String to) {
+        DueWillRow due = transaction.get(Table.DUE, Keys.of(epoch));
+        if (due != null && due.node().equals(from) && !from.equals(to)) {
+            deleteByNode(due);
+            put(new DueWillRow(to, true, due.will()), Table.NONE);
+        }
+    }
+
     /** Assigns all due wills of a node to other nodes, which must be told. */
     void handOver(String node, LongFunction<String> newNode) {
         handOver(node, transaction.rows(Table.DUE_OF, Keys.owner(node), Integer.MAX_VALUE), newNode);

@@ -197,6 +197,8 @@ final class EntryApplier {
             return transits.delayWill(delay);
         } else if (command instanceof Command.DiscardWill discard) {
             return sessions.discardWill(discard.claim());
+        } else if (command instanceof Command.PassWill pass) {
+            return sessions.passWill(pass);
         }
         return applyToTimetable(command, sender);
     }

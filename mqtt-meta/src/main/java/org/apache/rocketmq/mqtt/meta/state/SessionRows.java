@@ -427,6 +427,14 @@ record SessionRows(
         return Result.DONE;
     }
 
+    Result passWill(Command.PassWill command) {
+        ClaimRow row = claims.latest(command.claim().client());
+        if (row != null && claims.isHeld(row)) {
+            wills.pass(command.claim().epoch(), command.node(), Objects.requireNonNull(row.node()));
+        }
+        return Result.DONE;
+    }
+
     boolean isLive(Claim claim) {
         return claims.live(claim) != null;
     }

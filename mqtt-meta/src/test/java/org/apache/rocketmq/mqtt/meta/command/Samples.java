@@ -135,6 +135,7 @@ public final class Samples {
                 new Command.SettleSession(new ClientId("c"), 7, 9),
                 new Command.HoldTaken(new Claim(new ClientId("c"), 9), List.of()),
                 new Command.ForgetTaken(new Claim(new ClientId("c"), 9)),
+                new Command.PassWill("n", new Claim(new ClientId("c"), 7)),
                 new Command.DiscardWill(new Claim(new ClientId("c"), 7)),
                 new Command.SetClockLag(-5),
                 new Command.Restored(7),

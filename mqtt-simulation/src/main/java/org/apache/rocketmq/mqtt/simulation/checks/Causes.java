@@ -127,8 +127,8 @@ record Causes(History history, Limits limits, Disturbances faults) {
     private boolean mayAwaitWill(Connection connection, long to) {
         return history.connections.stream()
                 .filter(last -> last.next == connection && last.will != null)
-                .flatMap(last -> faults.during(
-                        last.gateway, to, to, BROKER_FAILED, GATEWAY_CRASHED, GATEWAY_PAUSED, META_CUT))
+                .flatMap(last ->
+                        faults.during(last.gateway, to, to, BROKER_FAILED, GATEWAY_CRASHED, GATEWAY_PAUSED, META_CUT))
                 .anyMatch(fault -> fault.from() <= connection.accepted);
     }
 

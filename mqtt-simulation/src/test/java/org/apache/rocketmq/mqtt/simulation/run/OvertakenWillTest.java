@@ -21,6 +21,28 @@ import org.junit.jupiter.api.Test;
 final class OvertakenWillTest {
 
     @Test
+    void aGatewayWithoutItsBrokerGivesTheWillToTheClientsNewGateway() {
+        Profile device = new Profile("device", Profile.Protocol.MQTT5, 0, Profile.LASTING, 10, 20, 1, 0);
+        Duration leaves = Duration.ofSeconds(9);
+        List<Step> steps = List.of(
+                new ClientStep(Plans.BEGIN, new Action.Connect(device)),
+                new NetworkFault(
+                        leaves.minusSeconds(1),
+                        Target.gateway(0),
+                        List.of(Target.master(0)),
+                        NetworkFault.How.PARTITION,
+                        Duration.ofSeconds(60)),
+                new ClientStep(leaves, new Action.Leave(device, Connection.End.CLOSED, 100, 1)),
+                new ClientStep(leaves.plusSeconds(30), new Action.Publish(device, Content.of("a/x", 1))));
+
+        Outcome outcome = Run.of(new Plan<>(1, Variant.plain(), steps));
+
+        assertThat(outcome.findings()).isEmpty();
+        assertThat(outcome.counts().keySet()).anyMatch(key -> key.startsWith("will-follows-return"));
+        assertThat(outcome.counts().keySet()).noneMatch(key -> key.startsWith("answer-late excused"));
+    }
+
+    @Test
     void theWillWaitsNoLongerThanTheTakeoverIfTheGatewaysAreApart() {
         Profile device = new Profile("device", Profile.Protocol.MQTT5, 0, Profile.LASTING, 10, 20, 1, 0);
         Duration leaves = Duration.ofSeconds(9);
