@@ -104,6 +104,32 @@ final class CtlTest {
     }
 
     @Test
+    void generatesNoUserFromItsOwnOutput(@TempDir Path folder) throws Exception {
+        Path passwords = Files.writeString(folder.resolve("passwords"), "a:the-password\n");
+
+        assertThat(run("users", "generate", passwords.toString())).isEqualTo(64);
+
+        assertThat(messages.toString(StandardCharsets.UTF_8))
+                .contains("passwords:1: a colon")
+                .doesNotContain("the-password");
+    }
+
+    @Test
+    void saysThatUsersAreStoredIfTheirPasswordsCannotBeWritten(@TempDir Path folder) throws Exception {
+        Path names = Files.writeString(folder.resolve("names"), "a\n");
+        PrintStream closed = new PrintStream(out);
+        closed.close();
+        String server = "http://127.0.0.1:" + gateway.address().getPort();
+
+        int code = new Ctl(server, TestGateway.ADMIN, closed, new PrintStream(messages), question -> answer)
+                .run(List.of("users", "generate", names.toString()));
+
+        assertThat(code).isOne();
+        assertThat(messages.toString(StandardCharsets.UTF_8))
+                .contains("cannot be written", "passwords that nobody has", "--overwrite");
+    }
+
+    @Test
     void printsTablesAndJson() {
         assertThat(run("clients", "list")).isZero();
         assertThat(printed().lines()).hasSize(3).first().asString().startsWith("id     state      gateway  address");

@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.apache.rocketmq.mqtt.api.imports.ImportedUser;
 import org.apache.rocketmq.mqtt.api.imports.Secret;
 import org.apache.rocketmq.mqtt.common.runtime.Sha256;
@@ -26,6 +27,8 @@ final class FleetUsers {
 
     /** No shell, URL or command of a modem needs an escape for them. */
     private static final String CHARACTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
+
+    private static final Pattern OUTER_SPACES = Pattern.compile("^\\h+|\\h+$");
 
     private static final int PASSWORD_LENGTH = 22;
     private static final int SALT_LENGTH = 12;
@@ -58,22 +61,29 @@ final class FleetUsers {
             names.forEach(name -> upload.add(newUser(name)));
             boolean unused = upload.finish(new JsonObject());
         } catch (ImportCalls.RefusedException e) {
-            tellIncomplete(e.getMessage() + "; ");
+            tell(e.getMessage());
         } catch (UncheckedIOException e) {
-            tellIncomplete("");
-            throw new IOException(e.getMessage(), e);
+            tell(incomplete());
+            throw e.getCause();
         }
+        tell(printed + " of " + names.size() + " names have got a password");
         return printed == names.size();
     }
 
     private static List<Name> namesIn(String file) {
         List<Name> names = new ArrayList<>();
         Set<String> known = new HashSet<>();
-        List<String> lines = JsonBody.textOf(file).lines().map(String::strip).toList();
+        List<String> lines = JsonBody.textOf(file)
+                .lines()
+                .map(line -> OUTER_SPACES.matcher(line).replaceAll(""))
+                .toList();
         for (int i = 0; i < lines.size(); i++) {
             Name name = new Name(file + ":" + (i + 1), lines.get(i));
             if (name.text.isEmpty() || name.text.startsWith("#")) {
                 continue;
+            }
+            if (name.text.contains(":")) { // not repeated, because it may be a line with a password
+                throw new UsageException(name.place + ": a colon (expected: only a name; for a tenant, --tenant)");
             }
             if (!known.add(name.text)) {
                 throw new UsageException(name.place + ": " + name.text + " again (expected: each name once)");
@@ -107,14 +117,15 @@ final class FleetUsers {
         out.writeBytes((stored.name() + ":" + passwords.remove(stored.name()) + System.lineSeparator())
                 .getBytes(StandardCharsets.UTF_8));
         if (out.checkError()) {
-            throw new ImportCalls.RefusedException("the passwords cannot be written");
+            throw new ImportCalls.RefusedException("the passwords cannot be written. " + incomplete());
         }
         printed++;
     }
 
-    private void tellIncomplete(String cause) {
-        tell(cause + printed + " passwords were printed (expected: the command again for the other names, with"
-                + " --overwrite)");
+    private String incomplete() {
+        return printed + " passwords were printed. Up to " + UserUpload.MAX_USERS + " further users may be stored with"
+                + " passwords that nobody has (expected: the command again with --overwrite, for the names that were"
+                + " not printed)";
     }
 
     private void tell(String text) {

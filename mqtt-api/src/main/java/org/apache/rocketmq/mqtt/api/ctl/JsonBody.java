@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import java.io.Console;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -130,7 +131,11 @@ final class JsonBody {
         try {
             byte[] bytes = file.equals(INPUT) ? System.in.readAllBytes() : Files.readAllBytes(Path.of(file));
             return FileText.of(bytes);
-        } catch (IOException | EncodingException e) {
+        } catch (NoSuchFileException e) {
+            throw new UsageException(file + ": no such file (expected: a file that can be read)");
+        } catch (EncodingException e) {
+            throw new UsageException(file + ", " + e.getMessage());
+        } catch (IOException e) {
             throw new UsageException(e + " (expected: a file that can be read)");
         }
     }

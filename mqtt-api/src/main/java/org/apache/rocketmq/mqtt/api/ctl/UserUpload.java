@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Sends users in batches, and holds only the current one. Used by one thread. */
 final class UserUpload {
 
-    private static final int MAX_USERS = 1_000;
+    static final int MAX_USERS = 1_000;
     /** The gateway hashes these, which takes tens of milliseconds for each. */
     private static final int MAX_PASSWORDS = 20;
 
