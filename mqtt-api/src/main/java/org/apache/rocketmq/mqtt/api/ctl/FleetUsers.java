@@ -61,7 +61,7 @@ final class FleetUsers {
             names.forEach(name -> upload.add(newUser(name)));
             boolean unused = upload.finish(new JsonObject());
         } catch (ImportCalls.RefusedException e) {
-            tell(e.getMessage());
+            tell(String.valueOf(e.getMessage()));
         } catch (UncheckedIOException e) {
             tell(incomplete());
             throw e.getCause();
