@@ -32,6 +32,9 @@ public final class ConnectQueue {
     /** After this time a client may have given up. The newest ones then go first, so that these are served in time. */
     static final long PATIENCE_NANOS = Duration.ofSeconds(3).toNanos();
 
+    /** One start of so many is still that of the oldest. A patient client would otherwise wait for as long as others come. */
+    static final int OLDEST_ONE_OF = 4;
+
     private final EventExecutor loop;
     private final IntConsumer waitingChange;
 
@@ -44,6 +47,7 @@ public final class ConnectQueue {
 
     private int claims;
     private long lastNumber;
+    private long starts;
     private boolean isStartPlanned;
     private boolean isExpiryPlanned;
 
@@ -161,9 +165,9 @@ public final class ConnectQueue {
         for (TreeMap<Long, Ticket> tickets : waiting) {
             if (!tickets.isEmpty()) {
                 Ticket oldest = tickets.firstEntry().getValue();
-                return now() - oldest.sinceNanos > PATIENCE_NANOS
-                        ? tickets.lastEntry().getValue()
-                        : oldest;
+                boolean isLate = now() - oldest.sinceNanos > PATIENCE_NANOS;
+                boolean isTurnOfOldest = (starts + 1) % OLDEST_ONE_OF == 0;
+                return isLate && !isTurnOfOldest ? tickets.lastEntry().getValue() : oldest;
             }
         }
         return null;
@@ -206,6 +210,7 @@ public final class ConnectQueue {
                 break;
             }
             Step step = next.step;
+            starts++;
             next.begin(Objects.requireNonNull(next.stopWaiting()));
             if (step == Step.HANDSHAKE) {
                 break;

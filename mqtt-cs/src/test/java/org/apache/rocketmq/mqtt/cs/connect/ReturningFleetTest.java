@@ -109,6 +109,20 @@ final class ReturningFleetTest {
     }
 
     @Test
+    void aPatientClientGetsInWhileNewOnesKeepComing() {
+        takeAllPermits();
+        TestClient patient = begin("patient");
+        gateway.pass(Duration.ofSeconds(4));
+
+        for (int i = 0; i < 2 * PERMITS; i++) {
+            begin("new-" + i);
+            answerOldestClaim();
+        }
+
+        assertThat(patient.received()).containsExactly("CONNACK 0");
+    }
+
+    @Test
     void anAttemptThatHasWaitedDoesNotTakeOverALaterOne() {
         takeAllPermits();
         TestClient abandoned = begin("device");
