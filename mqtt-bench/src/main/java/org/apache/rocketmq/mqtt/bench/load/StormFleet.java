@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * to 3 s later. Belongs to the thread of the scenario.
  */
 final class StormFleet implements AutoCloseable {
-    /** In the stamp of a state, whose flow is the index of the device. */
+    /** A state message has one of these as the sequence of its stamp, and the device's index as the flow. */
     static final long OFFLINE = 0;
 
     static final long ONLINE = 1;

@@ -20,8 +20,8 @@ public interface FencedWills {
     CompletionStage<Boolean> isDueHere(Claim claim);
 
     /**
-     * Gives a will that this node has failed to store to the node of its client's present connection, whose messages wait for
-     * it. {@link #isDueHere} tells the result.
+     * Passes a will that this node could not store to the node where its client is connected now.
+     * {@link #isDueHere} tells the result.
      */
     CompletionStage<Void> offerToClientsNode(Claim ended);
 

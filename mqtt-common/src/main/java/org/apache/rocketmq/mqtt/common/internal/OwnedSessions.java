@@ -31,7 +31,7 @@ public interface OwnedSessions {
 
     sealed interface Answer {}
 
-    /** @param dueWills the epochs of the client's earlier claims whose wills are due to any node; none before format 5 */
+    /** @param dueWills the epochs of the client's unpublished wills, at any node; empty before format 5 */
     record Granted(Claimed claimed, List<Long> dueWills) implements Answer {
 
         public Granted(Claimed claimed) {

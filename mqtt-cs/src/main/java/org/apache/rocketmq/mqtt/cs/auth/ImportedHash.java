@@ -14,7 +14,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/** Checks passwords against the hashes of mosquitto and EMQX. Only random passwords get a new one of them. Immutable. */
+/** Checks passwords against the hashes of mosquitto and EMQX. Generated passwords use one of these formats too. Immutable. */
 final class ImportedHash {
 
     private static final String SALT_AND_HASH = "\\$(?<salt>[A-Za-z0-9+/=]{0,344})\\$(?<hash>[A-Za-z0-9+/=]{22,344})";

@@ -44,7 +44,7 @@ public final class ConnectionRegistry {
      * Connections of one client that wait for their claim.
      *
      * @param highestEpoch epoch of another connection that was seen meanwhile: older claims come too late
-     * @param latestSent when the latest CONNECT came whose claim was sent meanwhile, on the monotonic clock; null if none
+     * @param latestSent arrival time of the newest CONNECT with a sent claim, on the monotonic clock; null if none
      */
     private record PendingClaims(
             int count, long highestEpoch, @Nullable Long latestSent) {

@@ -28,7 +28,7 @@ import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
 /** Finds out whether a client has connected elsewhere while its earlier CONNECT waited. Safe for any thread. */
 public final class LaterConnections {
 
-    /** A client whose CONNECT has waited so long may have left its link without notice, and connected again. */
+    /** After this wait, the client may have dropped the connection silently and opened another. */
     public static final Duration LONG_WAIT = Duration.ofSeconds(1);
 
     private static final PeerService<Question, Boolean> SERVICE = new PeerService<>(
