@@ -216,6 +216,9 @@ final class ClusterNode implements AutoCloseable {
                     : new Hindrance(found.text(), isLate);
         }
         String state = own == null ? found.text() : own.member().obstacle().orElse("the gateway starts");
+        if (own != null && own.member().knowsLeader()) { // it catches up, and questions would slow all nodes
+            return new Hindrance(state, false);
+        }
         if (!isLate || (own != null && !own.member().hasGroup())) { // such a member names the silent ones itself
             return new Hindrance(state, isLate);
         }

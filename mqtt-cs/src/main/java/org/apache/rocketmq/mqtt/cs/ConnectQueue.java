@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs;
 
+import io.netty.channel.Channel;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
@@ -11,6 +13,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,14 +29,17 @@ public final class ConnectQueue {
 
     public static final int PERMITS = 32;
 
+    /** More sessions that read what they have missed would not be faster, and their clients would give up after the CONNACK. */
+    public static final int MOST_RESUMES = 128;
+
     /** A login that takes longer waits for a password check, a service or its client, and returns its permit. */
     static final long LOGIN_NANOS = Duration.ofMillis(50).toNanos();
 
-    /** After this time a client may have given up. The newest ones then go first, so that these are served in time. */
-    static final long PATIENCE_NANOS = Duration.ofSeconds(3).toNanos();
+    /** A client whose end cannot be seen may have given up after this time. */
+    private static final long ASSUMED_PATIENCE_NANOS = Duration.ofSeconds(3).toNanos();
 
-    /** One start of so many is still that of the oldest. A patient client would otherwise wait for as long as others come. */
-    static final int OLDEST_ONE_OF = 4;
+    /** It may also be patient, so it still gets one of so many turns. */
+    private static final int OLDEST_ONE_OF = 4;
 
     private final EventExecutor loop;
     private final IntConsumer waitingChange;
@@ -45,9 +51,12 @@ public final class ConnectQueue {
     /** With a permit, the oldest first. */
     private final Set<Ticket> logins = new LinkedHashSet<>();
 
+    private final ClientPatience patience = new ClientPatience();
     private int claims;
+    private int resumes;
     private long lastNumber;
-    private long starts;
+    private long turns;
+
     private boolean isStartPlanned;
     private boolean isExpiryPlanned;
 
@@ -64,13 +73,26 @@ public final class ConnectQueue {
     /** The state of one connection in this queue. */
     public final class Ticket {
 
+        private final BooleanSupplier seesEnd;
         private Step step = Step.HANDSHAKE;
         private long number;
+        private final long createdAtNanos = now();
         private long sinceNanos;
         private boolean isClaiming;
 
         /** Null unless it waits. */
         private @Nullable Runnable task;
+
+        private Ticket(BooleanSupplier seesEnd) {
+            this.seesEnd = seesEnd;
+        }
+
+        private boolean mayBeInVain() {
+            long waited = now() - createdAtNanos;
+            return seesEnd.getAsBoolean()
+                    ? patience.endsSoon(waited, now())
+                    : waited > ASSUMED_PATIENCE_NANOS && (turns + 1) % OLDEST_ONE_OF != 0;
+        }
 
         /** Runs a task, which must not throw, at once or when the step may begin. */
         public void await(Step next, Runnable then) {
@@ -82,7 +104,6 @@ public final class ConnectQueue {
             }
             task = then;
             number = ++lastNumber;
-            sinceNanos = now();
             waitingFor(next).put(number, this);
             waitingChange.accept(1);
             plan();
@@ -117,6 +138,13 @@ public final class ConnectQueue {
             return waited;
         }
 
+        /** The client has closed its connection. Does not release the ticket. */
+        public void clientLeft() {
+            if (isWaiting() || isClaiming) {
+                patience.gaveUp(now() - createdAtNanos, now());
+            }
+        }
+
         /** Leaves the queue, and returns the permit. May be called again. */
         public void release() {
             Runnable unused = stopWaiting();
@@ -133,13 +161,29 @@ public final class ConnectQueue {
         this.waitingChange = waitingChange;
     }
 
-    public Ticket newTicket() {
-        return new Ticket();
+    /** @param seesEnd whether the ticket would now be told that its client has left */
+    public Ticket newTicket(BooleanSupplier seesEnd) {
+        return new Ticket(seesEnd);
+    }
+
+    /** Without epoll, a socket that is not read does not report its end. */
+    public static boolean reportsEnd(Channel channel) {
+        return !(channel instanceof NioSocketChannel);
     }
 
     @SuppressWarnings("EnumOrdinal") // the order of the steps is their priority
     private NavigableMap<Long, Ticket> waitingFor(Step step) {
         return waiting.get(step.ordinal());
+    }
+
+    /** A session begins to read what it has missed. {@link #resumeEnded} must follow within seconds. */
+    public void resumeBegins() {
+        resumes++;
+    }
+
+    public void resumeEnded() {
+        resumes--;
+        plan();
     }
 
     public int waitingHandshakes() {
@@ -154,20 +198,19 @@ public final class ConnectQueue {
         while (logins.size() + claims >= PERMITS && !logins.isEmpty() && nanosUntilExpiry() <= 0) {
             logins.remove(logins.iterator().next());
         }
-        return logins.size() + claims < PERMITS;
+        return logins.size() + claims < PERMITS && resumes < MOST_RESUMES;
     }
 
     private long nanosUntilExpiry() {
         return logins.iterator().next().sinceNanos + LOGIN_NANOS - now();
     }
 
+    /** The oldest, unless its client is about to give up. The newest can then still be served in time. */
     private @Nullable Ticket first() {
         for (TreeMap<Long, Ticket> tickets : waiting) {
             if (!tickets.isEmpty()) {
                 Ticket oldest = tickets.firstEntry().getValue();
-                boolean isLate = now() - oldest.sinceNanos > PATIENCE_NANOS;
-                boolean isTurnOfOldest = (starts + 1) % OLDEST_ONE_OF == 0;
-                return isLate && !isTurnOfOldest ? tickets.lastEntry().getValue() : oldest;
+                return oldest.mayBeInVain() ? tickets.lastEntry().getValue() : oldest;
             }
         }
         return null;
@@ -179,7 +222,7 @@ public final class ConnectQueue {
         }
         if (hasRoom()) {
             planStart();
-        } else if (!logins.isEmpty() && !isExpiryPlanned) {
+        } else if (resumes < MOST_RESUMES && !logins.isEmpty() && !isExpiryPlanned) {
             isExpiryPlanned = true;
             schedule(nanosUntilExpiry(), () -> {
                 isExpiryPlanned = false;
@@ -210,7 +253,8 @@ public final class ConnectQueue {
                 break;
             }
             Step step = next.step;
-            starts++;
+            turns++;
+
             next.begin(Objects.requireNonNull(next.stopWaiting()));
             if (step == Step.HANDSHAKE) {
                 break;

@@ -96,6 +96,7 @@ final class DataFormatTest {
                 assertThat(Feature.values())
                         .filteredOn(each -> !held.nodes().allSupport(each))
                         .containsExactly(Feature.FORMAT_5);
+                assertThat(held.sessions().storesKnownEntries()).isFalse();
             }
             assertThat(directory.resolve("group")).content().contains("format=4");
         }

@@ -112,9 +112,13 @@ public final class Codec<T> {
     }
 
     private static List<Long> differences(List<Long> numbers) {
-        return IntStream.range(0, numbers.size())
-                .mapToObj(i -> numbers.get(i) - (i == 0 ? 0 : numbers.get(i - 1)))
-                .toList();
+        List<Long> differences = new ArrayList<>(numbers.size());
+        long before = 0;
+        for (long number : numbers) {
+            differences.add(number - before);
+            before = number;
+        }
+        return differences;
     }
 
     private static List<Long> sums(List<Long> differences) {
@@ -226,8 +230,12 @@ public final class Codec<T> {
                     });
                 },
                 in -> {
+                    int count = in.count();
+                    if (count <= 1) { // most maps of a session; its records would copy a HashMap
+                        return count == 0 ? Map.of() : Map.of(keys.read(in), values.read(in));
+                    }
                     Map<K, V> map = new HashMap<>();
-                    for (int left = in.count(); left > 0; left--) {
+                    for (int left = count; left > 0; left--) {
                         map.put(keys.read(in), values.read(in));
                     }
                     return map;
@@ -272,7 +280,9 @@ public final class Codec<T> {
         Constructor<T> constructor = constructor(
                 type, Stream.of(declared).map(RecordComponent::getType).toArray(Class<?>[]::new));
         Stream.of(accessors).forEach(accessor -> accessor.setAccessible(true));
+        // The last components are the newest, so they refuse a value for an old format soonest.
         int[] checked = IntStream.range(0, codecs.length)
+                .map(i -> codecs.length - 1 - i)
                 .filter(i -> codecs[i].check != null)
                 .toArray();
         return new Codec<>(

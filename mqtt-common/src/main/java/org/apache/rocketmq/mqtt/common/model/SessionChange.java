@@ -46,6 +46,13 @@ public sealed interface SessionChange {
      */
     record ReachedOffset(QueueName queue, String broker, long offset) implements SessionChange {}
 
+    /**
+     * The latest known entry of a queue. It is independent of the session's position, and an outdated one only costs a
+     * request. A store gets this change only if it {@linkplain
+     * org.apache.rocketmq.mqtt.common.port.SessionStore#storesKnownEntries stores it}.
+     */
+    record SawEntry(QueueName queue, String broker, KnownEntry entry) implements SessionChange {}
+
     /** A message of QoS 1 or 2 was sent and is in flight. */
     record Sent(Delivery delivery) implements SessionChange {}
 

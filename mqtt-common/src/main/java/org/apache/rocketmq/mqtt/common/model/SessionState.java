@@ -20,6 +20,7 @@ import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
  * @param sentAhead for light queues that have any, the messages at or after the position that were sent: ascending log
  *     positions by broker
  * @param offsets queue offsets by broker, where they are known: see {@link SessionChange.ReachedOffset}
+ * @param knownEntries by broker: see {@link SessionChange.SawEntry}
  */
 public record SessionState(
         Map<TopicFilter, Qos> subscriptions,
@@ -28,7 +29,8 @@ public record SessionState(
         Map<Integer, String> received,
         Map<TopicFilter, SubscriptionOptions> options,
         Map<QueueName, Map<String, List<Long>>> sentAhead,
-        Map<QueueName, Map<String, Long>> offsets) {
+        Map<QueueName, Map<String, Long>> offsets,
+        Map<QueueName, Map<String, KnownEntry>> knownEntries) {
 
     public static final SessionState EMPTY = new SessionState(Map.of(), Map.of(), List.of(), Map.of());
 
@@ -40,6 +42,19 @@ public record SessionState(
         options = Ordered.copyOf(options);
         sentAhead = Ordered.copyOf(sentAhead);
         offsets = Ordered.copyOf(offsets);
+        knownEntries = Ordered.copyOf(knownEntries);
+    }
+
+    /** A session without known entries. */
+    public SessionState(
+            Map<TopicFilter, Qos> subscriptions,
+            Map<QueueName, StartPoint> positions,
+            List<Delivery> inflight,
+            Map<Integer, String> received,
+            Map<TopicFilter, SubscriptionOptions> options,
+            Map<QueueName, Map<String, List<Long>>> sentAhead,
+            Map<QueueName, Map<String, Long>> offsets) {
+        this(subscriptions, positions, inflight, received, options, sentAhead, offsets, Map.of());
     }
 
     /** A session that has sent nothing beyond its positions. */
@@ -59,6 +74,11 @@ public record SessionState(
             List<Delivery> inflight,
             Map<Integer, String> received) {
         this(subscriptions, positions, inflight, received, Map.of());
+    }
+
+    /** The known entries of one queue, by broker. */
+    public Map<String, KnownEntry> knownEntriesOf(QueueName queue) {
+        return knownEntries.getOrDefault(queue, Map.of());
     }
 
     /** The options of one subscription. */
@@ -90,16 +110,19 @@ public record SessionState(
 
     /** Returns the state as earlier releases know it, which know no offsets and send messages beyond the positions again. */
     public SessionState withoutSentAhead() {
-        return sentAhead.isEmpty() && offsets.isEmpty()
+        return sentAhead.isEmpty() && offsets.isEmpty() && knownEntries.isEmpty()
                 ? this
                 : new SessionState(subscriptions, positions, inflight, received, options);
     }
 
     /** Returns the state with the given positions of queues that have none yet. */
     public SessionState withMissing(Map<QueueName, StartPoint> starts) {
+        if (positions.keySet().containsAll(starts.keySet())) {
+            return this;
+        }
         Map<QueueName, StartPoint> all = new LinkedHashMap<>(starts);
         all.putAll(positions);
-        return new SessionState(subscriptions, all, inflight, received, options, sentAhead, offsets);
+        return new SessionState(subscriptions, all, inflight, received, options, sentAhead, offsets, knownEntries);
     }
 
     public SessionState after(List<SessionChange> changes) {
@@ -114,6 +137,7 @@ public record SessionState(
         Map<TopicFilter, SubscriptionOptions> newOptions = new LinkedHashMap<>(options);
         Map<QueueName, Map<String, List<Long>>> newAhead = new LinkedHashMap<>(sentAhead);
         Map<QueueName, Map<String, Long>> newOffsets = new LinkedHashMap<>(offsets);
+        Map<QueueName, Map<String, KnownEntry>> newEntries = new LinkedHashMap<>(knownEntries);
         for (SessionChange change : changes) {
             changeOffsets(change, newPositions, newOffsets);
             if (change instanceof SessionChange.Subscribed subscribed) {
@@ -129,6 +153,11 @@ public record SessionState(
                 newPositions.remove(unsubscribed.queue());
                 newOptions.remove(unsubscribed.filter());
                 newAhead.remove(unsubscribed.queue());
+                newEntries.remove(unsubscribed.queue());
+            } else if (change instanceof SessionChange.SawEntry saw && newPositions.containsKey(saw.queue())) {
+                newEntries.put(
+                        saw.queue(),
+                        Ordered.with(newEntries.getOrDefault(saw.queue(), Map.of()), saw.broker(), saw.entry()));
             } else if (change instanceof SessionChange.Moved moved) {
                 newPositions.compute(
                         moved.queue(),
@@ -163,7 +192,8 @@ public record SessionState(
                 newReceived,
                 newOptions,
                 newAhead,
-                newOffsets);
+                newOffsets,
+                newEntries);
     }
 
     /** @param positions before the change */
@@ -172,9 +202,9 @@ public record SessionState(
         if (change instanceof SessionChange.Unsubscribed unsubscribed) {
             all.remove(unsubscribed.queue());
         } else if (change instanceof SessionChange.ReachedOffset reached && positions.containsKey(reached.queue())) {
-            Map<String, Long> byBroker = new LinkedHashMap<>(all.getOrDefault(reached.queue(), Map.of()));
-            byBroker.put(reached.broker(), reached.offset());
-            all.put(reached.queue(), Ordered.copyOf(byBroker));
+            all.put(
+                    reached.queue(),
+                    Ordered.with(all.getOrDefault(reached.queue(), Map.of()), reached.broker(), reached.offset()));
         } else if (change instanceof SessionChange.Moved moved
                 && positions.getOrDefault(moved.queue(), StartPoint.EARLIEST).at(moved.broker()) != moved.place()) {
             all.computeIfPresent(moved.queue(), (queue, before) -> {

@@ -1,17 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.port;
 
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.KnownEntry;
 import org.apache.rocketmq.mqtt.common.model.MessageWindow;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the light queues of all brokers for one gateway node. Safe for any thread; no method blocks. */
 public interface LightQueues {
@@ -89,6 +92,16 @@ public interface LightQueues {
     /** Like {@link #watch}, but first asks the brokers for older messages. For a session that resumes. */
     Interest resume(QueueName queue, StartPoint from, QueueListener listener, Executor executor);
 
+    /** The same with what {@link Interest#knownEntry} has told an earlier connection, by broker. That saves requests. */
+    default Interest resume(
+            QueueName queue,
+            StartPoint from,
+            Map<String, KnownEntry> known,
+            QueueListener listener,
+            Executor executor) {
+        return resume(queue, from, listener, executor);
+    }
+
     /** Reads one queue entry again. Empty if the broker does not have it any more. */
     CompletionStage<Optional<StoredMessage>> read(Delivery.Queued entry);
 
@@ -154,6 +167,11 @@ public interface LightQueues {
         /** Asks a broker for the offset behind the last entry of the queue; -1 if the store cannot tell it. */
         default CompletionStage<Long> endOffset(String broker) {
             return CompletableFuture.completedStage(-1L);
+        }
+
+        /** The latest entry that the store has read at a broker; null if there is none. Sends no request. */
+        default @Nullable KnownEntry knownEntry(String broker) {
+            return null;
         }
 
         /** How many entries of the queue a broker has deleted from an offset on. */

@@ -82,6 +82,11 @@ public interface SessionStore {
         return false;
     }
 
+    /** Whether the store accepts {@link SessionChange.SawEntry}. If not, a resume costs a pull for each used queue. */
+    default boolean storesKnownEntries() {
+        return false;
+    }
+
     /**
      * Ends a claim without its will. A persistent session stays until it expires. Does nothing if a later claim exists.
      * If the claim has ended with the lease of its node, the changes should still be applied.

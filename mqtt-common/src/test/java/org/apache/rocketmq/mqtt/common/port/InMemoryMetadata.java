@@ -128,6 +128,11 @@ public final class InMemoryMetadata
     }
 
     @Override
+    public boolean storesKnownEntries() {
+        return true;
+    }
+
+    @Override
     public boolean storesSentAhead() {
         return !hasFormerFormats;
     }

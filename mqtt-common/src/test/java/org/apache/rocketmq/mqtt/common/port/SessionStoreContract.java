@@ -15,6 +15,7 @@ import org.apache.rocketmq.mqtt.common.internal.QueueIds;
 import org.apache.rocketmq.mqtt.common.internal.QueueSettings;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.KnownEntry;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
@@ -122,6 +123,25 @@ public abstract class SessionStoreContract {
         write(third.claim(), new SessionChange.Unsubscribed(new TopicFilter(topic), QUEUE), subscribed(topic, "q"));
 
         assertThat(claim(false).state().offsets()).isEmpty();
+    }
+
+    @Test
+    void keepsAKnownEntryUntilItsSubscriptionEnds() {
+        KnownEntry entry = new KnownEntry(2, 7, 1L << 40);
+        assertThat(sessions.storesKnownEntries()).isTrue();
+        Claim claim = claim(false).claim();
+        write(claim, subscribed(topic, "q"), new SessionChange.SawEntry(QUEUE, "b", new KnownEntry(0, 0, 0)));
+        write(
+                claim,
+                new SessionChange.SawEntry(QUEUE, "b", entry),
+                new SessionChange.SawEntry(new QueueName("not-read"), "b", entry));
+        done(sessions.release(claim, List.of(new SessionChange.Moved(QUEUE, "b", 100))));
+
+        Claimed second = claim(false);
+        assertThat(second.state().knownEntries()).isEqualTo(Map.of(QUEUE, Map.of("b", entry)));
+
+        write(second.claim(), new SessionChange.Unsubscribed(new TopicFilter(topic), QUEUE), subscribed(topic, "q"));
+        assertThat(claim(false).state().knownEntries()).isEmpty();
     }
 
     @Test

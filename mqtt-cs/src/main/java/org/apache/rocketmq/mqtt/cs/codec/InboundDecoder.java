@@ -224,6 +224,11 @@ public abstract class InboundDecoder extends ChannelInboundHandlerAdapter implem
         return unread;
     }
 
+    /** The end of the connection is reported only after these bytes. */
+    public boolean hasUnread() {
+        return buffer != null;
+    }
+
     /** Decodes at once, so that the packets count for this turn. */
     void takeTurn() {
         if (holds.remove(HoldReason.TURN) && !finished) {

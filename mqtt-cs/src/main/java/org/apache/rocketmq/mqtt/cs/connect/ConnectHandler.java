@@ -108,7 +108,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         this.inbound = inbound;
         this.properties = new ConnAckProperties(node.settings(), node.permissions());
         this.tenants = new TenantCheck(node.devices().tenants(), channel);
-        this.ticket = loop.connects().newTicket();
+        this.ticket = loop.connects().newTicket(() -> ConnectQueue.reportsEnd(channel) && !inbound.hasUnread());
     }
 
     private long now() {
@@ -353,7 +353,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         if (will != null && node.permissions().will(person, will) != null) {
             report(RefusalReason.WILL_DENIED, Tenant.local(will.topic().value()));
             end(Result.NOT_AUTHORIZED, "will not allowed");
-        } else if (!node.ports().nodes().isLeaseSure()) { // the request would wait until the client gives up
+        } else if (!node.expectsMetadata()) { // the request would wait until the client gives up
             end(Result.UNAVAILABLE, "no contact with the metadata");
         } else if (!isLimited(node.connectionLimiter().countConnect(id, address(), now()))) {
             unlessOvertaken(id, () -> acquireSession(connect, person, will, authentication, accepted));
@@ -560,6 +560,9 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         }
         state = State.DONE;
         meters.of(result).increment();
+        if (result == Result.CONNECTION_LOST) {
+            ticket.clientLeft();
+        }
         cancelTimeout();
         if (login != null) {
             login.end();

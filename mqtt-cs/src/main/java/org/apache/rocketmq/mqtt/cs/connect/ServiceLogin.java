@@ -187,7 +187,7 @@ public final class ServiceLogin {
         } else if (overRate != null) {
             refuseOverQuota(overRate, then);
             return;
-        } else if (!node.ports().nodes().isLeaseSure()) {
+        } else if (!node.expectsMetadata()) {
             unavailable("no contact with the metadata", null, then);
             return;
         } else if (!node.ports().nodes().allSupport(Feature.NAMED_QUEUES)) {

@@ -2,10 +2,11 @@
 package org.apache.rocketmq.mqtt.cs.deliver;
 
 import java.util.AbstractCollection;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
+import java.util.List;
+import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
 
 /**
  * Distinct elements in the order of their addition. Most sessions have a few, and a list takes least memory; some have
@@ -14,25 +15,32 @@ import java.util.LinkedHashSet;
 final class CompactSet<T> extends AbstractCollection<T> {
     private static final int MOST_IN_LIST = 32;
 
-    private Collection<T> elements = new ArrayList<>(2);
+    private Collection<T> elements = List.of();
 
     /** The element must be new. */
     @Override
     public boolean add(T element) {
-        if (elements.size() == MOST_IN_LIST) {
-            elements = new LinkedHashSet<>(elements);
+        if (elements instanceof List && elements.size() < MOST_IN_LIST) {
+            elements = Ordered.with(elements, element);
+            return true;
         }
+        elements = elements instanceof List ? new LinkedHashSet<>(elements) : elements;
         return elements.add(element);
     }
 
     @Override
     public boolean remove(Object element) {
-        return elements.remove(element);
+        if (!(elements instanceof List)) {
+            return elements.remove(element);
+        }
+        int before = elements.size();
+        elements = Ordered.without(elements, element);
+        return elements.size() < before;
     }
 
     @Override
     public void clear() {
-        elements.clear();
+        elements = List.of();
     }
 
     @Override

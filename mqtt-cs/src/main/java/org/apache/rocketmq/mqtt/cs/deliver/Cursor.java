@@ -132,9 +132,9 @@ final class Cursor {
         return offset;
     }
 
-    /** The offset behind the last entry that was passed; -1 while none from the start position on was passed. */
+    /** The offset behind the last entry that was passed; -1 while none from the start position on was passed, and with buckets. */
     long reachedOffset() {
-        return sentUpTo > from ? sentUpToOffset : -1;
+        return sentUpTo > from && !queue.mayHaveEntriesOfOthers() ? sentUpToOffset : -1;
     }
 
     /** Shows a count the messages that the cursor has yet to pass, as far as they are in memory. */

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import org.apache.rocketmq.mqtt.common.internal.BacklogLimits;
 import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
 import org.apache.rocketmq.mqtt.common.internal.Host;
@@ -22,6 +23,7 @@ import org.apache.rocketmq.mqtt.common.port.RetryStore;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.memory.MessageCache;
 
 /**
@@ -32,6 +34,10 @@ public final class EventLoopDelivery {
 
     final Host host;
     final EventExecutor executor;
+
+    /** The same, but it drops the tasks that come after the end of the loop. */
+    final Executor tasks;
+
     final ConnectSettings settings;
     final DeliveryMeters meters;
     final LightQueues queues;
@@ -104,6 +110,7 @@ public final class EventLoopDelivery {
             EventExecutor executor) {
         this.host = host;
         this.executor = executor;
+        this.tasks = task -> PortCall.execute(executor, task);
         this.settings = settings;
         this.meters = meters;
         this.queues = stores.queues;

@@ -43,6 +43,7 @@ public final class GradualResume {
     /** Like {@link SessionDelivery#resume}. The task runs when it is the subscription's turn. */
     public QueueSubscription add(QueueName queue, StartPoint from, Absence absence, Qos granted, Runnable onStart) {
         QueueSubscription subscription = new QueueSubscription(context, delivery.merges, queue, from, absence, granted);
+        subscription.knownEntries = state.knownEntriesOf(queue);
         delivery.merges.add(subscription);
         delivery.subscriptions.add(subscription);
         waiting.add(new Waiting(subscription, onStart));

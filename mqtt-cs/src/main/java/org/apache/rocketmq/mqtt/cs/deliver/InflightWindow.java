@@ -37,7 +37,7 @@ final class InflightWindow {
     private final Runnable onRetry;
 
     /** Packet ids whose PUBREC is being recorded. */
-    private final Set<Integer> releasing = new HashSet<>(0);
+    private Set<Integer> releasing = Set.of();
 
     // These are created when they are needed: many sessions get only messages of QoS 0.
     private @Nullable Inflight inflight;
@@ -240,7 +240,9 @@ final class InflightWindow {
             sendPubRel.run();
         } else if (!context.writer.isStored()) {
             sendPubRel.run();
-        } else if (releasing.add(packetId)) { // a repeated PUBREC gets the answer to the first
+        } else if (!releasing.contains(packetId)) { // a repeated PUBREC gets the answer to the first
+            releasing = releasing instanceof HashSet ? releasing : new HashSet<>();
+            releasing.add(packetId);
             onRoom.run(); // first, so that the next message shares the write
             context.writer.add(new SessionChange.Released(packetId));
             context.writer.flush(() -> {

@@ -2,9 +2,9 @@
 package org.apache.rocketmq.mqtt.cs.deliver;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.rocketmq.mqtt.common.internal.collect.SlimMaps;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.topic.FilterIndex;
@@ -19,19 +19,20 @@ import org.jspecify.annotations.Nullable;
 final class Overlaps<T> {
     private static final int MOST_COMPARED = 8;
 
-    private final Map<String, T> byText = new HashMap<>(0);
+    private Map<String, T> byText = Map.of();
 
     /** Empty once there is an index. */
-    private final List<TopicFilter> wildcards = new ArrayList<>(0);
+    private List<TopicFilter> wildcards = List.of();
 
     private @Nullable FilterIndex index;
 
     /** A session has at most one subscription for each filter. */
     void add(TopicFilter filter, T subscription) {
-        byText.put(filter.value(), subscription);
+        byText = SlimMaps.put(byText, filter.value(), subscription);
         if (!filter.hasWildcard()) {
             return;
         }
+        wildcards = wildcards.isEmpty() ? new ArrayList<>(1) : wildcards;
         wildcards.add(filter);
         if (index == null && wildcards.size() > MOST_COMPARED) {
             index = new FilterIndex();
@@ -43,7 +44,11 @@ final class Overlaps<T> {
     }
 
     void remove(TopicFilter filter, T subscription) {
-        if (!byText.remove(filter.value(), subscription) || !filter.hasWildcard()) {
+        if (!subscription.equals(byText.get(filter.value()))) {
+            return;
+        }
+        byText = SlimMaps.remove(byText, filter.value());
+        if (!filter.hasWildcard()) {
             return;
         }
         if (index == null) {

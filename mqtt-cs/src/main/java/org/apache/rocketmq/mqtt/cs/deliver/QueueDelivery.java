@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.internal.FilterLimits;
 import org.apache.rocketmq.mqtt.common.internal.QueueTally;
 import org.apache.rocketmq.mqtt.common.internal.Receipts;
@@ -24,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class QueueDelivery implements QueueProgress, Cursor.Listener {
 
+    /** A busy queue would soon outdate its known entry. The end of the connection stores the last one. */
+    private static final long KNOWN_ENTRY_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private final DeliveryContext context;
     private final InflightWindow window;
     final QueueSubscription subscription;
@@ -44,6 +48,8 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
 
     /** The queue expects all its messages before this log position, also those that were not announced. */
     long checkedTo;
+
+    private long knownEntryDueNanos;
 
     /** Null except in a retry queue. */
     private @Nullable RetriedCopies copies;
@@ -77,6 +83,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         this.subscription = subscription;
         this.broker = merge.broker;
         this.merge = merge;
+        this.knownEntryDueNanos = context.loop.host.nanos();
     }
 
     @Override
@@ -171,6 +178,17 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     public void onMoved() {
         if (!subscription.isEnding) {
             context.writer.progressed(this);
+            storeKnownEntryIfDue();
+        }
+    }
+
+    /** The end of the connection is too late for that if the gateway crashes. */
+    private void storeKnownEntryIfDue() {
+        if (context.writer.isStored() && !subscription.hasOtherReaders()) {
+            long now = context.loop.host.nanos();
+            if (now - knownEntryDueNanos >= 0 && subscription.storeKnownEntry(broker, context.writer::add)) {
+                knownEntryDueNanos = now + KNOWN_ENTRY_PAUSE_NANOS;
+            }
         }
     }
 

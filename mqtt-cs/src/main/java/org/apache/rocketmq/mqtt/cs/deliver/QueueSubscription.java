@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -13,12 +14,14 @@ import org.apache.rocketmq.mqtt.common.internal.QueueTally;
 import org.apache.rocketmq.mqtt.common.internal.UnreadQueue;
 import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.KnownEntry;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Omission;
 import org.apache.rocketmq.mqtt.common.model.OmittedMessages;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.QueuePosition;
+import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
@@ -483,9 +486,21 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
 
     /** The session has had no entry at a broker from this offset on, unless the cursor passes it. */
     void learnOffset(String broker, long offset) {
-        Map<String, Long> changed = new HashMap<>(offsets);
-        changed.put(broker, offset);
-        offsets = Ordered.copyOf(changed);
+        offsets = Ordered.with(offsets, broker, offset);
+    }
+
+    /** Passes a change on if the queue has a new known entry. The many sessions of one queue share a search instead. */
+    boolean storeKnownEntry(String broker, Consumer<SessionChange> store) {
+        if (watch == null || hasOtherReaders() || !isOrdered || !context.writer.isStored()) {
+            return false;
+        }
+        KnownEntry entry = watch.interest().knownEntry(broker);
+        if (entry == null || entry.equals(knownEntries.get(broker)) || !context.loop.sessions.storesKnownEntries()) {
+            return false;
+        }
+        knownEntries = Ordered.with(knownEntries, broker, entry);
+        store.accept(new SessionChange.SawEntry(queue, broker, entry));
+        return true;
     }
 
     /** The offsets by broker that have changed in this connection. */

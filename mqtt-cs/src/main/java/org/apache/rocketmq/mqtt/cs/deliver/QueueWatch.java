@@ -6,9 +6,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Executor;
 import org.apache.rocketmq.mqtt.common.internal.Offer;
 import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
+import org.apache.rocketmq.mqtt.common.model.KnownEntry;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.port.LightQueues.Interest;
@@ -26,7 +26,9 @@ final class QueueWatch implements QueueListener, Offer.Taker {
 
     private final QueueName name;
     private final EventLoopDelivery loop;
-    private final List<Subscriber> subscriptions = new ArrayList<>(1);
+    /** Immutable while it has one element, as for most queues of a fleet. */
+    private List<Subscriber> subscriptions = List.of();
+
     private Map<String, SharedQueue> queueByBroker = Map.of();
     /** The earliest start point of all subscriptions. */
     StartPoint from;
@@ -51,6 +53,9 @@ final class QueueWatch implements QueueListener, Offer.Taker {
         /** Null unless the subscriber is attached to its event loop. */
         @Nullable
         QueueWatch watch;
+
+        /** What the session has stored, by broker. */
+        Map<String, KnownEntry> knownEntries = Map.of();
 
         private int index;
 
@@ -83,14 +88,14 @@ final class QueueWatch implements QueueListener, Offer.Taker {
         this.loop = loop;
         this.from = first.from;
         this.includesStored = first.isResumed();
-        this.interest = open();
+        this.interest = open(first);
     }
 
-    private Interest open() {
-        Executor executor = task -> PortCall.execute(loop.executor, task);
+    private Interest open(Subscriber subscription) {
+
         return includesStored
-                ? loop.queues.resume(name, from, this, executor)
-                : loop.queues.watch(name, from, this, executor);
+                ? loop.queues.resume(name, from, subscription.knownEntries, this, loop.tasks)
+                : loop.queues.watch(name, from, this, loop.tasks);
     }
 
     void add(Subscriber subscription) {
@@ -98,18 +103,27 @@ final class QueueWatch implements QueueListener, Offer.Taker {
             from = earliest(subscription.from);
             includesStored |= subscription.isResumed();
             Interest before = interest;
-            interest = open();
+            interest = open(subscription);
             before.close();
         }
         subscription.index = subscriptions.size();
-        subscriptions.add(subscription);
+        if (subscriptions.isEmpty()) {
+            subscriptions = List.of(subscription);
+        } else {
+            mutable().add(subscription);
+        }
         updateOffers();
         new TreeMap<>(queueByBroker).values().forEach(subscription::messagesArrived);
     }
 
+    private List<Subscriber> mutable() {
+        subscriptions = subscriptions instanceof ArrayList ? subscriptions : new ArrayList<>(subscriptions);
+        return subscriptions;
+    }
+
     /** @return whether that was the last subscription; the watch is closed then */
     boolean remove(Subscriber subscription) {
-        Subscriber last = subscriptions.remove(subscriptions.size() - 1);
+        Subscriber last = mutable().remove(subscriptions.size() - 1);
         if (last != subscription) {
             last.index = subscription.index;
             subscriptions.set(last.index, last);

@@ -2,7 +2,6 @@
 package org.apache.rocketmq.mqtt.cs.deliver;
 
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.MemoryBudget.Use;
 import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
+import org.apache.rocketmq.mqtt.common.internal.collect.SlimQueue;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -60,11 +61,11 @@ public final class RetainedSender extends MessageSource {
     private final InflightWindow window;
     private final SourceScheduler sources;
     private final StoredQueries stored;
-    private final ArrayDeque<RetainedQuery> withPage = new ArrayDeque<>(2);
-    private final ArrayDeque<RetainedQuery> withoutPage = new ArrayDeque<>(2);
+    private final Queue<RetainedQuery> withPage = new SlimQueue<>();
+    private final Queue<RetainedQuery> withoutPage = new SlimQueue<>();
 
     /** Those with pages that wait for their SUBACK. */
-    private final List<Prefetch> prefetches = new ArrayList<>(1);
+    private final Queue<Prefetch> prefetches = new SlimQueue<>();
 
     private int pageBytes;
 
@@ -81,6 +82,7 @@ public final class RetainedSender extends MessageSource {
     private @Nullable Future<?> retry;
 
     private boolean delivering;
+    private boolean hadQueries;
 
     /** The store has not answered in the time of a SUBACK, nor since. */
     private boolean isStoreSilent;
@@ -221,6 +223,11 @@ public final class RetainedSender extends MessageSource {
         }
     }
 
+    /** Whether a new sender can take the place of this one. */
+    boolean isUnused() {
+        return !hadQueries && prefetches.isEmpty() && stored.isEmpty();
+    }
+
     private void send(RetainedQuery query) {
         if (context.isClosed() || query.subscription.isClosed() || query.isEmpty()) {
             end(query);
@@ -229,6 +236,7 @@ public final class RetainedSender extends MessageSource {
         if (withPage.size() + withoutPage.size() >= MAX_QUERIES) {
             removeOldest(query.subscription);
         }
+        hadQueries = true;
         context.meters.retainedQueries.up();
         query.subscription.retainedQueries = Stream.concat(
                         query.subscription.retainedQueries.stream(), Stream.of(query))
@@ -356,6 +364,7 @@ public final class RetainedSender extends MessageSource {
     private void awaitMissing(RetainedQuery query) {
         RetainedDeduplicator deduplicator = query.subscription.deduplicator;
         if (deduplicator != null && !deduplicator.isUsed()) {
+            hadQueries = true;
             if (deduplicator.missing().isEmpty()) {
                 query.subscription.deduplicator = null;
             } else {

@@ -18,6 +18,7 @@ import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
 import org.apache.rocketmq.mqtt.common.internal.UnwantedCopies;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.MessagesExpired;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.KnownEntry;
 import org.apache.rocketmq.mqtt.common.model.OmittedMessages;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -94,7 +95,14 @@ public final class SessionDelivery {
      * @param absence its messages of QoS 0 are not delivered; null for a new subscription
      */
     public QueueSubscription resume(QueueName queue, StartPoint from, @Nullable Absence absence, Qos granted) {
+        return resume(queue, from, Map.of(), absence, granted);
+    }
+
+    /** The same with the queue's {@link SessionState#knownEntries}. */
+    public QueueSubscription resume(
+            QueueName queue, StartPoint from, Map<String, KnownEntry> known, @Nullable Absence absence, Qos granted) {
         QueueSubscription subscription = new QueueSubscription(context, merges, queue, from, absence, granted);
+        subscription.knownEntries = known;
         merges.add(subscription);
         attach(subscription);
         return subscription;
@@ -184,9 +192,12 @@ public final class SessionDelivery {
         subscriptions.forEach(each -> new ExpiryCheck(context).resume(each, state, listener));
     }
 
-    /** Adds to the last changes of the session what {@link #countExpired} needs. To be called before {@link #close}. */
+    /** Adds to the last changes of the session its known entries, and what {@link #countExpired} needs. To be called before {@link #close}. */
     public List<SessionChange> withOffsets(List<SessionChange> unwritten) {
         List<SessionChange> offsets = new ExpiryCheck(context).lastChanges(subscriptions);
+        for (String broker : context.loop.queues.recentPoint().marks().keySet()) {
+            subscriptions.forEach(each -> each.storeKnownEntry(broker, offsets::add));
+        }
         return offsets.isEmpty()
                 ? unwritten
                 : Stream.concat(unwritten.stream(), offsets.stream()).toList();
@@ -259,6 +270,11 @@ public final class SessionDelivery {
             retained = new RetainedSender(context, window, sources);
         }
         return retained;
+    }
+
+    /** Most filters have no retained message, and most clients subscribe once. */
+    public void subscribesAnswered() {
+        retained = retained == null || retained.isUnused() ? null : retained;
     }
 
     /** Whether retained messages of an answered SUBSCRIBE are not sent yet. */

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
-import java.util.ArrayDeque;
+import java.util.Queue;
+import org.apache.rocketmq.mqtt.common.internal.collect.SlimQueue;
 import org.apache.rocketmq.mqtt.cs.SessionOwner;
 import org.apache.rocketmq.mqtt.cs.deliver.MessageSource.StopReason;
 import org.jspecify.annotations.Nullable;
@@ -20,9 +21,9 @@ final class SourceScheduler implements SessionScheduler.Session {
     private final InflightWindow window;
     private final Runnable onOutput;
 
-    private final ArrayDeque<MessageSource> ready = new ArrayDeque<>(2);
+    private final Queue<MessageSource> ready = new SlimQueue<>();
     /** Sources that wait for a place in the in-flight window. */
-    private final ArrayDeque<MessageSource> blocked = new ArrayDeque<>(2);
+    private final Queue<MessageSource> blocked = new SlimQueue<>();
 
     /** Only the retained messages wait for memory. */
     private @Nullable MessageSource withoutMemory;

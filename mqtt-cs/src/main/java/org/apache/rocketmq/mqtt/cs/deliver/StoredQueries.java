@@ -37,6 +37,10 @@ final class StoredQueries {
         byQueue.put(query.subscription.queue, new Stored(name, query));
     }
 
+    boolean isEmpty() {
+        return byQueue.isEmpty();
+    }
+
     void progressed(RetainedQuery query) {
         Stored stored = byQueue.get(query.subscription.queue);
         if (stored != null && stored.query == query) {

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.persist;
 
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
@@ -12,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.internal.PackedWrites;
 import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
+import org.apache.rocketmq.mqtt.common.internal.collect.SlimQueue;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
@@ -38,16 +38,17 @@ final class BatchWriter implements SessionWriter {
     private final Claim claim;
     private final SessionOwner owner;
     private final Consumer<Throwable> onRefused;
-    private ChangeBatch next = new ChangeBatch();
-    private ChangeBatch current = new ChangeBatch();
+    // An idle session has neither batch.
+    private @Nullable ChangeBatch next;
+    private @Nullable ChangeBatch current;
     /** Packet ids of messages that were not taken from their shared group. */
-    private final Set<Integer> notTaken = new HashSet<>(0);
+    private final Queue<Integer> notTaken = new SlimQueue<>();
 
     /** Whether a commit or a flush has found another write in progress. */
     private boolean isDue;
 
     private boolean isScheduled;
-    private boolean writing;
+
     private boolean waitingForRetry;
     private boolean closed;
     private long retryMillis;
@@ -69,9 +70,23 @@ final class BatchWriter implements SessionWriter {
         this.owner = owner;
         this.onRefused = onRefused;
         this.retryMillis = timer.settings.retryMin().toMillis();
-        unwritten.forEach(next::addInherited);
         if (!unwritten.isEmpty()) {
+            unwritten.forEach(next()::addInherited);
             schedule();
+        }
+    }
+
+    private ChangeBatch next() {
+        next = next == null ? new ChangeBatch() : next;
+        return next;
+    }
+
+    /** The write has failed, or its result will not be known. */
+    private void takeBack() {
+        if (current != null) {
+            current.append(next());
+            next = current;
+            current = null;
         }
     }
 
@@ -82,7 +97,7 @@ final class BatchWriter implements SessionWriter {
 
     @Override
     public void add(SessionChange change) {
-        next.add(change);
+        next().add(change);
         schedule();
         if (change instanceof SessionChange.Released && pause != null && --awaitedPubRecs == 0) {
             endPause();
@@ -96,20 +111,21 @@ final class BatchWriter implements SessionWriter {
 
     @Override
     public void retainedProgressed(QueueName name, RetainedPosition position, boolean isFirst) {
-        next.addRetained(name, position, isFirst);
+        next().addRetained(name, position, isFirst);
         schedule();
     }
 
     @Override
     public void retainedEnded(QueueName name) {
-        next.endRetained(name);
+        next().endRetained(name);
         schedule();
     }
 
     @Override
     public void progressed(QueueProgress progress) {
-        next.addProgress(progress);
-        if (next.movedQueues() >= Slices.SIZE && !isDue) { // what is not written must fit into the answer to a takeover
+        next().addProgress(progress);
+        if (next().movedQueues() >= Slices.SIZE
+                && !isDue) { // what is not written must fit into the answer to a takeover
             isDue = true;
             PortCall.execute(timer.loop, this::writeNow);
         }
@@ -141,7 +157,7 @@ final class BatchWriter implements SessionWriter {
         if (closed) {
             return CompletableFuture.failedStage(sessionEnded());
         }
-        if (!next.isEmpty()) {
+        if (next != null && !next.isEmpty()) {
             boolean isFirst = !next.hasWaiters();
             CompletionStage<Void> written = next.whenWritten();
             if (isFirst) {
@@ -149,7 +165,7 @@ final class BatchWriter implements SessionWriter {
             }
             return written;
         }
-        return writing ? current.whenWritten() : CompletableFuture.completedStage(null);
+        return current != null ? current.whenWritten() : CompletableFuture.completedStage(null);
     }
 
     private GatewayException sessionEnded() {
@@ -164,29 +180,25 @@ final class BatchWriter implements SessionWriter {
     }
 
     private void writeTo(PackedWrites.Pack pack) {
-        isDue = writing || pause != null;
-        if (closed || isDue || waitingForRetry) {
+        isDue = current != null || pause != null;
+        if (closed || isDue || waitingForRetry || next == null) {
             return;
         }
-        if (next.isEmpty()) {
-            if (next.hasWaiters()) { // its changes have cancelled each other: a message was sent and acknowledged
-                ChangeBatch empty = next;
-                next = new ChangeBatch();
-                empty.written();
-            }
+        ChangeBatch batch = next;
+        next = null;
+        if (batch.isEmpty()) {
+            batch.written(); // its changes have cancelled each other: a message was sent and acknowledged
             return;
         }
-        writing = true;
         begunAtNanos = timer.loop.ticker().nanoTime();
-        current = next;
-        next = new ChangeBatch();
-        List<SessionChange> changes = current.changes(timer.store.storesSentAhead());
+        current = batch;
+        List<SessionChange> changes = batch.changes(timer.store.storesSentAhead());
         PortCall.call(
                 owner,
                 () -> pack.write(claim, changes),
                 refused -> {
-                    notTaken.addAll(refused);
-                    written();
+                    refused.stream().filter(each -> !notTaken.contains(each)).forEach(notTaken::add);
+                    written(batch);
                 },
                 this::failed);
     }
@@ -196,9 +208,8 @@ final class BatchWriter implements SessionWriter {
         return !notTaken.remove(packetId);
     }
 
-    private void written() {
-        ChangeBatch done = current;
-        writing = false;
+    private void written(ChangeBatch done) {
+        current = null;
         retryMillis = timer.settings.retryMin().toMillis();
         if (!closed) {
             awaitPubRecs(done.sentExactlyOnce());
@@ -233,12 +244,10 @@ final class BatchWriter implements SessionWriter {
 
     @SuppressWarnings("FutureReturnValueIgnored") // the task is never cancelled
     private void failed(Throwable fault) {
-        writing = false;
         if (closed) {
             return;
         }
-        current.append(next);
-        next = current;
+        takeBack();
         if (GatewayException.of(fault).category() != Category.RETRY) {
             closed = true;
             onRefused.accept(fault);
@@ -260,9 +269,9 @@ final class BatchWriter implements SessionWriter {
     public List<SessionChange> close() {
         assert timer.loop.inEventLoop();
         closed = true;
-        if (writing) {
-            current.append(next);
-            next = current;
+        takeBack();
+        if (next == null) {
+            return List.of();
         }
         // The store knows whether a message was taken. If it was not, the group delivers it to another member.
         List<SessionChange> changes = next.changes(timer.store.storesSentAhead()).stream()

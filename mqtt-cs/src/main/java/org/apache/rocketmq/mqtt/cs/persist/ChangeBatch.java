@@ -137,6 +137,8 @@ final class ChangeBatch {
      * although it was not acknowledged.
      */
     void append(ChangeBatch later) {
+        subscriptions.removeIf(
+                SessionChange.SawEntry.class::isInstance); // only hints, which would pile up while writes fail
         later.subscriptions.forEach(this::addQueue);
         later.progress.all().forEach(progress::add);
         unknownToStore.clear();

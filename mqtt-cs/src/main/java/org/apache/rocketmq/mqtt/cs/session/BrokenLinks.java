@@ -33,6 +33,12 @@ final class BrokenLinks {
     /** The oldest first. */
     private final Set<End> running = new LinkedHashSet<>();
 
+    /** Connections whose sessions do not know yet that their input has ended. */
+    private final ArrayDeque<Runnable> unnoticed = new ArrayDeque<>();
+
+    /** In this iteration of the event loop. */
+    private int noticed;
+
     private boolean isCheckPlanned;
     private boolean isClosed;
 
@@ -48,6 +54,26 @@ final class BrokenLinks {
 
     BrokenLinks(EventExecutor loop) {
         this.loop = loop;
+    }
+
+    /** Tells a session that its input has ended. Thousands would take a second, so the loop serves other sockets in between. */
+    void notice(Runnable end) {
+        unnoticed.add(end);
+        noticeSome();
+    }
+
+    private void noticeSome() {
+        while (!unnoticed.isEmpty() && (noticed < AT_ONCE || loop.isShuttingDown())) {
+            if (noticed++ == 0 && !loop.isShuttingDown()) {
+                Future<?> unused = loop.schedule(this::beginIteration, 0, TimeUnit.NANOSECONDS);
+            }
+            unnoticed.remove().run();
+        }
+    }
+
+    private void beginIteration() {
+        noticed = 0;
+        noticeSome();
     }
 
     /** @param write is called on the event loop, at once or later */

@@ -98,6 +98,7 @@ record LastChanges(long epoch, List<SessionChange> changes, long disconnected) {
                         ? List.of(SESSION_ENDS)
                         : last.stream()
                                 .filter(change -> !(change instanceof SessionChange.ReachedOffset
+                                        || change instanceof SessionChange.SawEntry
                                         || change instanceof SessionChange.ExpiresAfter))
                                 .toList());
     }

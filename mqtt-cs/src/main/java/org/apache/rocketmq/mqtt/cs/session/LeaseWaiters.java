@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.LeaseRenewals;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 
@@ -16,16 +17,28 @@ final class LeaseWaiters {
     /** The nodes of a plug-in do not tell of renewals. */
     private static final long POLL_MILLIS = 100;
 
+    /** From the last renewal to the first one at a new leader, on a busy host. */
+    private static final long ELECTION_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+    private final Host host;
     private final Nodes nodes;
+    private volatile long renewedAtNanos;
 
     // guarded by this
     private final Set<Runnable> waiting = new LinkedHashSet<>();
 
-    LeaseWaiters(Nodes nodes) {
+    LeaseWaiters(Host host, Nodes nodes) {
+        this.host = host;
+        this.renewedAtNanos = host.nanos() - ELECTION_NANOS;
         this.nodes = nodes;
         if (nodes instanceof LeaseRenewals renewals) {
             renewals.onRenewal(this::wakeAll);
         }
+    }
+
+    /** Whether the lease is sure, or the members may only be electing a leader. Another node would be no faster then. */
+    boolean isSureOrSoon() {
+        return nodes.isLeaseSure() || host.nanos() - renewedAtNanos < ELECTION_NANOS;
     }
 
     /** Whether the lease is sure. If not, the task runs once, on any thread, when it is worth asking again. */
@@ -52,6 +65,9 @@ final class LeaseWaiters {
     }
 
     private void wakeAll() {
+        if (nodes.isLeaseSure()) {
+            renewedAtNanos = host.nanos();
+        }
         List<Runnable> tasks;
         synchronized (this) {
             tasks = List.copyOf(waiting);

@@ -114,7 +114,7 @@ public record NodeServices(
                 new SharedGroups(ports.peers(), ports.nodes(), ports.meters()),
                 takeovers,
                 wills,
-                new LeaseWaiters(ports.nodes()),
+                new LeaseWaiters(host, ports.nodes()),
                 pendingWrites,
                 connectionLimiter,
                 overload,
@@ -135,5 +135,10 @@ public record NodeServices(
     /** Whether large sessions are being parked, and the metadata can take them. */
     public boolean isParking() {
         return meters.largeParks.get() > 0 && ports.nodes().isLeaseSure();
+    }
+
+    /** Whether a new client should wait for its claim, and not try another node. */
+    public boolean expectsMetadata() {
+        return leaseWaiters.isSureOrSoon();
     }
 }

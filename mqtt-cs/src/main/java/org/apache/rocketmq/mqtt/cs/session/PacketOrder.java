@@ -3,10 +3,11 @@ package org.apache.rocketmq.mqtt.cs.session;
 
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.internal.collect.SlimQueue;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
 import org.apache.rocketmq.mqtt.cs.codec.Packet;
@@ -34,7 +35,7 @@ final class PacketOrder {
     private final PendingRequests requests;
     private final Session session;
     private final Consumer<Object> apply;
-    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>(0);
+    private final Queue<Waiting> waiting = new SlimQueue<>();
     private KnownMessages known = KnownMessages.NOT_AWAITED;
     private @Nullable Future<?> pingTimer;
     /** Whether the client has published, or has resumed its session, since its last SUBSCRIBE. */

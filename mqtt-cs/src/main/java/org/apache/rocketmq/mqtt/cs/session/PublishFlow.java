@@ -18,7 +18,6 @@ import java.util.zip.CRC32C;
 import org.apache.rocketmq.mqtt.common.internal.DelayedTopic;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 import org.apache.rocketmq.mqtt.common.internal.ReservedKeys;
-import org.apache.rocketmq.mqtt.common.internal.TrafficObserver;
 import org.apache.rocketmq.mqtt.common.internal.UnfinishedSends;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -27,18 +26,13 @@ import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.TraceStep;
 import org.apache.rocketmq.mqtt.common.model.TraceStep.Kind;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
-import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.PublishHistory;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
-import org.apache.rocketmq.mqtt.common.port.SessionStore;
-import org.apache.rocketmq.mqtt.common.port.Tracer;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.access.Limit;
-import org.apache.rocketmq.mqtt.cs.access.Permissions;
 import org.apache.rocketmq.mqtt.cs.access.Refusal;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
 import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.Ack;
@@ -67,19 +61,12 @@ final class PublishFlow {
     private static final int LAST_PACKET_ID = 65_535;
 
     private final ClientConnection connection;
+    private final NodeServices node;
     private final SessionWriter writer;
     private final PendingRequests requests;
     private final Runnable onFinished;
-    private final ConnectSettings settings;
-    private final SessionMeters meters;
-    private final PauseDetector pauses;
-    private final LeaseWaiters leaseWaiters;
-    private final Takeovers takeovers;
     private final Origin.Published origin;
     private final PublishStore store;
-    private final Permissions permissions;
-    private final Tracer tracer;
-    private final TrafficObserver observer;
     private final AckQueue pubAcks;
     private final AckQueue pubRecs;
     /** Packet ids of QoS 2 messages that this connection received and the client has not released. */
@@ -87,10 +74,10 @@ final class PublishFlow {
     /** The same of earlier connections, with the keys of the messages, which may be stored. Only shrinks. */
     private Map<Integer, String> earlierUnreleased = Collections.emptyMap();
 
-    private final PublishHistory history = new PublishHistory(this::isOvertaken, this::allowsQos2FromMemory);
+    /** Null until the client publishes. */
+    private @Nullable PublishHistory history;
+
     private final ConnectionSlot slot;
-    private final Nodes nodes;
-    private final SessionStore sessions;
 
     private final PublishPermit permit;
 
@@ -139,23 +126,14 @@ final class PublishFlow {
             PendingRequests requests,
             Runnable onFinished) {
         this.connection = connection;
+        this.node = node;
         this.writer = writer;
         this.requests = requests;
         this.onFinished = onFinished;
         this.origin = new Origin.Published(slot.claim());
         this.slot = slot;
-        this.nodes = node.ports().nodes();
-        this.sessions = node.ports().sessions();
         this.permit = slot.permit;
-        this.settings = node.settings();
-        this.meters = node.meters();
-        this.observer = node.observer();
         this.store = node.store();
-        this.permissions = node.permissions();
-        this.leaseWaiters = node.leaseWaiters();
-        this.takeovers = node.takeovers();
-        this.pauses = node.ports().pauses();
-        this.tracer = node.ports().tracer();
         this.pubAcks = new AckQueue(connection, PacketType.PUBACK);
         this.pubRecs = new AckQueue(connection, PacketType.PUBREC);
     }
@@ -171,7 +149,7 @@ final class PublishFlow {
     }
 
     private CompletionStage<Void> awaitUnfinished() {
-        return takeovers
+        return node.takeovers()
                 .sends
                 .await(unfinished, origin.claim(), permit, connection.executor())
                 .thenRun(() -> connection.execute(this::forgetUnfinished));
@@ -182,6 +160,11 @@ final class PublishFlow {
             unfinished = UnfinishedSends.NONE;
             writer.add(UnfinishedSends.REMOVAL);
         }
+    }
+
+    private PublishHistory history() {
+        history = history == null ? new PublishHistory(this::isOvertaken, this::allowsQos2FromMemory) : history;
+        return history;
     }
 
     List<Integer> unreleased() {
@@ -224,8 +207,8 @@ final class PublishFlow {
             return;
         }
         permit.leaveSession();
-        if (leftAt == null && nodes.isLeaseSure()) { // otherwise it may have left long ago
-            leftAt = pauses.now();
+        if (leftAt == null && node.ports().nodes().isLeaseSure()) { // otherwise it may have left long ago
+            leftAt = node.ports().pauses().now();
         }
     }
 
@@ -242,13 +225,19 @@ final class PublishFlow {
 
     void onPublish(Publish publish) {
         countForRate(publish);
-        if (tracer.isActive()) {
-            tracer.add(TraceStep.ofPublish(
-                    Kind.RECEIVED, connection.client().id(), publish.topic(), publish.qos(), publish.packetId()));
+        if (node.ports().tracer().isActive()) {
+            node.ports()
+                    .tracer()
+                    .add(TraceStep.ofPublish(
+                            Kind.RECEIVED,
+                            connection.client().id(),
+                            publish.topic(),
+                            publish.qos(),
+                            publish.packetId()));
         }
         int packetId = publish.packetId();
         if (publish.qos() == Qos.EXACTLY_ONCE && unreleased.get(packetId)) {
-            meters.published(publish.qos()).increment();
+            node.meters().published(publish.qos()).increment();
             if (!pubRecs.contains(packetId)) {
                 pubRecs.add(packetId).stored();
             }
@@ -257,14 +246,14 @@ final class PublishFlow {
         if (publish.qos() == Qos.EXACTLY_ONCE && !publish.dup() && exceedsReceiveMaximum()) {
             return;
         }
-        Refusal refusal =
-                permissions.publish(connection.client().person(), publish.topic(), publish.qos(), publish.retain());
+        Refusal refusal = node.permissions()
+                .publish(connection.client().person(), publish.topic(), publish.qos(), publish.retain());
         if (refusal != null) {
             refuse(publish, refusal);
             return;
         }
-        meters.published(publish.qos()).increment();
-        observer.published(publish.topic(), connection.client().id());
+        node.meters().published(publish.qos()).increment();
+        node.observer().published(publish.topic(), connection.client().id());
         switch (publish.qos()) {
             case AT_MOST_ONCE -> storeAndAcknowledge(publish, null, message -> store(publish, message));
             case AT_LEAST_ONCE ->
@@ -281,7 +270,7 @@ final class PublishFlow {
      * comes too late, the client sends them again, or {@link #hasJustLeft} applies.
      */
     void retainAhead(List<Publish> waiting) {
-        leftAt = pauses.now();
+        leftAt = node.ports().pauses().now();
         if (awaitsAnyPubRec() || isHolding() || waiting.stream().noneMatch(Publish::retain)) {
             return;
         }
@@ -289,7 +278,7 @@ final class PublishFlow {
         retainedAhead = new IdentityHashMap<>();
         for (Publish publish : waiting) {
             if (publish.qos() == Qos.EXACTLY_ONCE
-                    || !permissions.wouldPublish(person, publish.topic(), publish.qos(), publish.retain())) {
+                    || !node.permissions().wouldPublish(person, publish.topic(), publish.qos(), publish.retain())) {
                 return;
             }
             CompletionStage<Message> retained =
@@ -310,8 +299,10 @@ final class PublishFlow {
 
     private boolean isAwaited() {
         Long at = leftAt;
-        long patience = settings.takeoverTimeout().toNanos();
-        return at != null && pauses.now() - at < patience && !pauses.pausedSince(at - patience);
+        long patience = node.settings().takeoverTimeout().toNanos();
+        return at != null
+                && node.ports().pauses().now() - at < patience
+                && !node.ports().pauses().pausedSince(at - patience);
     }
 
     /**
@@ -327,7 +318,8 @@ final class PublishFlow {
      * latest routes, which tell of the takeover. Any thread.
      */
     private boolean isOvertaken() {
-        return slot.successor != null && (slot.hasLostLease() || !nodes.isLeaseSure());
+        return slot.successor != null
+                && (slot.hasLostLease() || !node.ports().nodes().isLeaseSure());
     }
 
     /**
@@ -336,11 +328,11 @@ final class PublishFlow {
      * it from memory. Any thread.
      */
     private boolean allowsQos2FromMemory() {
-        return nodes.isLeaseSure() // first, because only this can become true again
+        return node.ports().nodes().isLeaseSure() // first, because only this can become true again
                 && !slot.hasLostLease()
                 && !permit.hasEnded()
-                && nodes.allSupport(Feature.FLEETS)
-                && sessions.storesSentAhead();
+                && node.ports().nodes().allSupport(Feature.FLEETS)
+                && node.ports().sessions().storesSentAhead();
     }
 
     private CompletionStage<Void> store(Publish publish, Message message) {
@@ -351,12 +343,16 @@ final class PublishFlow {
                     : store.retainAhead(message, origin, () -> hasJustLeft(message.qos()));
             return retained == null
                     ? store.store(
-                            message, origin, null, history, connection.client().person())
+                            message,
+                            origin,
+                            null,
+                            history(),
+                            connection.client().person())
                     : store.storeRetained(
                             message,
                             retained,
                             origin,
-                            history,
+                            history(),
                             connection.client().person());
         });
     }
@@ -367,7 +363,7 @@ final class PublishFlow {
 
     private RecordQueue records() {
         if (records == null) {
-            records = new RecordQueue(connection, settings.metadataTimeout(), leaseWaiters);
+            records = new RecordQueue(connection, node.settings().metadataTimeout(), node.leaseWaiters());
         }
         return records;
     }
@@ -387,7 +383,7 @@ final class PublishFlow {
      * after a reconnect, are always accepted: otherwise each of its connections would end in the same way.
      */
     private boolean exceedsReceiveMaximum() {
-        int most = settings.protocol().receiveMaximum();
+        int most = node.settings().protocol().receiveMaximum();
         boolean isTold = connection.client().dialect().isMqtt5()
                 && connection.client().requested().wantsLimits();
         if (!isTold || unreleased.cardinality() < most) {
@@ -409,8 +405,8 @@ final class PublishFlow {
                 case AT_LEAST_ONCE -> pubAcks.add(publish.packetId()).refused(reasonCode, reason);
                 case EXACTLY_ONCE -> refuse(publish, pubRecs.add(publish.packetId()), reasonCode, reason);
             }
-        } else if (isDenied && settings.protocol().dropsDenied()) { // [MQTT-3.3.5-2]
-            meters.deniedDropped.increment();
+        } else if (isDenied && node.settings().protocol().dropsDenied()) { // [MQTT-3.3.5-2]
+            node.meters().deniedDropped.increment();
             if (publish.qos() != Qos.AT_MOST_ONCE) {
                 (publish.qos() == Qos.AT_LEAST_ONCE ? pubAcks : pubRecs)
                         .add(publish.packetId())
@@ -430,15 +426,19 @@ final class PublishFlow {
         String earlierKey = earlierUnreleased.remove(packetId);
         boolean isNew = earlierKey == null;
         if (isNew && writer.isStored() && earlierUnreleased.size() + unreleased.cardinality() >= MAX_UNRELEASED) {
-            Refusal refusal = permissions.reached(
-                    Limit.UNRELEASED, connection.client().id(), MAX_UNRELEASED + " messages of QoS 2 not released");
+            Refusal refusal = node.permissions()
+                    .reached(
+                            Limit.UNRELEASED,
+                            connection.client().id(),
+                            MAX_UNRELEASED + " messages of QoS 2 not released");
             connection.close(DisconnectReason.PROTOCOL_ERROR, refusal.detail());
             return;
         }
         unreleased.set(packetId);
         Reservation reserved = isNew ? takeReservation(packetId) : null;
         String key = completeKey(earlierKey != null ? earlierKey : reserved != null ? reserved.key : newKey(), publish);
-        StoreAttempt attempt = permit.attempt(key, !isNew, pauses.now(), () -> hasJustLeft(Qos.EXACTLY_ONCE), history);
+        StoreAttempt attempt = permit.attempt(
+                key, !isNew, node.ports().pauses().now(), () -> hasJustLeft(Qos.EXACTLY_ONCE), history());
         PendingAck ack = pubRecs.add(packetId);
         if (writer.isStored()) {
             if (!isNew) {
@@ -517,7 +517,7 @@ final class PublishFlow {
                 && expectedPacketId != 0
                 && !unreleased.get(expectedPacketId)
                 && earlierUnreleased.isEmpty()
-                && nodes.allSupport(Feature.FLEETS)) { // earlier releases do not complete the key
+                && node.ports().nodes().allSupport(Feature.FLEETS)) { // earlier releases do not complete the key
             String key = ReservedKeys.reserve(newKey());
             reservation = new Reservation(expectedPacketId, key, record(expectedPacketId, key));
         }
@@ -551,7 +551,7 @@ final class PublishFlow {
             return CompletableFuture.failedStage(unwanted);
         }
         if (isEndKnown == null) {
-            isEndKnown = takeovers.tellEnd(slot);
+            isEndKnown = node.takeovers().tellEnd(slot);
         }
         return isEndKnown.thenAcceptAsync(
                 isKnown -> {
@@ -645,11 +645,11 @@ final class PublishFlow {
     private void notStored(Publish publish, Message message, @Nullable PendingAck ack, Throwable fault) {
         if (GatewayException.of(fault).category() == Category.UNWANTED || (ack != null && isFenced(message, fault))) {
             if (ack == null) {
-                meters.overtaken.increment();
+                node.meters().overtaken.increment();
             }
             return; // the connection is closing, and the client will send other messages again
         }
-        meters.notStored(message, fault);
+        node.meters().notStored(message, fault);
         traceFailure(message, fault);
         if (ack != null && canSayRefused(message, fault)) {
             refuse(publish, ack, ReasonCode.QUOTA_EXCEEDED, reasonForClient(message, fault));
@@ -681,13 +681,15 @@ final class PublishFlow {
     }
 
     private void traceFailure(Message message, Throwable fault) {
-        if (tracer.isActive()) {
-            tracer.add(TraceStep.of(
-                    Kind.NOT_STORED,
-                    connection.client().id(),
-                    message.topic().value(),
-                    message.qos(),
-                    String.valueOf(GatewayException.of(fault).getMessage())));
+        if (node.ports().tracer().isActive()) {
+            node.ports()
+                    .tracer()
+                    .add(TraceStep.of(
+                            Kind.NOT_STORED,
+                            connection.client().id(),
+                            message.topic().value(),
+                            message.qos(),
+                            String.valueOf(GatewayException.of(fault).getMessage())));
         }
     }
 
@@ -718,7 +720,7 @@ final class PublishFlow {
 
         return appended.whenComplete((stored, fault) -> {
             if (fault != null && !canSayRefused(message, fault)) {
-                history.withdraw();
+                history().withdraw();
                 permit.withdraw();
             }
         });

@@ -24,6 +24,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.cs.ConnectQueue;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.ConnAck;
 import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.ConnAck.ReturnCode;
@@ -54,6 +55,7 @@ final class Session {
 
     private final ClientConnection connection;
     private final NodeServices node;
+    private final ConnectQueue connects;
     private final SessionOwnership ownership;
     private final SessionEvents events;
     private final PendingRequests requests;
@@ -66,6 +68,7 @@ final class Session {
     private @Nullable Future<?> startTimeout;
 
     private boolean accepted;
+    private boolean isResuming;
 
     /** Whether the state is final, because a {@link Departure} parks it. */
     boolean isParking;
@@ -95,6 +98,7 @@ final class Session {
             Runnable onFinished) {
         this.connection = connection;
         this.node = loop.node();
+        this.connects = loop.connects();
         this.ownership = ownership;
         this.requests = requests;
         this.onFinished = onFinished;
@@ -180,6 +184,7 @@ final class Session {
                         resume(state, now, absence, Collections.emptySet());
                         delivery.resume(state.inflight()); // with the options of the subscriptions
                         delivery.resumeRetained(state, subscribes.retainedOfClient());
+                        countAsResuming(now);
                         listener.started(true);
                     })),
                     fault -> connection.close(DisconnectReason.INTERNAL_ERROR, fault.toString()));
@@ -187,6 +192,23 @@ final class Session {
             StartPoint from = state.positions().getOrDefault(directQueue, now);
             events.storedSessionStarted(from);
             writer.flush(() -> begin(directQueue, from, answer, listener));
+        }
+    }
+
+    /** New clients wait while many sessions wait for their brokers, but not for one that has failed. */
+    private void countAsResuming(StartPoint now) {
+        if (!connection.hasEnded()
+                && now.marks().keySet().stream().noneMatch(node.ports().queues()::hasFailed)) {
+            isResuming = true;
+            connects.resumeBegins();
+            delivery.afterKnownMessages(this::endResuming);
+        }
+    }
+
+    private void endResuming() {
+        if (isResuming) {
+            isResuming = false;
+            connects.resumeEnded();
         }
     }
 
@@ -302,7 +324,12 @@ final class Session {
     private void resume(SessionState state, StartPoint now, Absence absence, Set<TopicFilter> routed) {
         QueueName directQueue = node.ports().queues().peerQueueOf(client().id());
         publishes.resume(state);
-        delivery.resume(directQueue, state.positions().getOrDefault(directQueue, now), absence, Qos.EXACTLY_ONCE);
+        delivery.resume(
+                directQueue,
+                state.positions().getOrDefault(directQueue, now),
+                state.knownEntriesOf(directQueue),
+                absence,
+                Qos.EXACTLY_ONCE);
         resumption.resume(state, now, absence, routed);
         StartPoint retries = state.positions().get(node.ports().queues().retryQueueOf(client().id()));
         if (retries != null) {
@@ -424,6 +451,7 @@ final class Session {
     }
 
     private void closeParts() {
+        endResuming();
         delivery.close(); // first, so that no subscription has to search its part in a long list
         subscriptions.close();
         subscribes.close();

@@ -619,8 +619,11 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
             close(DisconnectReason.NOT_AUTHORIZED, "the user was changed or removed");
         } else if (event == RulesChanged.EVENT) {
             rulesChanged();
+        } else if (event == ChannelInputShutdownEvent.INSTANCE && channel instanceof FrontConnection) {
+            endInput(DisconnectReason.CONNECTION_LOST); // at once, so that it does not move
         } else if (event == ChannelInputShutdownEvent.INSTANCE) {
-            endInput(DisconnectReason.CONNECTION_LOST);
+            loop.brokenLinks()
+                    .notice(() -> PortCall.run(() -> endInput(DisconnectReason.CONNECTION_LOST), ownership.owner()));
         } else if (event == ChannelOutputShutdownEvent.INSTANCE) { // a write has failed: read up to the end
             inbound.release(HoldReason.UNREAD);
             session.delivery.blocked();

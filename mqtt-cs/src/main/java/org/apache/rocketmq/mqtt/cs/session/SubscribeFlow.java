@@ -2,14 +2,15 @@
 package org.apache.rocketmq.mqtt.cs.session;
 
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.collect.SlimQueue;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
@@ -53,9 +54,9 @@ final class SubscribeFlow {
     private final RetainedStore retained;
 
     /** In the order of their arrival. */
-    private final ArrayDeque<PendingSubscribe> unanswered = new ArrayDeque<>(0);
-    /** Those that wait in the {@link PacketOrder}, in the same order. Null until the first one does. */
-    private @Nullable ArrayDeque<PendingSubscribe> queued;
+    private final Queue<PendingSubscribe> unanswered = new SlimQueue<>();
+    /** Those that wait in the {@link PacketOrder}, in the same order. */
+    private final Queue<PendingSubscribe> queued = new SlimQueue<>();
     /** A SUBACK was sent, and its retained messages go out before anything else happens. */
     private boolean answering;
 
@@ -91,7 +92,7 @@ final class SubscribeFlow {
 
     /** Whether a packet that is not answered has a filter for the topic. */
     boolean awaits(TopicName topic) {
-        return Stream.concat(unanswered.stream(), queued == null ? Stream.empty() : queued.stream())
+        return Stream.concat(unanswered.stream(), queued.stream())
                 .flatMap(pending -> pending.requests.stream())
                 .anyMatch(request -> request.wanted.filter().matches(topic));
     }
@@ -120,16 +121,13 @@ final class SubscribeFlow {
     /** The packet waits behind others, and that counts towards its deadline. */
     void onQueued(Subscribe packet) {
         PendingSubscribe pending = new PendingSubscribe(packet, this::decided);
-        if (queued == null) {
-            queued = new ArrayDeque<>(1);
-        }
+
         queued.add(pending);
         await(pending, 1);
     }
 
     void onSubscribe(Subscribe packet) {
-        PendingSubscribe pending =
-                queued == null || queued.isEmpty() ? new PendingSubscribe(packet, this::decided) : queued.remove();
+        PendingSubscribe pending = queued.isEmpty() ? new PendingSubscribe(packet, this::decided) : queued.remove();
         start(pending);
     }
 
@@ -313,6 +311,7 @@ final class SubscribeFlow {
         answering = false;
         requests.answered(pending.requests.size() * REQUEST_SIZE);
         answerNext();
+        delivery.subscribesAnswered();
         onFinished.run();
     }
 
@@ -325,10 +324,8 @@ final class SubscribeFlow {
     }
 
     void close() {
-        if (queued != null) {
-            queued.forEach(PendingSubscribe::cancelTimeout);
-            queued.clear();
-        }
+        queued.forEach(PendingSubscribe::cancelTimeout);
+        queued.clear();
         while (!unanswered.isEmpty()) {
             PendingSubscribe pending = unanswered.remove();
             pending.cancelTimeout();

@@ -130,7 +130,7 @@ final class SubscriptionResume {
             return;
         }
         subscription.delivery = gradual == null
-                ? context.delivery().resume(queue, from, absence, qos)
+                ? context.delivery().resume(queue, from, state.knownEntriesOf(queue), absence, qos)
                 : gradual.add(queue, from, absence, qos, () -> addMissingRoute(subscription));
         subscription.delivery.grant(subscription.wanted);
         subscriptions.restrict(subscription);

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Queue;
 import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.internal.ReplayPosition;
+import org.apache.rocketmq.mqtt.common.internal.collect.SlimQueue;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
@@ -68,7 +68,7 @@ final class SubscriptionState {
     private @Nullable Subscription stored;
 
     /** Requests that are answered when the subscription is stored. */
-    final List<Request> waiting = new ArrayList<>(1);
+    final Queue<Request> waiting = new SlimQueue<>();
 
     /** The earliest request that is not reported as an event yet, because its SUBACK is still to come. */
     @Nullable

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
+import org.apache.rocketmq.mqtt.common.internal.collect.SlimMaps;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 final class Subscriptions {
 
     private final SubscriptionContext context;
-    private final Map<TopicFilter, SubscriptionState> subscriptions = new HashMap<>(0);
+    private Map<TopicFilter, SubscriptionState> subscriptions = Map.of();
 
     /** They deliver until their end is stored: see {@link #unsubscribe(List)}. {@link UnsubscribeFlow} limits them. */
     private Map<TopicFilter, SubscriptionState> ending = Map.of();
@@ -82,7 +83,7 @@ final class Subscriptions {
         SubscriptionState subscription = new SubscriptionState(requested);
         ReplayFilter replay = ReplayFilter.of(requested.filter());
         subscription.replayFrom = replay == null ? null : replay.start(offset);
-        subscriptions.put(subscription.filter, subscription);
+        subscriptions = SlimMaps.put(subscriptions, subscription.filter, subscription);
         characters += subscription.filter.value().length();
         countMemory();
         return subscription;
@@ -291,8 +292,9 @@ final class Subscriptions {
     }
 
     boolean remove(SubscriptionState subscription) {
-        boolean removed = subscriptions.remove(subscription.filter, subscription);
+        boolean removed = subscription.equals(find(subscription.filter));
         if (removed) {
+            subscriptions = SlimMaps.remove(subscriptions, subscription.filter);
             characters -= subscription.filter.value().length();
             countMemory();
             if (ReplayFilter.isOne(subscription.filter.value())) {
@@ -329,7 +331,7 @@ final class Subscriptions {
         List<SubscriptionState> all = new ArrayList<>(subscriptions.values());
         all.addAll(ending.values());
         all.forEach(each -> each.ended = true);
-        subscriptions.clear();
+        subscriptions = Map.of();
         ending = Map.of();
         countMemory();
         Slices.forEach(context.owner(), all.iterator(), this::end, () -> {});

@@ -18,9 +18,10 @@ final class ClientHelloBuffer extends ChannelInboundHandlerAdapter {
     private final Queue<Object> held = new ArrayDeque<>(1);
     private final ConnectQueue.Ticket ticket;
     private boolean isQueued;
+    private boolean reportsEnd;
 
     ClientHelloBuffer(ConnectQueue queue) {
-        this.ticket = queue.newTicket();
+        this.ticket = queue.newTicket(() -> reportsEnd);
     }
 
     @Override
@@ -37,6 +38,7 @@ final class ClientHelloBuffer extends ChannelInboundHandlerAdapter {
             ctx.fireChannelReadComplete();
         } else if (!isQueued) {
             isQueued = true;
+            reportsEnd = ConnectQueue.reportsEnd(ctx.channel());
             ticket.await(Step.HANDSHAKE, () -> startHandshake(ctx));
         }
     }
@@ -54,6 +56,7 @@ final class ClientHelloBuffer extends ChannelInboundHandlerAdapter {
 
     @Override
     public void handlerRemoved(ChannelHandlerContext ctx) {
+        ticket.clientLeft(); // if it still waits
         ticket.release();
         held.forEach(ReferenceCountUtil::release);
         held.clear();

@@ -108,7 +108,7 @@ public final class ServerSockets {
         return step -> PortCall.execute(
                 loop,
                 queue.waitingHandshakes() < MAX_QUIC_STEPS
-                        ? () -> queue.newTicket().await(ConnectQueue.Step.HANDSHAKE, step)
+                        ? () -> queue.newTicket(() -> false).await(ConnectQueue.Step.HANDSHAKE, step)
                         : step);
     }
 

@@ -3,18 +3,23 @@ package org.apache.rocketmq.mqtt.cs.connect;
 
 import static org.apache.rocketmq.mqtt.cs.Bytes.connect;
 import static org.apache.rocketmq.mqtt.cs.Bytes.publish;
+import static org.apache.rocketmq.mqtt.cs.Bytes.text;
 import static org.apache.rocketmq.mqtt.cs.ConnectQueue.PERMITS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.cs.ConnectQueue;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** More clients connect than the metadata can take at once. */
 final class ReturningFleetTest {
@@ -46,6 +51,12 @@ final class ReturningFleetTest {
     private void answerOldestClaim() {
         fakes.claims.carryOut(0);
         gateway.run();
+    }
+
+    private void waitUntilAClientGivesUp() {
+        TestClient impatient = begin("impatient");
+        gateway.pass(Duration.ofSeconds(4));
+        impatient.drop();
     }
 
     private long waiting() {
@@ -94,10 +105,25 @@ final class ReturningFleetTest {
     }
 
     @Test
-    void admitsTheNewestFirstWhenOthersMayHaveGivenUp() {
+    void admitsTheOldestFirstWhileNoClientGivesUp() {
         takeAllPermits();
         TestClient old = begin("old");
-        gateway.pass(Duration.ofSeconds(4));
+        gateway.pass(Duration.ofSeconds(8));
+        TestClient fresh = begin("fresh");
+
+        answerOldestClaim();
+        fakes.claims.carryOut(PERMITS - 1);
+        gateway.run();
+
+        assertThat(old.received()).containsExactly("CONNACK 0");
+        assertThat(fresh.received()).isEmpty();
+    }
+
+    @Test
+    void admitsTheNewestFirstWhenTheOldestIsAboutToGiveUp() {
+        takeAllPermits();
+        TestClient old = begin("old");
+        waitUntilAClientGivesUp();
         TestClient fresh = begin("fresh");
 
         answerOldestClaim();
@@ -112,10 +138,11 @@ final class ReturningFleetTest {
     void aPatientClientGetsInWhileNewOnesKeepComing() {
         takeAllPermits();
         TestClient patient = begin("patient");
-        gateway.pass(Duration.ofSeconds(4));
+        waitUntilAClientGivesUp();
 
         for (int i = 0; i < 2 * PERMITS; i++) {
             begin("new-" + i);
+            gateway.pass(Duration.ofMillis(200));
             answerOldestClaim();
         }
 
@@ -126,7 +153,7 @@ final class ReturningFleetTest {
     void anAttemptThatHasWaitedDoesNotTakeOverALaterOne() {
         takeAllPermits();
         TestClient abandoned = begin("device");
-        gateway.pass(Duration.ofSeconds(4));
+        waitUntilAClientGivesUp();
         TestClient present = begin("device");
         answerOldestClaim();
         fakes.claims.carryOut(PERMITS - 1);
@@ -145,7 +172,7 @@ final class ReturningFleetTest {
     void anAttemptThatHasWaitedDoesNotTakeOverOneWhoseClaimIsUnderWay() {
         takeAllPermits();
         TestClient abandoned = begin("device");
-        gateway.pass(Duration.ofSeconds(4));
+        waitUntilAClientGivesUp();
         TestClient present = begin("device");
         answerOldestClaim();
         answerOldestClaim();
@@ -238,6 +265,30 @@ final class ReturningFleetTest {
         assertThat(fakes.claims.size()).isEqualTo(PERMITS);
         assertThat(waiting()).isEqualTo(PERMITS);
         fakes.claims.open();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 5", "true, 0"})
+    void newClientsWaitWhileManySessionsWaitForABrokerThatHasNotFailed(boolean hasFailed, int waiting) {
+        List<byte[]> connects = IntStream.range(0, ConnectQueue.MOST_RESUMES + 5)
+                .mapToObj(i -> connect("MQTT", 4, 0, 0, text("device-" + i)))
+                .toList();
+        for (byte[] connect : connects) {
+            TestClient device = gateway.connect(connect);
+            device.subscribe("t", 1);
+            device.drop();
+        }
+        fakes.store.setReadsAtOnce(false);
+        long position = fakes.store.recentPoint().at("broker-0");
+        gateway.store("t", "missed", 1);
+        fakes.store.queue(fakes.store.queueOf(new TopicFilter("t"))).announce(position, null);
+        fakes.brokersHaveFailed = hasFailed;
+
+        connects.forEach(connect -> gateway.open().send(connect));
+        assertThat(waiting()).isEqualTo(waiting);
+
+        gateway.pass(Duration.ofSeconds(3));
+        assertThat(waiting()).isZero();
     }
 
     @Test

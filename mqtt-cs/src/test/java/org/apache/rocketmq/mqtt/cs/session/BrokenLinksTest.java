@@ -7,7 +7,9 @@ import static org.apache.rocketmq.mqtt.cs.Bytes.publish;
 import static org.apache.rocketmq.mqtt.cs.session.BrokenLinks.AT_ONCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
@@ -48,6 +50,19 @@ final class BrokenLinksTest {
         gateway.run();
         assertThat(watcher.payloads()).hasSize(DEVICES);
         assertThat(fakes.metadata.due()).isEmpty();
+    }
+
+    @Test
+    void anIterationOfTheEventLoopEndsOnlySomeSessions() {
+        EmbeddedChannel loop = new EmbeddedChannel();
+        BrokenLinks links = new BrokenLinks(loop.eventLoop());
+        AtomicInteger ended = new AtomicInteger();
+
+        IntStream.range(0, DEVICES).forEach(i -> links.notice(ended::incrementAndGet));
+        assertThat(ended).hasValue(AT_ONCE);
+
+        loop.runPendingTasks();
+        assertThat(ended).hasValue(DEVICES);
     }
 
     @Test

@@ -62,8 +62,8 @@ final class LastChangesTest {
         assertThat(read.of(1L << 40)).hasSize(10);
         assertThat(read.of(7)).isEmpty();
         assertThat(last.changes().stream().map(Object::getClass).distinct())
-                .as("all but Taken, ExpiresAfter and ReachedOffset")
-                .hasSize(SessionChange.class.getPermittedSubclasses().length - 3);
+                .as("all but Taken, ExpiresAfter, ReachedOffset and SawEntry")
+                .hasSize(SessionChange.class.getPermittedSubclasses().length - 4);
     }
 
     @Test

@@ -153,6 +153,22 @@ final class MetadataOutageTest {
     }
 
     @Test
+    void aNewClientWaitsForAnElection() {
+        fakes.member.leaseIsSure(true); // a renewal
+        fakes.member.leaseIsSure(false);
+        fakes.claims.shut();
+        TestClient client = gateway.open();
+        client.send(connect("c"));
+        assertThat(client.received()).isEmpty();
+
+        fakes.member.leaseIsSure(true);
+        fakes.claims.open();
+        gateway.run();
+
+        assertThat(client.received()).containsExactly("CONNACK 0");
+    }
+
+    @Test
     void acceptsAClientWhoseClaimIsSlow() {
         fakes.claims.shut();
         TestClient client = gateway.open();

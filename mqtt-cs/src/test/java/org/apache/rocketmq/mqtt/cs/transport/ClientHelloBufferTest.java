@@ -51,14 +51,28 @@ final class ClientHelloBufferTest {
     }
 
     @Test
-    void startsTheNewestWhenTheOldestHasWaitedTooLong() {
+    void startsTheNewestWhenTheOldestIsAboutToGiveUp() {
         List.of("a", "b", "c").forEach(this::say);
+        EmbeddedChannel impatient = say("impatient");
         loop.advanceTimeBy(4, TimeUnit.SECONDS);
+        impatient.close().syncUninterruptibly();
         say("d");
 
         loop.runPendingTasks();
 
         assertThat(begun).containsExactly("a", "d", "c", "b");
+    }
+
+    @Test
+    void mostTurnsGoToTheNewestIfOldClientsCanLeaveUnseen() {
+        for (String name : List.of("a", "b", "c", "d", "e", "f", "g")) {
+            queue.newTicket(() -> false).await(ConnectQueue.Step.HANDSHAKE, () -> begun.add(name));
+        }
+        loop.advanceTimeBy(4, TimeUnit.SECONDS);
+
+        loop.runPendingTasks();
+
+        assertThat(begun).containsExactly("a", "g", "f", "e", "b", "d", "c");
     }
 
     @Test
@@ -77,8 +91,9 @@ final class ClientHelloBufferTest {
 
     @Test
     void startsNoHandshakeWhileClaimsHaveAllPermits() {
-        List<ConnectQueue.Ticket> claims =
-                Stream.generate(queue::newTicket).limit(ConnectQueue.PERMITS).toList();
+        List<ConnectQueue.Ticket> claims = Stream.generate(() -> queue.newTicket(() -> true))
+                .limit(ConnectQueue.PERMITS)
+                .toList();
         claims.forEach(each -> each.await(ConnectQueue.Step.CLAIM, () -> {}));
         say("a");
         loop.advanceTimeBy(5, TimeUnit.SECONDS);

@@ -15,6 +15,7 @@ import org.apache.rocketmq.mqtt.ds.broker.health.Symptoms;
 import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogState;
 import org.apache.rocketmq.mqtt.ds.broker.log.LogDoubts;
 import org.apache.rocketmq.mqtt.ds.broker.log.LogEndRequest;
+import org.apache.rocketmq.mqtt.ds.broker.log.LogStart;
 import org.apache.rocketmq.mqtt.ds.broker.log.MasterTerm;
 import org.apache.rocketmq.mqtt.ds.broker.queue.Boundary;
 import org.apache.rocketmq.mqtt.ds.broker.queue.BoundaryState;
@@ -78,6 +79,7 @@ public final class Broker {
     private final long lastRunMark;
     private final InterruptedSends interruptedSends;
     private final BoundaryState boundaryState = new BoundaryState();
+    private final LogStart logStart = new LogStart();
     private final RequestQueue offsetSearches = new RequestQueue(MAX_OFFSET_SEARCHES);
     private final RequestQueue queuePulls = new RequestQueue(MAX_QUEUE_PULLS);
     private final RequestQueue backlogReads = new RequestQueue(MAX_QUEUE_PULLS);
@@ -316,6 +318,10 @@ public final class Broker {
     public boolean opensFilesForLightQueues() {
         LightQueueBudget budget = lightQueues.budget();
         return budget != null && budget.isInFiles() && isRocketMq;
+    }
+
+    public LogStart logStart() {
+        return logStart;
     }
 
     public BoundaryState boundaryState() {

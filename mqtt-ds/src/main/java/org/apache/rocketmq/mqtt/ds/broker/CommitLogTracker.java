@@ -46,6 +46,10 @@ public final class CommitLogTracker {
     private final BrokerCalls calls;
     private final NameServerCalls nameServer;
     private final BrokerTable brokers;
+
+    /** Each client keeps the marks of its start, so equal ones are shared. */
+    private volatile StartPoint lastMarks = StartPoint.EARLIEST;
+
     private final Scheduler scheduler;
     private final CommitLogStateStore store;
     private final UnavailableBrokers unavailable;
@@ -174,7 +178,19 @@ public final class CommitLogTracker {
 
     /** The known marks, also of brokers that are down: their messages are not new when they return. */
     public StartPoint knownMarks() {
-        return marks(Broker::mark);
+        StartPoint last = lastMarks;
+        int known = 0;
+        boolean isSame = true;
+        for (Broker broker : brokers.all()) {
+            long mark = broker.mark();
+            known += mark >= 0 ? 1 : 0;
+            isSame &= mark == last.marks().getOrDefault(broker.name(), -1L);
+        }
+        if (!isSame || known != last.marks().size()) {
+            last = marks(Broker::mark);
+            lastMarks = last;
+        }
+        return last;
     }
 
     /** See {@link Broker#firstMark}. */

@@ -26,16 +26,26 @@ public final class PulledBlocks {
     private static final long MOST_BYTES =
             Math.min(128 << 20, Runtime.getRuntime().maxMemory() / 16);
 
+    private static final int MOST_WANTED = 4_096;
+    private static final Duration MEMORY = Duration.ofSeconds(10);
+
     private final Map<Block, CompletableFuture<EncodedMessages>> running = new ConcurrentHashMap<>();
     private final Cache<Block, EncodedMessages> pulled;
+    private final Cache<Block, Boolean> wanted;
 
     PulledBlocks(Host host) {
+        wanted = CacheBuilder.newBuilder()
+                .ticker(new HostTicker(host))
+                .concurrencyLevel(1)
+                .maximumSize(MOST_WANTED)
+                .expireAfterWrite(MEMORY)
+                .build();
         pulled = CacheBuilder.newBuilder()
                 .ticker(new HostTicker(host))
                 .concurrencyLevel(1)
                 .maximumWeight(MOST_BYTES)
                 .<Block, EncodedMessages>weigher((block, messages) -> messages.bytes())
-                .expireAfterWrite(Duration.ofSeconds(10))
+                .expireAfterWrite(MEMORY)
                 .softValues() // the cache expires only while it is used
                 .build();
     }
@@ -46,6 +56,11 @@ public final class PulledBlocks {
         public static Block around(QueueAddress queue, long offset) {
             return new Block(queue, queue.broker().logGeneration(), offset - offset % SIZE);
         }
+    }
+
+    /** Notes that a reader wants a few messages of a block. Returns whether another has just wanted some, as in a fleet that returns. */
+    public boolean isWantedAgain(Block block) {
+        return wanted.asMap().put(block, true) != null;
     }
 
     /** The messages of a block, from memory or from one pull for all callers. Only a complete block is kept. */

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
+import org.apache.rocketmq.mqtt.common.model.KnownEntry;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -50,6 +51,9 @@ public final class LightQueue {
 
     /** The end of the own queue when it last answered alone: see {@link Broker#counted}. 0 once a view knows it. */
     private volatile long endAlone;
+
+    /** The latest entry of the own queue that was read. */
+    private volatile @Nullable KnownEntry knownEntry;
 
     /** Sees the answers of the broker, with the offsets that the broker has assigned. */
     @FunctionalInterface
@@ -185,6 +189,60 @@ public final class LightQueue {
      */
     public CompletionStage<Found> locate(long position) {
         return askEither(() -> locateEarlier(position), joint -> joint.locate(position));
+    }
+
+    /** Like {@link #locate}, for a caller that reads on from there: see {@link TailSearch}. */
+    public CompletionStage<Found> locateWithEntries(long position, @Nullable KnownEntry known, boolean needsProof) {
+        ReadSource source = broker().readSource();
+        if (broker().boundary() != null || source.serverId() != MixAll.MASTER_ID || !broker().answers()) {
+            return locate(position);
+        }
+        // With buckets, a position is often many entries behind, because their confirmation is postponed.
+        TailSearch inOwn = new TailSearch(
+                calls,
+                own,
+                position,
+                listener,
+                this::saw,
+                buckets.isUnused() ? null : end -> new Stored(own).locateBefore(position, end));
+        return askWithoutBoundary(() -> ask(
+                () -> inOwn.run(known, needsProof),
+                Found::end,
+                merged -> needsProof && known != null
+                        ? merged.locateOwnFirst(inOwn.run(known, true), () -> locateInBucket(position))
+                        : merged.locate(
+                                locateInBucket(position),
+                                inBucket -> inOwn.run(known, needsProof || !inBucket.isAtEnd()))));
+    }
+
+    private CompletionStage<Found> locateInBucket(long position) {
+        Stored bucket = new Stored(bucket());
+        Supplier<CompletionStage<Found>> search = () -> bucket.end()
+                .thenCompose(end -> end < MergedQueue.BACKLOG
+                        ? new TailSearch(calls, bucket.queue, position, listener, ofOthers -> {}, null).runFrom(0, end)
+                        : bucket.locateBefore(position, end));
+        return index == null ? search.get() : index.locate(bucket.queue, position, search);
+    }
+
+    public @Nullable KnownEntry knownEntry() {
+        return knownEntry;
+    }
+
+    /** A reader has found an entry at an offset. The offset in its properties can be too high, so the merge must agree. */
+    public void saw(MessageExt entry, long offset, long position, long offsetGeneration) {
+        boolean isAlone = buckets.isUnused();
+        long inOwn = isAlone ? offset : MessageCodec.offsetIn(entry, name());
+        if (inOwn >= 0 && (isAlone || ownEntriesBefore(offset + 1) == inOwn + 1) && broker().boundary() == null) {
+            saw(new KnownEntry(offsetGeneration, inOwn, position));
+        }
+    }
+
+    /** Threads may race here: any entry is correct, and the latest is the most useful. */
+    private void saw(KnownEntry entry) {
+        KnownEntry before = knownEntry;
+        if (before == null || before.position() <= entry.position()) {
+            knownEntry = entry;
+        }
     }
 
     private CompletionStage<Found> locateEarlier(long position) {
@@ -427,15 +485,17 @@ public final class LightQueue {
                     : index.locate(queue, position, () -> locateAtBroker(position));
         }
 
-        /** A session is usually some dozen entries behind the end, and one look at the broker's index saves ten pulls. */
         private CompletionStage<Found> locateAtBroker(long position) {
-            return end().thenCompose(end -> {
-                long first = Math.max(0, end - SEARCHED_IN_INDEX);
-                return end <= 1
-                        ? search(position, end, end)
-                        : calls.logPositions(queue, first, (int) (end - first))
-                                .thenCompose(found -> locateIn(found.positions(), first, position, end));
-            });
+            return end().thenCompose(end -> locateBefore(position, end));
+        }
+
+        /** A session is usually some dozen entries behind the end, and one look at the broker's index saves ten pulls. */
+        CompletionStage<Found> locateBefore(long position, long end) {
+            long first = Math.max(0, end - SEARCHED_IN_INDEX);
+            return end <= 1
+                    ? search(position, end, end)
+                    : calls.logPositions(queue, first, (int) (end - first))
+                            .thenCompose(found -> locateIn(found.positions(), first, position, end));
         }
 
         /** @param places the log positions of the entries from {@code first} to the end; none if they are not known */

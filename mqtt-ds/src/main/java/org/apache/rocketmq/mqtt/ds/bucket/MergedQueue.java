@@ -6,11 +6,14 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse.Outcome;
 import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch.Found;
@@ -88,6 +91,13 @@ final class MergedQueue implements OffsetQueue {
             return new Page(this, pulled.firstFrom(offset), pulled.messages(), pulled.min(), pulled.max());
         }
 
+        Page pageOf(Found found) {
+            PullResponse entries = found.entries();
+            return entries == null
+                    ? new Page(this, found.offset(), List.of(), 0, found.end())
+                    : pageOf(entries, found.offset());
+        }
+
         CompletionStage<Long> placeOf(long offset) {
             return pull(offset, 1).thenApply(page -> {
                 if (page.first == offset && page.entries.isEmpty()) {
@@ -139,29 +149,55 @@ final class MergedQueue implements OffsetQueue {
     /** Remembers how the parts divide the offset, unless the bucket has grown meanwhile. */
     @Override
     public CompletionStage<Found> locate(long position) {
-        return bucket.queue
-                .locate(position)
-                .thenCompose(inBucket -> own.queue
-                        .locate(position)
-                        .thenCompose(inOwn -> lacksNothingBefore(inOwn, inBucket)
-                                .thenApply(isExact -> {
-                                    splits.reached(inOwn.end(), inBucket.end());
-                                    bucket.backlogEnd = inBucket.end();
-                                    if (isExact) {
-                                        remember(new Split(inOwn.offset(), inBucket.offset()));
-                                    }
-                                    return new Found(
-                                            inOwn.offset() + inBucket.offset(),
-                                            inOwn.end() + inBucket.end(),
-                                            Math.max(inOwn.from(), inBucket.from()));
-                                })));
+        return locate(bucket.queue.locate(position), inBucket -> own.queue.locate(position));
     }
 
-    /** The bucket has answered first, so it may have got an entry before one that the own queue has counted. */
-    private CompletionStage<Boolean> lacksNothingBefore(Found inOwn, Found inBucket) {
-        return inOwn.offset() == 0 || !inBucket.isAtEnd()
-                ? CompletableFuture.completedStage(true)
-                : bucket.end().thenApply(end -> end == inBucket.end());
+    /** The same with other ways to search the parts. */
+    CompletionStage<Found> locate(CompletionStage<Found> ofBucket, Function<Found, CompletionStage<Found>> ofOwn) {
+        return ofBucket.thenCompose(inBucket -> ofOwn.apply(inBucket)
+                .thenCompose(inOwn ->
+                        isUnchanged(bucket, inBucket, inOwn).thenApply(isSame -> join(inOwn, inBucket, isSame))));
+    }
+
+    /** Saves a request if only the own queue has new entries. */
+    CompletionStage<Found> locateOwnFirst(CompletionStage<Found> ofOwn, Supplier<CompletionStage<Found>> ofBucket) {
+        return ofOwn.thenCompose(inOwn -> ofBucket.get()
+                .thenCompose(inBucket ->
+                        isUnchanged(own, inOwn, inBucket).thenApply(isSame -> join(inOwn, inBucket, isSame))));
+    }
+
+    /** The part that has answered first may have got an entry before one that the other has shown. True if that does not matter. */
+    private static CompletionStage<Boolean> isUnchanged(Part first, Found earlier, Found later) {
+        boolean matters =
+                later.entries() != null || (later.offset() > 0 && earlier.isAtEnd() && later.from() != Broker.NOWHERE);
+        return matters ? first.end().thenApply(end -> end == earlier.end()) : CompletableFuture.completedStage(true);
+    }
+
+    private Found join(Found inOwn, Found inBucket, boolean isUnchanged) {
+        Split split = new Split(inOwn.offset(), inBucket.offset());
+        splits.reached(inOwn.end(), inBucket.end());
+        bucket.backlogEnd = inBucket.end();
+        long from = Math.max(inOwn.from(), inBucket.from());
+        boolean isExact = from != Broker.NOWHERE && (isUnchanged || (!inOwn.isAtEnd() && !inBucket.isAtEnd()));
+        if (isExact) {
+            remember(split);
+        }
+        return new Found(
+                split.offset(),
+                inOwn.end() + inBucket.end(),
+                from,
+                isExact && isUnchanged ? entriesAt(split, own.pageOf(inOwn), bucket.pageOf(inBucket)) : null);
+    }
+
+    /** Null unless the searches have brought all entries of both parts. */
+    private @Nullable PullResponse entriesAt(Split split, Page inOwn, Page inBucket) {
+        int count = inOwn.entries.size() + inBucket.entries.size();
+        if (count == 0 || !inOwn.isAtEnd() || !inBucket.isAtEnd()) {
+            return null;
+        }
+        Read read = new Read(split.offset(), split, count, null);
+        return read.response(
+                read.merge(inOwn, inBucket, Long.MAX_VALUE), inOwn.min + inBucket.min, inOwn.end + inBucket.end);
     }
 
     /** Readers may have offsets up to this end, from the time when the own queue was read alone. */

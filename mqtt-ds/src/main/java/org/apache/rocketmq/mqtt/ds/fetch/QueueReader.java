@@ -13,6 +13,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.model.KnownEntry;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Skipped;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
@@ -142,6 +143,17 @@ public record QueueReader(
             if (referenced >= max || referencedBytes >= MOST_REFERENCED_BYTES) {
                 break;
             }
+        }
+        int last = messages.size() - 1;
+        while (last > 0 && !queue.has(response.messages().get(last))) {
+            last--;
+        }
+        if (last >= 0) {
+            queue.saw(
+                    response.messages().get(last),
+                    first + last,
+                    messages.get(last).commitLogOffset(),
+                    generation);
         }
         List<Unresolved> unannounced =
                 references.isEmpty() ? references : resolveAnnounced(references, messages, announced.get());
@@ -281,6 +293,12 @@ public record QueueReader(
     public CompletionStage<Found> locate(long position) {
         meters.offsetSearches.increment();
         return queue.broker().offsetSearches().run(() -> queue.locate(position));
+    }
+
+    /** See {@link LightQueue#locateWithEntries}. */
+    public CompletionStage<Found> locateWithEntries(long position, @Nullable KnownEntry known, boolean needsProof) {
+        meters.offsetSearches.increment();
+        return queue.broker().offsetSearches().run(() -> queue.locateWithEntries(position, known, needsProof));
     }
 
     /** Passes unwanted entries from an offset on. */

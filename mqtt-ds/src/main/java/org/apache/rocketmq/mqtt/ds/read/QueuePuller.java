@@ -54,6 +54,9 @@ final class QueuePuller {
     /** Log position of the latest message that a pull has brought. Any thread reads it. */
     private volatile long latestPulled = -1;
 
+    /** Null unless the start is being searched. Any thread reads it. */
+    private volatile @Nullable CompletionStage<Found> search;
+
     private long steps;
     private int failures;
     private int emptyPulls;
@@ -77,6 +80,11 @@ final class QueuePuller {
 
     long latestPulled() {
         return latestPulled;
+    }
+
+    @Nullable
+    CompletionStage<Found> search() {
+        return search;
     }
 
     /** Counts the calls of {@link #step}. */
@@ -118,7 +126,10 @@ final class QueuePuller {
         long generation = reader.offsetGeneration();
         long position = Math.max(view.earliest, demand.readTo() + 1);
         isChecking |= demand.takeCheck();
-        reader.locate(position)
+        CompletionStage<Found> started = reader.locateWithEntries(
+                position, window.start() == null ? view.queue.knownEntryAt(broker) : null, true);
+        search = started;
+        started.whenComplete((found, fault) -> search = null)
                 .thenAccept(found -> {
                     if (reader.offsetGeneration() == generation) {
                         startAt(found, generation);
@@ -143,13 +154,20 @@ final class QueuePuller {
         }
     }
 
-    private void startAt(Found found, long generation) {
+    void startAt(Found found, long generation) {
         begin(new Start(found.offset(), found.from(), generation));
+        PullResponse entries = found.entries();
+        isChecking = true;
         if (found.isAtEnd()) {
             onEnd(false);
-        } else {
-            isChecking = true;
+        } else if (entries == null) {
             pull();
+        } else { // a check that became due during the search stays due
+            decode(
+                    afterEarlierMessages(entries),
+                    found.offset(),
+                    QueueView.MOST_PER_PULL,
+                    result -> handle(result, -1));
         }
     }
 
@@ -178,7 +196,8 @@ final class QueuePuller {
     }
 
     private CompletionStage<PullResponse> inTurn(Supplier<CompletionStage<PullResponse>> pull) {
-        return broker.queuePulls().run(() -> {
+        boolean isResume = window.isCatchingUp() && view.queue.hasResumedSubscriber();
+        return (isResume ? broker.backlogReads() : broker.queuePulls()).run(() -> {
             if (window.isClosed()) {
                 throw new GatewayException(Category.UNWANTED, "the queue has no subscriber any more");
             }

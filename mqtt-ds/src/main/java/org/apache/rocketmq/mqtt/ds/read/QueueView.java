@@ -116,7 +116,7 @@ final class QueueView implements SharedQueue {
     @Nullable
     Start knownStart() {
         Start rest = queue.restAt(reader.queue().broker());
-        if (rest == null || rest.offsetGeneration() != reader.offsetGeneration()) {
+        if (rest == null || !rest.isProven() || rest.offsetGeneration() != reader.offsetGeneration()) {
             return null;
         }
         reader.queue().rememberOwnEntries(rest.offset(), rest.ownEntries());

@@ -74,6 +74,11 @@ final class QueueWindow {
             this(offset, position, offsetGeneration, -1);
         }
 
+        /** Whether the entry before the offset was read. */
+        boolean isProven() {
+            return position != Broker.NOWHERE;
+        }
+
         boolean hasBoundary() {
             return offsetGeneration < 0;
         }

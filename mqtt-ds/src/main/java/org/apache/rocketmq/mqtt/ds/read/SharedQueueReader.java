@@ -2,8 +2,10 @@
 package org.apache.rocketmq.mqtt.ds.read;
 
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
+import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch.Found;
 import org.apache.rocketmq.mqtt.ds.fetch.QueueReader;
 import org.apache.rocketmq.mqtt.ds.read.QueueWindow.Start;
 import org.jspecify.annotations.Nullable;
@@ -128,6 +130,17 @@ final class SharedQueueReader {
         }
     }
 
+    /** Like {@link #check}, for a new reader whose start a search has found. */
+    void startAt(Found found, long offsetGeneration) {
+        if (found.from() > view.earliest || !demand.begin()) {
+            check();
+        } else if (window.start() == null) {
+            puller.onStepDone(() -> puller.startAt(found, offsetGeneration), null);
+        } else {
+            puller.step();
+        }
+    }
+
     /** Log position of the latest message that was read or announced; {@link ArrivalListener#UNKNOWN} if none. */
     long latestArrival() {
         return demand.latest();
@@ -163,6 +176,12 @@ final class SharedQueueReader {
                 demand.readTo() + 1,
                 start.offsetGeneration(),
                 view.reader.queue().ownEntriesBefore(end));
+    }
+
+    /** Null unless its start is being searched. */
+    @Nullable
+    CompletionStage<Found> search() {
+        return puller.search();
     }
 
     boolean isClosed() {

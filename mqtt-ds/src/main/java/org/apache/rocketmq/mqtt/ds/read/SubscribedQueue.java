@@ -1,19 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.read;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import org.apache.rocketmq.mqtt.common.internal.Offer;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
+import org.apache.rocketmq.mqtt.common.model.KnownEntry;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
@@ -35,7 +33,10 @@ final class SubscribedQueue {
 
     private final QueueName name;
     private final ReaderFactory factory;
-    private final Set<Subscriber> subscribers = ConcurrentHashMap.newKeySet(1);
+
+    /** One for each event loop that reads the queue. Changed under this. */
+    private volatile List<Subscriber> subscribers = List.of();
+
     private volatile Map<Broker, SharedQueueReader> readers = Map.of();
     /** The brokers that are being asked whether a resumed subscriber has missed messages. Changed under this. */
     private volatile List<Search> searches = List.of();
@@ -43,8 +44,10 @@ final class SubscribedQueue {
     /** The start of the next reader at one broker. A search or the close of an idle reader sets it. */
     private volatile @Nullable Rest rest;
 
+    /** Whether a search has trusted the end at any broker since the offsets were renewed. */
+    private volatile boolean lacksProof;
+
     private boolean closed; // guarded by this
-    private int added; // guarded by this
 
     final DueChecks checks = new DueChecks();
 
@@ -59,10 +62,10 @@ final class SubscribedQueue {
         SharedQueueReader create(SubscribedQueue queue, Broker broker, long start);
     }
 
-    /** @param end of the queue, when the search is over */
-    private record Search(String broker, CompletableFuture<Long> end) {}
+    private record Search(String broker, QueueReader reader, CompletableFuture<Found> result) {}
 
-    private record Rest(Broker broker, Start start) {}
+    private record Rest(
+            Broker broker, Start start, @Nullable KnownEntry entry) {}
 
     SubscribedQueue(QueueName name, ReaderFactory factory) {
         this.name = name;
@@ -76,8 +79,7 @@ final class SubscribedQueue {
     /** @return false if the queue is closed; the caller must then create another one */
     synchronized boolean add(Subscriber subscriber) {
         if (!closed) {
-            subscriber.number = added++;
-            subscribers.add(subscriber);
+            subscribers = Ordered.with(subscribers, subscriber);
             for (SharedQueueReader reader : readers.values()) {
                 QueueWindow window = reader.window;
                 if (window.start() != null && !window.hasNothingFrom(subscriber.from.at(reader.view.broker()))) {
@@ -93,7 +95,9 @@ final class SubscribedQueue {
      * that has its start point already. Returns whether the queue is closed now.
      */
     synchronized boolean remove(Subscriber subscriber, RecentArrivals arrivals) {
-        if (!subscribers.remove(subscriber) || !subscribers.isEmpty()) {
+        boolean wasThere = subscribers.contains(subscriber);
+        subscribers = Ordered.without(subscribers, subscriber);
+        if (!wasThere || !subscribers.isEmpty()) {
             return false;
         }
         closed = true;
@@ -135,7 +139,9 @@ final class SubscribedQueue {
             readers = Ordered.copyOf(others);
             Start next = reader.rest();
             isIdle = reader.closeAfter(IDLE_SWEEPS);
-            rest = isIdle && next != null ? new Rest(broker, next) : null;
+            rest = isIdle && next != null
+                    ? new Rest(broker, next, reader.view.reader.queue().knownEntry())
+                    : null;
             arrivals.add(name, broker, reader.latestArrival());
         }
         if (!isIdle) { // its work was a new message, or a check
@@ -144,10 +150,11 @@ final class SubscribedQueue {
         }
     }
 
-    /** Drops the offset that has no reader, and plans to ask for the others, so that the broker keeps them valid. */
+    /** Drops the offset that has no reader, and plans to ask for the others, so that the broker keeps them valid. An offset without a proof gets one. */
     void renewOffsets(long nowNanos) {
         rest = null;
-        if (!readers.isEmpty()) {
+        if (!readers.isEmpty() || lacksProof) {
+            lacksProof = false;
             checks.add(1, nowNanos);
         }
     }
@@ -157,6 +164,15 @@ final class SubscribedQueue {
     Start restAt(Broker broker) {
         Rest known = rest;
         return known != null && known.broker.equals(broker) ? known.start : null;
+    }
+
+    /** See {@link LightQueues.Interest#knownEntry}. */
+    @Nullable
+    KnownEntry knownEntryAt(Broker broker) {
+        SharedQueueReader reader = readers.get(broker);
+        KnownEntry read = reader == null ? null : reader.view.reader.queue().knownEntry();
+        Rest known = rest;
+        return read == null && known != null && known.broker.equals(broker) ? known.entry : read;
     }
 
     /** False if no subscriber needs the message, so that nothing reads it. See {@link SharedQueueReader#onArrival}. */
@@ -242,7 +258,14 @@ final class SubscribedQueue {
     @Nullable
     CompletionStage<Long> endOfSearchAt(String broker) {
         Search search = searchAt(broker);
-        return search == null ? null : search.end;
+        return search == null ? null : search.result.thenApply(Found::end);
+    }
+
+    /** What a running search uses to read the queue, and so knows its offsets; null if none is running. */
+    @Nullable
+    QueueReader readerOfSearchAt(Broker broker) {
+        Search search = searchAt(broker.name());
+        return search == null ? null : search.reader;
     }
 
     /** Runs a task now, or when the running search at a broker has ended in any way. */
@@ -251,23 +274,17 @@ final class SubscribedQueue {
         if (search == null) {
             task.run();
         } else {
-            CompletionStage<?> unused = search.end.whenComplete((end, fault) -> task.run());
+            CompletionStage<?> unused = search.result.whenComplete((found, fault) -> task.run());
         }
     }
 
     /** Completes when the running searches have ended. */
     CompletionStage<Void> searched() {
-        return Stages.all(searches.stream().map(Search::end).toList());
+        return Stages.all(searches.stream().map(Search::result).toList());
     }
 
     private synchronized void setRunning(Search search, boolean isRunning) {
-        List<Search> changed = new ArrayList<>(searches);
-        if (isRunning) {
-            changed.add(search);
-        } else {
-            changed.remove(search);
-        }
-        searches = List.copyOf(changed);
+        searches = isRunning ? Ordered.with(searches, search) : Ordered.without(searches, search);
     }
 
     /** See {@link LightQueues.Interest#expiredFrom}. Needs no request of its own for most queues of a returning fleet. */
@@ -278,10 +295,13 @@ final class SubscribedQueue {
                 && shared.window.messages().first() <= offset) {
             return CompletableFuture.completedStage(0L); // the subscriber gets them from the window
         }
-        CompletionStage<Long> searched = endOfSearchAt(broker.name());
-        CompletionStage<Long> end = searched == null ? reader.endOffset() : searched;
-        return end.thenCompose(
-                known -> known > offset ? reader.expiredFrom(offset) : CompletableFuture.completedStage(0L));
+        Search search = searchAt(broker.name());
+        CompletionStage<Found> running = search != null ? search.result : shared == null ? null : shared.search();
+        CompletionStage<Long> keptFrom = running == null
+                ? reader.endOffset()
+                : running.thenApply(found -> found.entries() == null ? found.end() : found.offset());
+        return keptFrom.thenCompose(
+                kept -> kept > offset ? reader.expiredFrom(offset) : CompletableFuture.completedStage(0L));
     }
 
     /** See {@link LightQueues.Interest#findUnannounced}. A queue without new messages gets no reader. */
@@ -327,7 +347,7 @@ final class SubscribedQueue {
      * Reads what a resumed subscriber missed. Most queues of a returning fleet have no such messages, and then get no
      * reader. An existing reader gets them when they are announced.
      */
-    void readMissed(Broker broker, QueueReader reader) {
+    void readMissed(Broker broker, QueueReader reader, @Nullable KnownEntry known) {
         if (!broker.isKnown() || readers.containsKey(broker)) {
             return;
         }
@@ -336,29 +356,47 @@ final class SubscribedQueue {
             return;
         }
         long generation = reader.offsetGeneration();
-        Search search = new Search(broker.name(), new CompletableFuture<>());
+        Search search = new Search(broker.name(), reader, new CompletableFuture<>());
         setRunning(search, true);
         signalChange();
-        CompletionStage<Found> unused = reader.locate(earliestStart(broker, ArrivalListener.UNKNOWN))
+        CompletionStage<Found> unused = reader.locateWithEntries(
+                        earliestStart(broker, ArrivalListener.UNKNOWN), known, false)
                 .whenComplete((found, fault) -> {
                     boolean isValid = fault == null && reader.offsetGeneration() == generation;
                     // A slave may lack entries behind its end.
                     if (isValid
                             && (!found.isAtEnd() || (!isEmptyAt(found.offset(), reader.queue()) && broker.answers()))) {
                         long own = reader.queue().ownEntriesBefore(found.offset());
-                        rest = new Rest(broker, new Start(found.offset(), found.from(), generation, own));
+                        Start start = new Start(found.offset(), found.from(), generation, own);
+                        if (!start.isProven()) {
+                            lacksProof = true;
+                        }
+                        KnownEntry seen = reader.queue().knownEntry();
+                        rest = new Rest(broker, start, seen == null ? known : seen);
                     }
-                    if (!isValid || !found.isAtEnd()) {
+                    if (isValid && found.entries() != null) {
+                        startReader(broker, reader, found, generation);
+                    } else if (!isValid || !found.isAtEnd()) {
                         check(broker); // after a failure, the reader repeats the search
                     }
                     setRunning(search, false);
                     signalNothingNew();
                     if (fault == null) {
-                        search.end.complete(found.end());
+                        search.result.complete(found);
                     } else {
-                        search.end.completeExceptionally(fault);
+                        search.result.completeExceptionally(fault);
                     }
                 });
+    }
+
+    private void startReader(Broker broker, QueueReader searcher, Found found, long generation) {
+        SharedQueueReader reader = readerAt(broker, ArrivalListener.UNKNOWN);
+        if (reader != null && reader.view.reader.equals(searcher)) {
+            signalChange();
+            reader.startAt(found, generation);
+        } else {
+            check(broker);
+        }
     }
 
     private @Nullable SharedQueueReader readerAt(Broker broker, long arrival) {
@@ -376,10 +414,12 @@ final class SubscribedQueue {
     }
 
     private long earliestStart(Broker broker, long arrival) {
-        return subscribers.stream()
-                .mapToLong(subscriber -> startOf(subscriber, broker, arrival))
-                .min()
-                .orElse(0); // the last one has just left
+        List<Subscriber> all = subscribers;
+        long earliest = all.isEmpty() ? 0 : Long.MAX_VALUE; // the last one may just have left
+        for (Subscriber subscriber : all) {
+            earliest = Math.min(earliest, startOf(subscriber, broker, arrival));
+        }
+        return earliest;
     }
 
     /** If the broker became known after the start point: a resumed subscriber needs all messages, others new ones. */
@@ -451,8 +491,7 @@ final class SubscribedQueue {
         final boolean isResumed;
         private final QueueListener listener;
         private final Executor executor;
-        private final Set<SharedQueue> pending = ConcurrentHashMap.newKeySet(2);
-        private int number; // set before its queue has it
+        private List<SharedQueue> pending = List.of(); // guarded by this
 
         /** @param resumed whether messages stored before the subscriber came are new to it, too */
         Subscriber(StartPoint from, boolean resumed, QueueListener listener, Executor executor) {
@@ -462,27 +501,26 @@ final class SubscribedQueue {
             this.executor = executor;
         }
 
-        /** Subscribers are signalled in an order that does not depend on their addresses. */
-        @Override
-        public int hashCode() {
-            return number;
-        }
-
-        @Override
-        public boolean equals(@Nullable Object other) {
-            return this == other;
-        }
-
         /** False also for an arrival without a position. */
         boolean needs(Arrival arrival) {
             return arrival.position() >= Math.max(0, from.at(arrival.broker().name()));
         }
 
+        private synchronized boolean addPending(SharedQueue queue) {
+            boolean isNew = !pending.contains(queue);
+            pending = isNew ? Ordered.with(pending, queue) : pending;
+            return isNew;
+        }
+
+        private synchronized void removePending(SharedQueue queue) {
+            pending = Ordered.without(pending, queue);
+        }
+
         void signal(QueueView queue) {
             listener.onChange();
-            if (pending.add(queue)) {
+            if (addPending(queue)) {
                 executor.execute(() -> {
-                    pending.remove(queue); // first, so that messages that arrive during the call are signalled again
+                    removePending(queue); // first, so that messages that arrive during the call are signalled again
                     if (!queue.window.isClosed()) {
                         listener.onNews(queue);
                     }

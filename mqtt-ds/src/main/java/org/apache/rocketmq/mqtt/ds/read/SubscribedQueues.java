@@ -23,6 +23,7 @@ import org.apache.rocketmq.mqtt.common.internal.Offer;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.KnownEntry;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
@@ -48,6 +49,7 @@ import org.apache.rocketmq.mqtt.ds.fetch.OffsetFillers;
 import org.apache.rocketmq.mqtt.ds.fetch.QueueReader;
 import org.apache.rocketmq.mqtt.ds.fetch.RecentBursts;
 import org.apache.rocketmq.mqtt.ds.fetch.SharedEntries;
+import org.apache.rocketmq.mqtt.ds.fetch.SharedReads;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Awaited;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Source;
 import org.apache.rocketmq.mqtt.ds.read.RecentArrivals.Arrival;
@@ -69,6 +71,8 @@ public final class SubscribedQueues implements LightQueues, BrokerListener, Memo
     private final RecentBursts bursts;
     private final Map<QueueName, SubscribedQueue> queues = new ConcurrentHashMap<>();
     private final Feeds feeds;
+    private final SharedReads<Delivery.Queued, Optional<StoredMessage>> rereads;
+    private final SubscribedQueue.ReaderFactory readerFactory = this::newReader;
 
     /** In queues without a subscriber: a message may be stored between the start point of one and its first read. */
     private final RecentArrivals earlyArrivals;
@@ -106,6 +110,9 @@ public final class SubscribedQueues implements LightQueues, BrokerListener, Memo
         this.startRequests =
                 new StartPointRequests(cluster.commitLogs()::refreshMarks, scheduler::after, cluster.host()::nanos);
         this.bursts = bursts;
+        this.rereads = new SharedReads<>(
+                cluster.host(),
+                found -> found.map(each -> each.message().weight()).orElse(0));
         this.readBackendTopics = readBackendTopics;
         this.buckets = buckets;
         this.bucketIndex = new BucketIndex(cluster.calls());
@@ -235,14 +242,34 @@ public final class SubscribedQueues implements LightQueues, BrokerListener, Memo
 
     @Override
     public Interest resume(QueueName queue, StartPoint from, QueueListener listener, Executor executor) {
+        return resume(queue, from, Map.of(), listener, executor);
+    }
+
+    @Override
+    public Interest resume(
+            QueueName queue,
+            StartPoint from,
+            Map<String, KnownEntry> known,
+            QueueListener listener,
+            Executor executor) {
         SubscribedQueue.Subscriber subscriber = new SubscribedQueue.Subscriber(from, true, listener, executor);
         SubscribedQueue joined = join(queue, subscriber);
-        cluster.brokers().forEach(broker -> joined.readMissed(broker, reader(queue, broker)));
+        for (Broker broker : cluster.brokers()) {
+            KnownEntry entry = known.get(broker.name());
+            if (entry != null && broker.logStart().takeRenewal(cluster.host().nanos())) {
+                CompletionStage<Void> unused = cluster.commitLogs().refresh(broker);
+            }
+            joined.readMissed(broker, reader(queue, broker), entry);
+        }
         return interest(joined, subscriber);
     }
 
     @Override
     public CompletionStage<Optional<StoredMessage>> read(Delivery.Queued entry) {
+        return rereads.get(entry, () -> readAlone(entry));
+    }
+
+    private CompletionStage<Optional<StoredMessage>> readAlone(Delivery.Queued entry) {
         return cluster.brokerAt(entry.broker(), entry.place())
                 .thenCompose(broker -> broker.backlogReads()
                         .run(() -> reader(entry.queue(), broker).readAt(entry.offset(), entry.place())));
@@ -274,8 +301,12 @@ public final class SubscribedQueues implements LightQueues, BrokerListener, Memo
     }
 
     private SubscribedQueue newQueue(QueueName name) {
-        return new SubscribedQueue(
-                name, (queue, broker, start) -> new SharedQueueReader(queue, reader(name, broker), start, context));
+        return new SubscribedQueue(name, readerFactory);
+    }
+
+    private SharedQueueReader newReader(SubscribedQueue queue, Broker broker, long start) {
+        QueueReader searcher = queue.readerOfSearchAt(broker);
+        return new SharedQueueReader(queue, searcher == null ? reader(queue.name(), broker) : searcher, start, context);
     }
 
     private Interest interest(SubscribedQueue joined, SubscribedQueue.Subscriber subscriber) {
@@ -310,6 +341,12 @@ public final class SubscribedQueues implements LightQueues, BrokerListener, Memo
                 return endRequests.tryTake(cluster.host().nanos())
                         ? ask(name, broker -> reader(joined.name(), broker).endOffset())
                         : CompletableFuture.completedStage(-1L);
+            }
+
+            @Override
+            public @Nullable KnownEntry knownEntry(String name) {
+                Broker broker = cluster.broker(name);
+                return broker == null ? null : joined.knownEntryAt(broker);
             }
 
             @Override
@@ -492,7 +529,7 @@ public final class SubscribedQueues implements LightQueues, BrokerListener, Memo
             if (queue.readers().containsKey(broker)) {
                 queue.check(broker); // a slave may have lacked messages
             } else {
-                queue.readMissed(broker, reader(queue.name(), broker));
+                queue.readMissed(broker, reader(queue.name(), broker), null);
             }
         });
     }

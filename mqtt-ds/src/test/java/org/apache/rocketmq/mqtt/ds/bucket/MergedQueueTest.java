@@ -67,7 +67,7 @@ final class MergedQueueTest {
         @Override
         public CompletionStage<Found> locate(long position) {
             beforeEachAnswer.run();
-            return CompletableFuture.completedStage(new Found(countBefore(position), entries.size()));
+            return CompletableFuture.completedStage(new Found(countBefore(position), entries.size(), position));
         }
 
         @Override

@@ -110,14 +110,14 @@ final class SharedQueueReaderTest {
         while (!broker.queuePulls().hasWaiting()) {
             var unused = broker.queuePulls().run(() -> others);
         }
-        queue = List.of(100L);
+        queue = List.of(100L, 200L, 300L); // more than the search brings
 
         reader.check();
         await().atMost(20, SECONDS).until(() -> reader.window.start() != null);
         assertThat(meters.count("mqtt_pulls", "kind", "tail")).isZero();
 
         others.complete(null);
-        await().atMost(20, SECONDS).until(() -> reader.view.window().end() == 1);
+        await().atMost(20, SECONDS).until(() -> reader.view.window().end() == 3);
         assertThat(meters.count("mqtt_pulls", "kind", "tail")).isPositive();
     }
 
@@ -237,7 +237,7 @@ final class SharedQueueReaderTest {
     void aReturningSubscriberThatMissedNothingGetsItsNextMessageFromTheFeed() throws Exception {
         queue = List.of(99_000L, 99_100L, 99_200L);
         subscribed.add(returning(99_201));
-        subscribed.readMissed(broker, calls);
+        subscribed.readMissed(broker, calls, null);
         done(subscribed.searched());
         long searches = searches();
 
@@ -292,7 +292,7 @@ final class SharedQueueReaderTest {
                 new SubscribedQueue(QUEUE, (of, at, start) -> new SharedQueueReader(of, calls, start, context));
         resumed.add(returning(99_100));
 
-        resumed.readMissed(broker, calls);
+        resumed.readMissed(broker, calls, null);
         resumed.onArrival(broker, 99_200, null, null);
 
         QueueWindow window = Objects.requireNonNull(resumed.readers().get(broker)).window;
@@ -307,7 +307,7 @@ final class SharedQueueReaderTest {
     void aReturningSubscriberThatMissedNothingGetsNoReader() throws Exception {
         queue = List.of(99_000L, 99_100L, 99_200L);
         subscribed.add(returning(99_201));
-        subscribed.readMissed(broker, calls);
+        subscribed.readMissed(broker, calls, null);
         assertThat(done(calls.locate(broker.positionOf(99_201))).isAtEnd())
                 .as("the later of two searches")
                 .isTrue();
@@ -332,7 +332,7 @@ final class SharedQueueReaderTest {
             return end(request);
         });
         subscribed.add(returning(99_000));
-        subscribed.readMissed(broker, calls);
+        subscribed.readMissed(broker, calls, null);
         CompletionStage<Long> expired = subscribed.expiredFrom(broker, calls, 0);
         asked.complete(null);
         assertThat(done(expired)).isZero();
@@ -447,7 +447,7 @@ final class SharedQueueReaderTest {
         read.add(returning(0));
         read.onArrival(broker, 100, null, null);
         resting.add(returning(200));
-        resting.readMissed(broker, calls);
+        resting.readMissed(broker, calls, null);
         await().atMost(20, SECONDS).until(() -> resting.restAt(broker) != null && hasRead(read));
         SweepPlan plan = new SweepPlan(List.of(read, resting));
         plan.startWith(List.of(broker));

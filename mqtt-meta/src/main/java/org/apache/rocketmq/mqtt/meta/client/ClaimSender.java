@@ -7,6 +7,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.Retry;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -44,10 +45,20 @@ final class ClaimSender {
         if (waiting.containsKey(command.client())) {
             return afterMove(command, isWanted);
         }
-        return mover.claim(command.client(), command, isWanted)
+        return withRoutes(() -> mover.claim(command.client(), command, isWanted))
                 .thenCompose(outcome -> outcome.result() instanceof Result.Moving
                         ? afterMove(command, isWanted)
                         : CompletableFuture.completedStage(outcome));
+    }
+
+    private CompletionStage<Outcome> withRoutes(Supplier<CompletionStage<Outcome>> claim) {
+        long since = groups.root().meta().host().nanos();
+        return claim.get().thenApply(outcome -> {
+            if (outcome.result() instanceof Result.Claimed claimed && claimed.addsRoutes()) {
+                groups.of(claimed.outcome().claim()).routes().adopt(claimed.routes(), outcome, since);
+            }
+            return outcome;
+        });
     }
 
     CompletionStage<Outcome> claimForOperator(Command.ClaimSession command) {
@@ -70,7 +81,8 @@ final class ClaimSender {
             return CompletableFuture.failedStage(
                     new GatewayException(Category.RETRY, command.client() + " has given up its claim"));
         }
-        return mover.claim(command.client(), wait.isOver() ? new Command.OvertakeSession(command) : command, isWanted)
+        Command next = wait.isOver() ? new Command.OvertakeSession(command) : command;
+        return withRoutes(() -> mover.claim(command.client(), next, isWanted))
                 .thenCompose(outcome -> outcome.result() instanceof Result.Moving
                         ? wait.pause().thenCompose(over -> repeat(command, wait, isWanted))
                         : CompletableFuture.completedStage(outcome));
@@ -80,8 +92,8 @@ final class ClaimSender {
     CompletionStage<Claimed> unpark(Claim parked, Payload seal) {
         long attempt = attempts.incrementAndGet();
         MetaOperations meta = groups.of(parked).meta();
-        CompletionStage<Outcome> done = meta.done(
-                        new Command.UnparkSession(node, parked, seal, attempt), Category.RETRY)
+        CompletionStage<Outcome> done = withRoutes(
+                        () -> meta.done(new Command.UnparkSession(node, parked, seal, attempt), Category.RETRY))
                 .thenCompose(this::withParts);
         return meta.knownToAll(done)
                 .whenComplete((known, fault) -> {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.client;
 
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -14,6 +16,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.internal.RouteCopy;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
@@ -44,6 +47,8 @@ final class MetaRouteTable implements RouteTable, RouteCopy {
     /** A client may leave 100,000 filters at once, and the commands of others must not wait behind them. */
     private static final int MAX_REMOVING = 1_000;
 
+    private static final int REMOVAL_SLOTS = 4_096;
+
     private final MetaOperations meta;
     private final RouteReplica replica;
     private final RouteSender sender;
@@ -61,6 +66,9 @@ final class MetaRouteTable implements RouteTable, RouteCopy {
     private final Set<TopicFilter> toRemove = new LinkedHashSet<>();
 
     private int removing;
+
+    /** When the last removal was sent, for all filters with the same hash. Guarded by {@code routes}. */
+    private final long[] removedAtNanos = new long[REMOVAL_SLOTS];
 
     /** Completes when the metadata has the filters again that it deleted with the lease. Guarded by {@code routes}. */
     private CompletableFuture<Void> restored = CompletableFuture.completedFuture(null);
@@ -95,6 +103,7 @@ final class MetaRouteTable implements RouteTable, RouteCopy {
         this.graceMillis = graceMillis;
         this.grace = new GraceTimer(graceMillis, scheduler, meta.host()::nanos);
         this.scheduler = scheduler;
+        Arrays.fill(removedAtNanos, meta.host().nanos());
         replica.onChanges(questions::summarizeIfCrowded, catchUp::request);
     }
 
@@ -191,6 +200,37 @@ final class MetaRouteTable implements RouteTable, RouteCopy {
         return sent;
     }
 
+    /**
+     * Takes over the routes that a claim has added, like those of {@link #addWith}. One whose removal may have followed the
+     * claim is added again.
+     *
+     * @param sinceNanos before the claim was sent
+     */
+    void adopt(List<TopicFilter> filters, Outcome claim, long sinceNanos) {
+        Map<TopicFilter, Route> begun = new LinkedHashMap<>();
+        List<CompletionStage<Void>> added = new ArrayList<>(1);
+        synchronized (routes) {
+            for (TopicFilter filter : filters) {
+                if (!routes.containsKey(filter)) {
+                    begun.put(filter, new Route());
+                    if (removedAtNanos[slotOf(filter)] - sinceNanos >= 0) {
+                        added.add(sender.add(filter));
+                    }
+                }
+            }
+            routes.putAll(begun);
+        }
+        if (!begun.isEmpty()) {
+            added.add(meta.knownToAll(CompletableFuture.completedStage(claim)));
+            CompletionStage<Void> unused =
+                    Stages.all(added).whenComplete((known, fault) -> answered(begun, fault == null));
+        }
+    }
+
+    private static int slotOf(TopicFilter filter) {
+        return Math.floorMod(filter.value().hashCode(), REMOVAL_SLOTS);
+    }
+
     /** The failure may concern only the caller. Then other subscribers that wait for the filters must not fail. */
     private void answered(Map<TopicFilter, Route> begun, boolean areAdded) {
         begun.forEach((filter, route) -> {
@@ -259,6 +299,7 @@ final class MetaRouteTable implements RouteTable, RouteCopy {
             return;
         }
         removing++;
+        removedAtNanos[slotOf(filter)] = meta.host().nanos();
         CompletionStage<Void> unused = sender.remove(filter).whenComplete((done, fault) -> {
             if (fault != null && !meta.isClosed()) {
                 LOG.debug("route not removed, will be retried filter={}", filter, fault);
@@ -294,6 +335,7 @@ final class MetaRouteTable implements RouteTable, RouteCopy {
     void lost() {
         synchronized (routes) {
             losses++;
+            Arrays.fill(removedAtNanos, meta.host().nanos());
             if (restored.isDone()) {
                 restored = new CompletableFuture<>();
             }

@@ -271,6 +271,11 @@ final class MetaSessionStore
     }
 
     @Override
+    public boolean storesKnownEntries() {
+        return nodes.allSupport(Feature.FORMAT_5);
+    }
+
+    @Override
     public CompletionStage<Void> release(Claim claim, List<SessionChange> last) {
         return endWith(claim, last, step -> new Command.ReleaseSession(claim, step))
                 .thenApply(outcome -> null);

@@ -93,6 +93,7 @@ public sealed interface Command {
             for (SessionChange change : changes) {
                 if (!(change instanceof SessionChange.Moved
                         || change instanceof SessionChange.SentAhead
+                        || change instanceof SessionChange.SawEntry
                         || change instanceof SessionChange.Released
                         || change instanceof SessionChange.Completed
                         || change instanceof SessionChange.Received

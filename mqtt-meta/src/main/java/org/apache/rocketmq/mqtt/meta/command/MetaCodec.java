@@ -26,6 +26,7 @@ import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.internal.Union;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.KnownEntry;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
@@ -94,13 +95,18 @@ public final class MetaCodec {
     private static final Codec<Map<QueueName, Map<String, List<Long>>>> SENT_AHEAD =
             map(QUEUE, map(TEXT, Codec.ASCENDING));
 
+    private static final Codec<Map<QueueName, Map<String, Long>>> OFFSETS = map(QUEUE, map(TEXT, NUMBER));
+    private static final Codec<KnownEntry> KNOWN_ENTRY = record(KnownEntry.class, NUMBER, NUMBER, NUMBER);
+    private static final Codec<?> NO_MAP = absent(Map.of());
+
     public static final Codec<SessionState> STATE = Codec.versions(
             "session state",
             List.of(
-                    state(DELIVERY, absent(Map.of()), absent(Map.of()), absent(Map.of())),
-                    state(DELIVERY_5, map(FILTER, OPTIONS), absent(Map.of()), absent(Map.of())),
-                    state(DELIVERY_5, map(FILTER, OPTIONS), SENT_AHEAD, absent(Map.of())),
-                    state(DELIVERY_5, map(FILTER, OPTIONS), SENT_AHEAD, map(QUEUE, map(TEXT, NUMBER)))));
+                    state(DELIVERY, NO_MAP, NO_MAP, NO_MAP, NO_MAP),
+                    state(DELIVERY_5, map(FILTER, OPTIONS), NO_MAP, NO_MAP, NO_MAP),
+                    state(DELIVERY_5, map(FILTER, OPTIONS), SENT_AHEAD, NO_MAP, NO_MAP),
+                    state(DELIVERY_5, map(FILTER, OPTIONS), SENT_AHEAD, OFFSETS, NO_MAP),
+                    state(DELIVERY_5, map(FILTER, OPTIONS), SENT_AHEAD, OFFSETS, map(QUEUE, map(TEXT, KNOWN_ENTRY)))));
 
     /** The format belongs to the commands that contain changes, and to their version. */
     private static final Codec<List<SessionChange>> CHANGES =
@@ -111,6 +117,7 @@ public final class MetaCodec {
     private static final Codec<List<SessionChange>> CHANGES_AHEAD = changes5()
             .add(11, SessionChange.SentAhead.class, QUEUE, TEXT, Codec.ASCENDING)
             .add(12, SessionChange.ReachedOffset.class, QUEUE, TEXT, NUMBER)
+            .add(13, SessionChange.SawEntry.class, QUEUE, TEXT, KNOWN_ENTRY)
             .codec()
             .list();
 
@@ -255,12 +262,11 @@ public final class MetaCodec {
             .add(58, Command.PassWill.class, TEXT, CLAIM)
             .versionedCodec();
 
-    private static final Codec<List<Long>> NO_EPOCHS = absent(List.of());
-    private static final Codec<Result> RESULT = result(DUE_WILL, absent(Claimed.UNKNOWN), NO_EPOCHS);
-    private static final Codec<Result> RESULT_5 = result(DUE_WILL_5, absent(Claimed.UNKNOWN), NO_EPOCHS);
-    private static final Codec<Result> RESULT_AHEAD = result(DUE_WILL_5, NUMBER, NO_EPOCHS);
-    private static final Codec<Result> RESULT_BY = result(DUE_WILL_BY, NUMBER, NO_EPOCHS);
-    private static final Codec<Result> RESULT_AFTER_WILLS = result(DUE_WILL_BY, NUMBER, Codec.ASCENDING);
+    private static final Codec<Result> RESULT = result(DUE_WILL, absent(Claimed.UNKNOWN), false);
+    private static final Codec<Result> RESULT_5 = result(DUE_WILL_5, absent(Claimed.UNKNOWN), false);
+    private static final Codec<Result> RESULT_AHEAD = result(DUE_WILL_5, NUMBER, false);
+    private static final Codec<Result> RESULT_BY = result(DUE_WILL_BY, NUMBER, false);
+    private static final Codec<Result> RESULT_AFTER_WILLS = result(DUE_WILL_BY, NUMBER, true);
 
     /** A change of the routes, or a row of a snapshot. */
     public static final Codec<RouteRow> ROUTE =
@@ -410,10 +416,7 @@ public final class MetaCodec {
     }
 
     private static Codec<SessionState> state(
-            Codec<Delivery> delivery,
-            Codec<Map<TopicFilter, SubscriptionOptions>> options,
-            Codec<Map<QueueName, Map<String, List<Long>>>> sentAhead,
-            Codec<Map<QueueName, Map<String, Long>>> offsets) {
+            Codec<Delivery> delivery, Codec<?> options, Codec<?> sentAhead, Codec<?> offsets, Codec<?> knownEntries) {
         return record(
                 SessionState.class,
                 map(FILTER, QOS),
@@ -422,7 +425,8 @@ public final class MetaCodec {
                 map(SMALL, TEXT),
                 options,
                 sentAhead,
-                offsets);
+                offsets,
+                knownEntries);
     }
 
     private static Union<SessionChange> changes(Codec<SubscriptionOptions> options, Codec<Delivery> delivery) {
@@ -443,12 +447,13 @@ public final class MetaCodec {
                 .add(10, SessionChange.Taken.class, DELIVERY_5, CLIENT, I64, SMALL);
     }
 
-    private static Codec<Result> result(Codec<DueWill> dueWill, Codec<Long> fencedEpoch, Codec<List<Long>> dueWills) {
+    private static Codec<Result> result(Codec<DueWill> dueWill, Codec<Long> fencedEpoch, boolean isFormat5) {
+        Codec<List<Long>> dueWills = isFormat5 ? Codec.ASCENDING : absent(List.of());
         Codec<Claimed> claimed =
                 record(Claimed.class, CLAIM, FLAG, STATE, dueWill.optional(), TEXT.optional(), fencedEpoch);
         return new Union<Result>("result")
                 .add(1, Result.Done.class)
-                .add(2, Result.Claimed.class, claimed, dueWills)
+                .add(2, Result.Claimed.class, claimed, dueWills, isFormat5 ? FLAG : absent(false))
                 .add(3, Result.Expired.class, SMALL)
                 .add(4, Result.Refused.class, TEXT)
                 .add(5, Result.Compared.class, FLAG)

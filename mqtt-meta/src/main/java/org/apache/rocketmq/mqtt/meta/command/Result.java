@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.command;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.internal.OwnedSessions;
 import org.apache.rocketmq.mqtt.common.internal.Quotas;
+import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +20,21 @@ public sealed interface Result {
     record Done() implements Result {}
 
     /** @param dueWills see {@link OwnedSessions.Granted} */
-    record Claimed(SessionStore.Claimed outcome, List<Long> dueWills) implements Result {
+    record Claimed(SessionStore.Claimed outcome, List<Long> dueWills, boolean addsRoutes) implements Result {
+        public Claimed(SessionStore.Claimed outcome, List<Long> dueWills) {
+            this(outcome, dueWills, false);
+        }
+
+        /** The filters that have got a route to the node with this claim. Sorted, because each takes a revision. */
+        public List<TopicFilter> routes() {
+            List<TopicFilter> filters = new ArrayList<>();
+            if (addsRoutes) {
+                filters.addAll(outcome.state().subscriptions().keySet());
+                filters.removeIf(filter -> filter.isShared() || ReplayFilter.isOne(filter.value()));
+                filters.sort(null);
+            }
+            return filters;
+        }
 
         public Claimed(SessionStore.Claimed outcome) {
             this(outcome, List.of());

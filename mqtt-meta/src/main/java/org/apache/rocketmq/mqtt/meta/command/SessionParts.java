@@ -52,6 +52,8 @@ public final class SessionParts {
             return List.of(nameOf(ahead.queue()));
         } else if (change instanceof SessionChange.ReachedOffset reached) {
             return List.of(nameOf(reached.queue()));
+        } else if (change instanceof SessionChange.SawEntry saw) {
+            return List.of(nameOf(saw.queue()));
         }
         return List.of();
     }
@@ -78,7 +80,8 @@ public final class SessionParts {
                 Map.of(),
                 Map.of(),
                 only(queue, state.sentAhead()),
-                only(queue, state.offsets()));
+                only(queue, state.offsets()),
+                only(queue, state.knownEntries()));
     }
 
     private static <K, V> Map<K, V> only(K key, Map<K, V> all) {
@@ -99,7 +102,8 @@ public final class SessionParts {
                 rest.received(),
                 all(parts, SessionState::options),
                 all(parts, SessionState::sentAhead),
-                all(parts, SessionState::offsets));
+                all(parts, SessionState::offsets),
+                all(parts, SessionState::knownEntries));
     }
 
     private static <K, V> Map<K, V> all(List<SessionState> parts, Function<SessionState, Map<K, V>> component) {

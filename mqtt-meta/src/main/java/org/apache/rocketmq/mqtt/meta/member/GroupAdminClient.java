@@ -18,11 +18,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
-import org.apache.ratis.client.RaftClientConfigKeys;
-import org.apache.ratis.client.RaftClientRpc;
 import org.apache.ratis.conf.Parameters;
-import org.apache.ratis.conf.RaftProperties;
-import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.LogInfoProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -38,8 +34,6 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.util.IOUtils;
-import org.apache.ratis.util.TimeDuration;
-import org.apache.ratis.util.function.CheckedFunction;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.MetaCodec;
@@ -49,8 +43,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads and changes the members of a Raft group with the administration protocol of the Raft library. All calls block.
- * Safe for any thread. Each request uses a new connection, because an old one reconnects late to a member that was
- * down.
+ * Safe for any thread.
  */
 public final class GroupAdminClient {
 
@@ -63,7 +56,7 @@ public final class GroupAdminClient {
     private static final long RECENT_MILLIS = 2_000;
 
     private final Host host;
-    private final Parameters tls;
+    private final AdminConnections connections;
     private final Duration patience;
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
@@ -92,14 +85,14 @@ public final class GroupAdminClient {
     /** @param patience maximum time for each answer */
     public GroupAdminClient(Parameters tls, Duration patience, Host host) {
         this.host = host;
-        this.tls = tls;
+        this.connections = new AdminConnections(tls, clientId, patience, host);
         this.patience = patience;
     }
 
     /** Asks one member for its group; empty if it belongs to none. Fails if the member does not answer. */
     public Optional<GroupInfo> ask(String address) throws IOException {
         RaftPeerId id = RaftMembers.peerId(address);
-        return connected(address, patience, connection -> {
+        return connections.use(address, connection -> {
             GroupListReply groups = (GroupListReply) connection.sendRequest(
                     new GroupListRequest(clientId, id, RaftGroupId.emptyGroupId(), calls.incrementAndGet()));
             if (groups.getGroupIds().isEmpty()) {
@@ -210,7 +203,7 @@ public final class GroupAdminClient {
                 .build();
         SetConfigurationRequest request = new SetConfigurationRequest(
                 clientId, RaftMembers.peerId(leader), group, calls.incrementAndGet(), change);
-        return connected(leader, time, connection -> connection.sendRequest(request));
+        return connections.useOnce(leader, time, connection -> connection.sendRequest(request));
     }
 
     /** Asks a member for its latest checksums, by log index. A member of an earlier release has none. */
@@ -241,26 +234,12 @@ public final class GroupAdminClient {
                 .setMessage(RaftMembers.message(content))
                 .setType(type)
                 .build();
-        RaftClientReply reply = connected(
+        RaftClientReply reply = connections.use(
                 address,
-                patience,
                 connection -> IOUtils.getFromFuture(connection.sendRequestAsyncUnordered(request), () -> address));
         if (!reply.isSuccess()) {
             throw new IOException(address + ": " + reply.getException(), reply.getException());
         }
         return reply;
-    }
-
-    private <T> T connected(String address, Duration time, CheckedFunction<RaftClientRpc, T, IOException> talk)
-            throws IOException {
-        RaftProperties properties = new RaftProperties();
-        RaftClientConfigKeys.Rpc.setRequestTimeout(
-                properties, TimeDuration.valueOf(time.toMillis(), TimeUnit.MILLISECONDS));
-        try (RaftClientRpc connection = new GrpcFactory(tls).newRaftClientRpc(clientId, properties)) {
-            connection.addRaftPeers(List.of(RaftMembers.peer(address)));
-            return talk.apply(connection);
-        } catch (RuntimeException e) { // the library does not translate all network exceptions
-            throw new IOException(address + ": " + e.getMessage(), e);
-        }
     }
 }

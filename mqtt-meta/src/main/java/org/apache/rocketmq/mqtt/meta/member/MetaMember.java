@@ -307,6 +307,15 @@ public final class MetaMember implements AutoCloseable {
         return group != null;
     }
 
+    public boolean knowsLeader() {
+        try {
+            return division().getInfo().getLeaderId() != null;
+        } catch (IOException e) {
+            LOG.debug("no leader", e);
+            return false;
+        }
+    }
+
     public boolean isLeader() {
         try {
             return division().getInfo().isLeader();

@@ -165,13 +165,15 @@ final class MetaStateMachine extends BaseStateMachine implements Replica.Owner {
         try {
             snapshots.applied(entry.getStateMachineLogEntry().getLogData().size());
             Entry content = read(transaction);
-            Reply reply = state.apply(entry.getTerm(), entry.getIndex(), content);
-            logRefusedGateways(content, reply);
+            Message answer = state.apply(entry.getTerm(), entry.getIndex(), content, (reply, encoded) -> {
+                logRefusedGateways(content, reply);
+                return RaftMembers.message(encoded);
+            });
             if (StateChecksums.isRequest(content)) {
                 checksums.take(state);
             }
             updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
-            return CompletableFuture.completedFuture(RaftMembers.message(MetaCodec.REPLY.encode(reply)));
+            return CompletableFuture.completedFuture(answer);
         } catch (IllegalArgumentException e) {
             throw failed(
                     "an entry cannot be read, it is of a newer version: upgrade this member index=" + entry.getIndex()

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.state;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.LongFunction;
-import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.Codec;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
@@ -25,7 +25,10 @@ record DueWillRows(StateTransaction transaction) {
         put(due, due.mustTell() && transaction.head.uses(Feature.STEPWISE_ENDS) ? UNTRIED : Table.NONE);
         Claim claim = due.will().claim();
         if (transaction.head.uses(Feature.FORMAT_5)) {
-            putOf(claim.client(), Stream.concat(of(claim.client()).stream(), Stream.of(claim.epoch())));
+            List<Long> epochs = new ArrayList<>(of(claim.client()));
+            epochs.add(claim.epoch());
+            epochs.sort(null);
+            putOf(claim.client(), epochs);
         }
         transaction.head.dueWills++;
     }
@@ -36,8 +39,7 @@ record DueWillRows(StateTransaction transaction) {
         return row == null ? List.of() : Codec.ASCENDING.decode(row);
     }
 
-    private void putOf(ClientId client, Stream<Long> epochs) {
-        List<Long> all = epochs.sorted().toList();
+    private void putOf(ClientId client, List<Long> all) {
         if (all.isEmpty()) {
             transaction.delete(Table.REMOVED, keyOf(client));
         } else {
@@ -56,7 +58,9 @@ record DueWillRows(StateTransaction transaction) {
             deleteByNode(due);
             ClientId client = due.will().claim().client();
             if (transaction.head.uses(Feature.FORMAT_5)) {
-                putOf(client, of(client).stream().filter(other -> other != epoch));
+                List<Long> others = new ArrayList<>(of(client));
+                others.remove(Long.valueOf(epoch));
+                putOf(client, others);
             }
             transaction.head.dueWills--;
             new QuotaRows(transaction).published(client, Long.toString(epoch));

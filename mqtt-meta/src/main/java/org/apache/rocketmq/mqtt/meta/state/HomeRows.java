@@ -91,6 +91,7 @@ record HomeRows(StateTransaction transaction, ClaimRows claims, SessionRows sess
 
     /** Null if the client stays for now. A session that was offered once gets no claim here again. */
     private @Nullable Result offer(ClientId client) {
+
         ClaimRow row = claims.latest(client);
         if (row == null) {
             return transaction.head.elsewhere(null);
@@ -99,6 +100,7 @@ record HomeRows(StateTransaction transaction, ClaimRows claims, SessionRows sess
         if (row.isConnected()
                 || row.clean()
                 || row.will() != null
+                || !sessions.wills().of(client).isEmpty() // only a claim here makes the next connection wait for them
                 || (row.unreleasedAt() != null && absentMillis < LAPSED_MILLIS)) {
             return null;
         }

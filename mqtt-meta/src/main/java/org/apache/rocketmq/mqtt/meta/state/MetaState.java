@@ -8,6 +8,7 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.BiFunction;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
@@ -16,6 +17,7 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Entry;
+import org.apache.rocketmq.mqtt.meta.command.MetaCodec;
 import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.command.Reply;
 
@@ -76,9 +78,15 @@ public final class MetaState implements AutoCloseable {
 
     /** Applies a log entry. If it was applied before, nothing changes and the reply is empty, as no caller waits. */
     public Reply apply(long term, long index, Entry entry) {
+        return apply(term, index, entry, (reply, encoded) -> reply);
+    }
+
+    /** The same for a caller that sends the reply, which is encoded already. */
+    public <T> T apply(long term, long index, Entry entry, BiFunction<Reply, byte[], T> answer) {
         return whileOpen(() -> {
             if (index <= head.index) {
-                return new Reply(head.revision, List.of());
+                Reply empty = new Reply(head.revision, List.of());
+                return answer.apply(empty, MetaCodec.REPLY.encode(empty));
             }
             try (StateTransaction transaction =
                     new StateTransaction(storage, earliest, head, term, index, entry.nowMillis())) {
@@ -90,10 +98,12 @@ public final class MetaState implements AutoCloseable {
                     }
                     head = transaction.commit();
                 }
+                changes.freeIfQuiet(head.revision, head.clock);
                 if (transaction.affectsPolls) {
                     listeners.forEach(Runnable::run);
                 }
-                return reply;
+                byte[] encoded = transaction.encodedReply;
+                return answer.apply(reply, encoded == null ? MetaCodec.REPLY.encode(reply) : encoded);
             }
         });
     }

@@ -243,6 +243,6 @@ record NodeRows(StateTransaction transaction, SessionRows sessions, NodeRemains 
     }
 
     private @Nullable NodeRow get(String node) {
-        return transaction.get(Table.NODES, Keys.of(node));
+        return transaction.node(node);
     }
 }

@@ -18,12 +18,19 @@ final class RecentChanges {
     /** Longer keys are read from the table, which limits the memory. */
     private static final int LONGEST_KEY = 256;
 
+    /** Nodes that keep up have polled by then. */
+    private static final long QUIET_MILLIS = 1_000;
+
     private record Change(long revision, RouteRow row) {}
 
     private final AtomicReferenceArray<Change> changes;
 
     /** How many changes the table keeps. */
     final int kept;
+
+    private long latest;
+    private long latestAtMillis;
+    private long freedTo;
 
     RecentChanges(int kept) {
         this.kept = kept;
@@ -33,6 +40,19 @@ final class RecentChanges {
     void add(long revision, RouteRow row) {
         if (row.key().length() <= LONGEST_KEY) {
             changes.set(indexOf(revision), new Change(revision, row));
+        }
+    }
+
+    /** To be called after each entry. */
+    void freeIfQuiet(long revision, long nowMillis) {
+        if (revision != latest) {
+            latest = revision;
+            latestAtMillis = nowMillis;
+        } else if (nowMillis - latestAtMillis >= QUIET_MILLIS) {
+            for (long each = Math.max(freedTo, latest - changes.length()) + 1; each <= latest; each++) {
+                changes.set(indexOf(each), null);
+            }
+            freedTo = latest;
         }
     }
 

@@ -63,10 +63,11 @@ record SenderRows(StateTransaction transaction) {
     }
 
     void remember(Entry entry, Reply reply) {
+        transaction.encodedReply = MetaCodec.REPLY.encode(reply);
         transaction.put(
                 Table.SENDERS,
                 Keys.of(entry.sender()),
-                new SenderRow(entry.sequence(), transaction.nowMillis, Payload.of(MetaCodec.REPLY.encode(reply))));
+                new SenderRow(entry.sequence(), transaction.nowMillis, Payload.of(transaction.encodedReply)));
     }
 
     /** Refuses all further entries of a sender, because its run of the node is over. */

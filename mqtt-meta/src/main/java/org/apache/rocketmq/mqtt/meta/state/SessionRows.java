@@ -107,8 +107,18 @@ record SessionRows(
         long fenced = open == null ? 0 : open.epoch();
         Claimed claimed =
                 new Claimed(claim, isResumed, state, overtaken, previous, knowsSentAhead ? fenced : Claimed.UNKNOWN);
+        if (isResumed && parts == 0 && command.holder() != null && transaction.head.uses(Feature.FORMAT_5)) {
+            return withRoutes(claimed, wills.of(client), node);
+        }
         return Result.ofClaim(
                 command.expirySeconds() == null ? PlainParts.of(claimed) : claimed, parts, wills.of(client));
+    }
+
+    /** The node would otherwise ask for the routes of the session with a second command. */
+    Result withRoutes(Claimed claimed, List<Long> dueWills, String node) {
+        Result.Claimed result = new Result.Claimed(claimed, dueWills, true);
+        result.routes().forEach(filter -> routes.set(new RouteRow(Kind.FILTER, filter.value(), node, true)));
+        return result;
     }
 
     /** A key that was reserved in a backup may have been used since. A new message would count as a repeat of that one. */

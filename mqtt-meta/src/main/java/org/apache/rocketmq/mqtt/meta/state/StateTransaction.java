@@ -3,7 +3,9 @@ package org.apache.rocketmq.mqtt.meta.state;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import org.apache.rocketmq.mqtt.common.internal.Codec;
 import org.apache.rocketmq.mqtt.meta.command.Homes;
@@ -34,6 +36,12 @@ final class StateTransaction implements AutoCloseable {
 
     /** Null until {@link QuotaRows} has read it. */
     QuotaKeys.@Nullable Summary quotas;
+
+    /** Null until {@link SenderRows} has stored it. */
+    byte @Nullable [] encodedReply;
+
+    /** Each command asks for the row of its node. */
+    private final Map<String, NodeRow> nodes = new HashMap<>();
 
     final StateHeader head;
 
@@ -147,17 +155,30 @@ final class StateTransaction implements AutoCloseable {
         return store.get(table, key);
     }
 
+    @Nullable
+    NodeRow node(String name) {
+        return nodes.computeIfAbsent(name, absent -> get(Table.NODES, Keys.of(name)));
+    }
+
     boolean has(Table<?> table, byte[] key) {
-        return get(table, key) != null;
+        return changes.get(table.name(), key) != null;
     }
 
     <R> void put(Table<R> table, byte[] key, R row) {
         earliest.added(table, key);
+        changed(table);
         changes.put(table.name(), key, table.rows().encode(row));
     }
 
     void delete(Table<?> table, byte[] key) {
+        changed(table);
         changes.delete(table.name(), key);
+    }
+
+    private void changed(Table<?> table) {
+        if (table.name().equals(Table.NODES.name())) {
+            nodes.clear();
+        }
     }
 
     /** Returns a copy of the first rows with a key prefix. */

@@ -10,6 +10,7 @@ import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.jspecify.annotations.Nullable;
@@ -73,8 +74,10 @@ record TransitRows(
                         arrived,
                         row.epochOfConnect(),
                         row.holder()));
-        return Result.ofClaim(
-                new Claimed(new Claim(client, epoch), true, stored.state(), null, null, 0), stored.parts());
+        Claimed claimed = new Claimed(new Claim(client, epoch), true, stored.state(), null, null, 0);
+        return !row.clean() && !stored.hasParts() && transaction.head.uses(Feature.FORMAT_5)
+                ? sessions.withRoutes(claimed, List.of(), command.node())
+                : Result.ofClaim(claimed, stored.parts());
     }
 
     Result abandon(Command.AbandonUnpark command) {

@@ -187,6 +187,37 @@ final class MetaRouteTableTest {
         assertThat(log.entries.get(1).commands()).containsExactly(removed(0), added(1));
     }
 
+    @Test
+    void aRouteOfAClaimNeedsNoCommand() {
+        withGrace.adopt(
+                List.of(filter(0)), new Outcome(Result.DONE, -1), Host.system().nanos() + 1);
+
+        done(withGrace.add(filter(0)));
+
+        assertThat(log.entries).isEmpty();
+    }
+
+    @Test
+    void aRouteOfAClaimIsAddedAgainIfItsRemovalMayHaveFollowed() {
+        CompletionStage<Void> first = routes.add(filter(0));
+        log.awaitEntries(1);
+        log.answer(0);
+        done(first);
+        long claimSentAt = Host.system().nanos();
+        routes.remove(filter(0));
+        log.awaitEntries(2);
+
+        routes.adopt(List.of(filter(0)), new Outcome(Result.DONE, -1), claimSentAt);
+        CompletionStage<Void> second = routes.add(filter(0));
+        log.answer(1);
+        log.awaitEntries(3);
+
+        assertThat(second).isNotDone();
+        assertThat(log.entries.get(2).commands()).containsExactly(added(0));
+        log.answer(2);
+        done(second);
+    }
+
     private static Command added(int... filters) {
         return new Command.AddRoutes(
                 "n", IntStream.of(filters).mapToObj(MetaRouteTableTest::filter).toList());

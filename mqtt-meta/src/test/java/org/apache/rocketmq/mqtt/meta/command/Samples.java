@@ -14,6 +14,7 @@ import org.apache.rocketmq.mqtt.common.internal.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.KnownEntry;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
@@ -191,7 +192,7 @@ public final class Samples {
     }
 
     public SessionChange change() {
-        return switch (random.nextInt(isMqtt5 ? 12 : 8)) {
+        return switch (random.nextInt(isMqtt5 ? 13 : 8)) {
             case 0 ->
                 new SessionChange.Subscribed(
                         filter(),
@@ -218,6 +219,11 @@ public final class Samples {
                                 .boxed()
                                 .toList());
             case 10 -> new SessionChange.ReachedOffset(queue(), "b" + random.nextInt(3), random.nextInt(1000));
+            case 11 ->
+                new SessionChange.SawEntry(
+                        queue(),
+                        "b" + random.nextInt(3),
+                        new KnownEntry(random.nextInt(2), random.nextInt(9), random.nextInt(1000)));
             default -> new SessionChange.Taken(delivery(), client(), 1 + random.nextInt(100), packetId());
         };
     }

@@ -90,12 +90,12 @@ record WillExcuses(Disturbances faults, Causes causes, ConnectionExcuses connect
     }
 
     /**
-     * A client's new group of the metadata does not know the wills of its former one. And a broker still takes the send
+     * Only a stored session keeps a client in the group of the metadata that knows its will. And a broker still takes the send
      * of a gateway that has lost its lease.
      */
     Optional<Excuse> afterReturn(Connection earlier, Connection later) {
         return Excuse.GROUP_CHANGED
-                .when(faults.hit(ANY, 0, later.accepted, Disturbance.Kind.GROUPS_ADDED))
+                .when(!earlier.isPersistent() && faults.hit(ANY, 0, later.accepted, Disturbance.Kind.GROUPS_ADDED))
                 .or(() -> Excuse.LATE_SEND.when(faults.during(
                                 ANY, earlier.heard, later.accepted, Disturbance.Kind.BROKER_FAILED, GATEWAY_PAUSED)
                         .anyMatch(fault ->

@@ -10,6 +10,7 @@ import org.apache.rocketmq.mqtt.simulation.kernel.Step;
 /** A step that disturbs the cluster, and heals by itself. Faults may overlap. */
 public sealed interface Fault extends Step
         permits AddGroups,
+                BrokerCommand,
                 ClockFault,
                 LayoutChange,
                 MemberFault,

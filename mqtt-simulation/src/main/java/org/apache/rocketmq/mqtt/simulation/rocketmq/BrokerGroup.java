@@ -20,6 +20,9 @@ public final class BrokerGroup {
     /** Numbers of queues. Unlike in RocketMQ, the slave knows a new topic at once. */
     final Map<String, Integer> topics = new TreeMap<>();
 
+    /** Its access rules give the gateways no right on consumer groups. */
+    boolean deniesGroups;
+
     private final String name;
     private final BrokerSetup setup;
     private final List<Server> servers = new ArrayList<>();
@@ -86,6 +89,19 @@ public final class BrokerGroup {
                 cluster.after(time, this::register);
             }
             default -> {} // the parts of a process ask for the others
+        }
+    }
+
+    public void denyGroups() {
+        deniesGroups = true;
+    }
+
+    /** The queue counts from 0 again. If it has expired, the log begins behind its last message. */
+    public void deleteLightQueue(String queue, boolean hasExpired) {
+        QueueKey key = new QueueKey(queue, 0);
+        for (Server server : servers) {
+            server.log.delete(key, hasExpired);
+            server.ifRunning(broker -> broker.index.delete(key));
         }
     }
 

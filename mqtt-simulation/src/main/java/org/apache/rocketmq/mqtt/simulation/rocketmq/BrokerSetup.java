@@ -47,7 +47,7 @@ public record BrokerSetup(
     }
 
     boolean isV5() {
-        return flavour == Flavour.V5;
+        return flavour != Flavour.V4_9;
     }
 
     int sendThreads() {

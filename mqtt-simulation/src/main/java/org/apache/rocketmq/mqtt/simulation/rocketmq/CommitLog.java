@@ -15,6 +15,7 @@ final class CommitLog {
     private final Map<QueueKey, Long> nextOffsets = new HashMap<>();
     private List<EpochEntry> epochs = List.of();
     private int flushed;
+    private long start;
 
     int count() {
         return messages.size();
@@ -54,6 +55,20 @@ final class CommitLog {
         messages.add(message);
         byOffset.put(message.offset(), message);
         message.queues.forEach(queue -> nextOffsets.merge(queue, 1L, Long::sum));
+    }
+
+    void delete(QueueKey queue, boolean hasExpired) {
+        nextOffsets.remove(queue);
+        for (StoredMessage each : messages) {
+            if (hasExpired && each.queues.contains(queue)) {
+                start = Math.max(start, each.end());
+            }
+        }
+    }
+
+    /** Only reported: the model keeps all messages. */
+    long start() {
+        return start;
     }
 
     void flush() {

@@ -4,6 +4,8 @@ package org.apache.rocketmq.mqtt.simulation.rocketmq;
 /** The release of RocketMQ that a model follows. */
 public enum Flavour {
     V4_9("V4_9_7"),
+    /** Like {@link #V5}, but a question for the end of a light queue creates it. */
+    V5_3("V5_3_1"),
     V5("V5_5_0");
 
     final String version;

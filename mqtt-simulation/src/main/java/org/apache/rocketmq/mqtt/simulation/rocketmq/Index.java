@@ -99,6 +99,10 @@ final class Index {
         return queues.computeIfAbsent(queue, first -> new ArrayList<>());
     }
 
+    void delete(QueueKey queue) {
+        queues.remove(queue);
+    }
+
     boolean has(QueueKey queue) {
         return queues.containsKey(queue);
     }

@@ -25,12 +25,17 @@ record Queries(BrokerProcess broker) {
     }
 
     private int endOf(QueueKey queue) {
-        boolean staysMissing = broker.setup.isV5() && !broker.setup.rocksDb() && !broker.index.has(queue);
+        boolean staysMissing =
+                broker.setup.flavour() == Flavour.V5 && !broker.setup.rocksDb() && !broker.index.has(queue);
         return staysMissing ? 0 : broker.index.open(queue).size();
     }
 
     /** Only for light queues. RocketMQ 4.9 ignores the list. */
     void consumeStats(Request request) {
+        if (broker.group.deniesGroups) {
+            request.refuse(ResponseCode.NO_PERMISSION, "no permission to access the group");
+            return;
+        }
         ConsumeStats stats = new ConsumeStats();
         Map<MessageQueue, OffsetWrapper> table = new TreeMap<>();
         for (String name : broker.setup.isV5() ? request.text("topicList").split(";", -1) : new String[0]) {

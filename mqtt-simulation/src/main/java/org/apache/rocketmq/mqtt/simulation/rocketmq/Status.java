@@ -48,7 +48,7 @@ final class Status {
                 "runtime",
                 "[ " + up.toDays() + " days, " + up.toHoursPart() + " hours, " + up.toMinutesPart() + " minutes, "
                         + up.toSecondsPart() + " seconds ]");
-        all.put("commitLogMinOffset", "0");
+        all.put("commitLogMinOffset", Long.toString(broker.server.log.start()));
         all.put("commitLogMaxOffset", Long.toString(broker.server.log.end()));
         all.put("putMessageSizeTotal", Long.toString(storedBytes));
         all.put("dispatchBehindBytes", Long.toString(broker.index.behindBytes()));

@@ -303,6 +303,23 @@ final class FurtherGroupsTest {
     }
 
     @Test
+    void aSessionStaysInTheGroupThatKnowsItsDueWill() {
+        Gateway gateway = connectInRoot(new Will(new TopicName("w"), Payload.EMPTY, Qos.AT_LEAST_ONCE, true));
+        Claimed takeover = claim(gateway, device(0));
+        call(gateway, metadata -> metadata.sessions().release(takeover.claim(), List.of()));
+
+        Claimed next = claim(gateway, device(0));
+        assertThat(((Answer.StatusCounts) groups.get(1).ask(new Query.Status())).sessions())
+                .isZero();
+
+        call(gateway, metadata -> metadata.wills().published(takeover.overtaken()));
+        call(gateway, metadata -> metadata.sessions().release(next.claim(), List.of()));
+        assertThat(claim(gateway, device(0)).isPresent()).isTrue();
+        assertThat(((Answer.StatusCounts) groups.get(1).ask(new Query.Status())).sessions())
+                .isOne();
+    }
+
+    @Test
     void aRootThatIsRestoredAloneStopsTheGatewaysAndBringsNothingBack() {
         Gateway before = storeFleet(start(0));
         Gateway gateway = start(0, 1, 2);
@@ -462,8 +479,11 @@ final class FurtherGroupsTest {
     }
 
     private void moveAndSubscribe(Gateway gateway, TopicFilter filter) {
-        Claim inRoot = claim(gateway, device(0)).claim();
-        call(gateway, metadata -> metadata.sessions().release(inRoot, List.of()));
+        Claimed inRoot = claim(gateway, device(0));
+        if (inRoot.overtaken() != null) {
+            call(gateway, metadata -> metadata.wills().published(inRoot.overtaken()));
+        }
+        call(gateway, metadata -> metadata.sessions().release(inRoot.claim(), List.of()));
         Claim atHome = claim(gateway, device(0)).claim();
         call(gateway, metadata -> metadata.sessions().release(atHome, List.of(subscription(filter))));
     }

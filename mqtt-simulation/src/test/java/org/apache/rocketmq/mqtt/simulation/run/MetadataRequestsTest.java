@@ -60,12 +60,11 @@ final class MetadataRequestsTest {
     void aReconnect() {
         assertThat(requestsOf(new Action.Leave(DEVICE, End.CLOSED, 8_000, 1)))
                 .containsExactly("EndSession", "RemoveRoutes", "WillPublished");
-        assertThat(requestsOf()).containsExactly("AddRoutes", "ClaimSession");
+        assertThat(requestsOf()).containsExactly("ClaimSession");
         assertThat(requestsOf(SUBSCRIBE)).containsExactly("FindRetainedTopics");
 
         assertThat(requestsOf(new Action.Leave(DEVICE, End.REPLACED, 100, 1)))
-                .containsExactly(
-                        "AddRoutes", "ClaimSession", "ReleaseSession", "RemoveRoutes", "WillPublished", "FindDueWill");
+                .containsExactly("ClaimSession", "ReleaseSession", "RemoveRoutes", "WillPublished", "FindDueWill");
         assertThat(requestsOf(new Action.Leave(DEVICE, End.DISCONNECTED, 8_000, 1)))
                 .containsExactly("DiscardWill", "ReleaseSession", "RemoveRoutes");
     }

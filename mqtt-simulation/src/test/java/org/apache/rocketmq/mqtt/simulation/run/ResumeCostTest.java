@@ -12,6 +12,7 @@ import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.simulation.clients.Action;
+import org.apache.rocketmq.mqtt.simulation.clients.Action.Leave.SessionEnd;
 import org.apache.rocketmq.mqtt.simulation.clients.ClientStep;
 import org.apache.rocketmq.mqtt.simulation.clients.Content;
 import org.apache.rocketmq.mqtt.simulation.cluster.Variant;
@@ -19,6 +20,8 @@ import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.Profile;
 import org.apache.rocketmq.mqtt.simulation.kernel.Plan;
 import org.apache.rocketmq.mqtt.simulation.kernel.Step;
+import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerSetup;
+import org.apache.rocketmq.mqtt.simulation.rocketmq.Flavour;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -57,9 +60,20 @@ final class ResumeCostTest {
 
     /** A fleet leaves, and returns within a fifth of a second. */
     @ParameterizedTest
-    @CsvSource({"NO_MESSAGE, 0.3", "ONE_WAITS, 2.0", "ONE_WAS_DELIVERED, 1.3"})
-    void aFleetSharesItsQuestionsForTheEndsOfQueues(Past past, double most) {
-        long requests = requestsOfFleet(past, true) - requestsOfFleet(past, false);
+    @CsvSource({
+        "NO_MESSAGE, V5, 10000, 0.3",
+        "ONE_WAS_DELIVERED, V5, 10000, 0.3",
+        "ONE_WAITS, V5, 10000, 1.5",
+        "ONE_WAS_DELIVERED, V5, 4, 2.05",
+        "ONE_WAITS, V5, 4, 4.3",
+        "ONE_WAS_DELIVERED, V4_9, 10000, 2.2",
+        "ONE_WAITS, V4_9, 10000, 4.3",
+        "ONE_WAS_DELIVERED, V5_3, 10000, 2.2",
+        "ONE_WAITS, V5_3, 10000, 4.3"
+    })
+    void aReturningFleetCostsFewRequests(Past past, Flavour flavour, int maxLightQueues, double most) {
+        long requests = requests(flavour, maxLightQueues, fleet(past, true))
+                - requests(flavour, maxLightQueues, fleet(past, false));
 
         assertThat((double) requests / FLEET).isPositive().isLessThan(most);
     }
@@ -70,20 +84,25 @@ final class ResumeCostTest {
         ONE_WAS_DELIVERED
     }
 
-    private static long requestsOfFleet(Past past, boolean leaves) {
+    /** @param resumes if not, the fleet stays, or discards its sessions so that it reads no waiting message */
+    private static List<Step> fleet(Past past, boolean resumes) {
         List<Step> steps = new ArrayList<>();
         for (int i = 0; i < FLEET; i++) {
             Profile device = Profile.of("device" + i, Profile.Protocol.MQTT5, 0, Profile.LASTING);
             steps.add(new ClientStep(Plans.BEGIN, new Action.Subscribe(device, "a/x/" + i, 1, List.of())));
             if (past != Past.NO_MESSAGE) {
                 Content command = new Content(List.of("a/x/" + i), 1, Content.Option.NONE, 0);
-                steps.add(at((past == Past.ONE_WAITS ? 14_000 : 8_000) + 5L * i, new Action.Publish(WRITER, command)));
+                steps.add(at(8_000 + 5L * i, new Action.Publish(WRITER, command)));
+                if (past == Past.ONE_WAITS) {
+                    steps.add(at(14_000 + 5L * i, new Action.Publish(WRITER, command)));
+                }
             }
-            if (leaves) {
-                steps.add(at(12_000, new Action.Leave(device, Connection.End.DISCONNECTED, 8_000 + i, 0)));
+            if (resumes || past == Past.ONE_WAITS) {
+                SessionEnd end = resumes ? SessionEnd.NONE : SessionEnd.CLEAN_START;
+                steps.add(at(12_000, new Action.Leave(device, Connection.End.DISCONNECTED, 8_000 + i, 0, end, false)));
             }
         }
-        return requests(10_000, steps);
+        return steps;
     }
 
     private static long requestsOfOneBucket(boolean isBurst, boolean leaves) {
@@ -99,7 +118,7 @@ final class ResumeCostTest {
             Content command = new Content(List.of(IN_ONE_BUCKET.get(i)), 1, Content.Option.NONE, 0);
             steps.add(at(14_000 + (isBurst ? i / 5 * 5 : i) * 20L, new Action.Publish(WRITER, command)));
         }
-        return requests(4, steps);
+        return requests(Flavour.V5, 4, steps);
     }
 
     private static String bucketOf(String topic) {
@@ -121,12 +140,13 @@ final class ResumeCostTest {
                 steps.add(at(millis + 20L * i, new Action.Publish(WRITER, command)));
             }
         }
-        return requests(maxLightQueues, steps);
+        return requests(Flavour.V5, maxLightQueues, steps);
     }
 
-    private static long requests(int maxLightQueues, List<Step> steps) {
+    private static long requests(Flavour flavour, int maxLightQueues, List<Step> steps) {
         Map<String, String> settings = Map.of("maxFileLightQueues", String.valueOf(maxLightQueues));
-        Outcome outcome = Run.of(new Plan<>(1, new Variant(Variant.plain().brokers(), new TreeMap<>(settings)), steps));
+        Outcome outcome =
+                Run.of(new Plan<>(1, new Variant(List.of(BrokerSetup.plain(flavour)), new TreeMap<>(settings)), steps));
         assertThat(outcome.findings()).isEmpty();
         return outcome.counts().get("mqtt_broker_requests kind pull")
                 + outcome.counts().get("mqtt_broker_requests kind other");

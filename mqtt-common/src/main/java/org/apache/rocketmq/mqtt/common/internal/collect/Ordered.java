@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.common.internal.collect;
 
 import java.util.AbstractMap;
 import java.util.AbstractSet;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Iterator;
@@ -33,7 +34,10 @@ public final class Ordered {
 
     /** The map must not change meanwhile. */
     public static <K, V> Map<K, V> copyOf(Map<K, V> map) {
-        if (map.size() <= 1) {
+        if (map.isEmpty()) {
+            return Map.of();
+        }
+        if (map.size() == 1) {
             return Map.copyOf(map);
         }
         if (map.size() <= MAX_IN_ARRAY) {
@@ -42,6 +46,36 @@ public final class Ordered {
         Map<K, V> copy = new LinkedHashMap<>();
         map.forEach((key, value) -> copy.put(Objects.requireNonNull(key), Objects.requireNonNull(value)));
         return Collections.unmodifiableMap(copy);
+    }
+
+    /** A copy with a further element at its end. */
+    public static <T> List<T> with(Collection<T> elements, T added) {
+        if (elements.isEmpty()) {
+            return List.of(added);
+        }
+        List<T> all = new ArrayList<>(elements);
+        all.add(added);
+        return List.copyOf(all);
+    }
+
+    /** A copy without the first element that equals the given one. */
+    public static <T> List<T> without(Collection<T> elements, Object removed) {
+        if (elements.size() == 1 && elements.contains(removed)) {
+            return List.of();
+        }
+        List<T> others = new ArrayList<>(elements);
+        others.remove(removed);
+        return List.copyOf(others);
+    }
+
+    /** A copy in which a key has the given value. */
+    public static <K, V> Map<K, V> with(Map<K, V> map, K key, V value) {
+        if (map.isEmpty() || (map.size() == 1 && map.containsKey(key))) {
+            return Map.of(key, value);
+        }
+        Map<K, V> changed = new LinkedHashMap<>(map);
+        changed.put(key, value);
+        return copyOf(changed);
     }
 
     /** Keys and values alternate in one array, because each queue of each client has several maps by broker. */

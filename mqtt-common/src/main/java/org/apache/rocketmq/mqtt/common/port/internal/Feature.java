@@ -39,7 +39,7 @@ public enum Feature {
 
     /** The formats for large fleets: all that release 9dc8cae3 lacks. */
     FLEETS,
-    /** All that release 2.0.0 lacks. A claim names the due wills of its client. */
+    /** All that release 2.0.0 lacks. A claim names the due wills of its client and adds its routes, and sessions store known entries. */
     FORMAT_5;
 
     /** Why something is refused that needs a feature. */

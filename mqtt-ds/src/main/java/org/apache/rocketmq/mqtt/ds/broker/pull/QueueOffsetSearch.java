@@ -9,8 +9,10 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
 import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
+import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the queue offset for a log position: messages have the same order in a consume queue as in the commit log. Goes
@@ -22,8 +24,13 @@ public record QueueOffsetSearch(BrokerCalls calls, QueueAddress queue, long mark
      * An offset, and the end of the queue when the search started.
      *
      * @param from messages from this log position on are at or after the offset; {@link Broker#NOWHERE} if not known
+     * @param entries what a pull at the offset would have returned, if the search has read that
      */
-    public record Found(long offset, long end, long from) {
+    public record Found(
+            long offset, long end, long from, @Nullable PullResponse entries) {
+        public Found(long offset, long end, long from) {
+            this(offset, end, from, null);
+        }
 
         public Found(long offset, long end) {
             this(offset, end, Broker.NOWHERE);

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads the messages that references name. Those in one {@linkplain PulledBlocks block} share a pull. No state; any thread. */
 public record ReferencedMessages(BrokerCalls calls, Broker broker) {
 
-    /** Fewer are the backlog of a quiet device, and are not worth a whole block. */
+    /** Fewer are the backlog of a quiet device, and are worth a whole block only if other devices need it too. */
     private static final int FEWEST_FOR_BLOCKS = 8;
 
     /** A block of larger messages does not fit one pull. */
@@ -47,7 +47,8 @@ public record ReferencedMessages(BrokerCalls calls, Broker broker) {
         }
         boolean isBacklog = targets.size() >= FEWEST_FOR_BLOCKS;
         byBlock.forEach((block, some) -> reads.add(
-                isBacklog && some.stream().allMatch(each -> each.bytes() <= MOST_BYTES_IN_BLOCK)
+                (isBacklog || calls.blocks().isWantedAgain(block))
+                                && some.stream().allMatch(each -> each.bytes() <= MOST_BYTES_IN_BLOCK)
                         ? readBlock(block, some, found)
                         : readNeighbours(block.queue(), some, found)));
         return Stages.all(reads).thenApply(done -> found);
