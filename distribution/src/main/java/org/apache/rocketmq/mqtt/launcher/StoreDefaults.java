@@ -58,15 +58,14 @@ final class StoreDefaults {
             Map.entry(
                     "SessionStore.writeTaken(Claim, List)",
                     "two members of a shared subscription can get the same message of QoS 2"),
-            Map.entry(
-                    "LightQueues.resume(QueueName, StartPoint, Map, QueueListener, Executor)",
-                    "a session that returns searches each of its queues"),
             Map.entry("SessionStore.storesKnownEntries()", "a session that returns searches each of its queues"),
             Map.entry("SessionStore.storesSentAhead()", "a client can get the last messages of a connection again"));
 
     /** They only call another method, which each store has. */
-    private static final Set<String> SHORT_FORMS =
-            Set.of("MessageStore.appendOnce(Message, String, boolean)", "RouteTable.removeForGood(TopicFilter)");
+    private static final Set<String> SHORT_FORMS = Set.of(
+            "MessageStore.appendOnce(Message, String, boolean)",
+            "RouteTable.removeForGood(TopicFilter)",
+            "LightQueues.resume(QueueName, StartPoint, Map, QueueListener, Executor)");
 
     private StoreDefaults() {}
 
