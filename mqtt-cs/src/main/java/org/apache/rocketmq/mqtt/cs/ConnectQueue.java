@@ -35,10 +35,10 @@ public final class ConnectQueue {
     /** A login that takes longer waits for a password check, a service or its client, and returns its permit. */
     static final long LOGIN_NANOS = Duration.ofMillis(50).toNanos();
 
-    /** A client whose end cannot be seen may have given up after this time. */
+    /** If the gateway cannot detect a closed socket, it assumes that the client gives up after this time. */
     private static final long ASSUMED_PATIENCE_NANOS = Duration.ofSeconds(3).toNanos();
 
-    /** It may also be patient, so it still gets one of so many turns. */
+    /** The oldest connection still gets every fourth turn, because its client may wait longer. */
     private static final int OLDEST_ONE_OF = 4;
 
     private final EventExecutor loop;

@@ -33,7 +33,7 @@ final class BrokenLinks {
     /** The oldest first. */
     private final Set<End> running = new LinkedHashSet<>();
 
-    /** Connections whose sessions do not know yet that their input has ended. */
+    /** Each waiting task tells one session that its connection is broken. */
     private final ArrayDeque<Runnable> unnoticed = new ArrayDeque<>();
 
     /** In this iteration of the event loop. */

@@ -130,7 +130,7 @@ final class SharedQueueReader {
         }
     }
 
-    /** Like {@link #check}, for a new reader whose start a search has found. */
+    /** Starts a new reader at the offset of a search result, which saves a second search. */
     void startAt(Found found, long offsetGeneration) {
         if (found.from() > view.earliest || !demand.begin()) {
             check();

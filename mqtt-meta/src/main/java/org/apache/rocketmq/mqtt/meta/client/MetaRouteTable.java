@@ -201,8 +201,8 @@ final class MetaRouteTable implements RouteTable, RouteCopy {
     }
 
     /**
-     * Takes over the routes that a claim has added, like those of {@link #addWith}. One whose removal may have followed the
-     * claim is added again.
+     * Records the routes that a claim has added to the metadata. Adds a route again if this node may have removed it
+     * after the claim.
      *
      * @param sinceNanos before the claim was sent
      */
