@@ -107,14 +107,15 @@ final class RestartTest {
     void readsATopicCreatedDuringTheDowntimeFromItsStart() throws Exception {
         String nameServer = SharedRocketMq.get().namesrvAddr();
         DefaultMQProducer service = service(nameServer);
-        TopicFilter filter = new TopicFilter("+");
+        // Must match no message of another test: gateways with separate metadata would store their copies under one key.
+TopicFilter filter = new TopicFilter("+/" + topic);
         routes.add(filter);
         DataServer first = server(nameServer, metadata);
         StartPoint from =
                 first.queues().startPoint(filter).toCompletableFuture().get(20, SECONDS);
         first.close();
-        send(service, "first in a new topic");
-        retain(service, topic + "/retained", "kept", false);
+        send(service, belowTopic("first in a new topic"));
+retain(service, topic + "/retained", "kept", false);
         DataServer second = server(nameServer, metadata);
         Subscriber back = open.add(Subscriber.resuming(filter, from, second));
         await().atMost(20, SECONDS).until(() -> back.payloads().contains("first in a new topic"));
@@ -475,10 +476,10 @@ final class RestartTest {
         return message;
     }
 
-    /** The gateway of another test, with the filter {@code +}, would store its own copy under the same key. */
+    
     private MessageExt belowTopic(String body) {
         MessageExt message = serviceMessage(body);
-        message.putUserProperty("originMqttTopic", topic + "/x");
+        message.putUserProperty("originMqttTopic", topic + "/" + topic);
         return message;
     }
 
