@@ -246,7 +246,7 @@ launch() {
         set -- "$(archive_option "$archive")" -XX:+VerifySharedSpaces "$@" # a damaged archive could end the process
         ARCHIVED="$ARCHIVED $role"
     fi
-    set -- -Dmqtt.role="$role" -Dmqtt.home="$HOME_DIR" -Dmqtt.logs="$LOGS" "$@"
+    set -- -Dmqtt.role="$role" -Dmqtt.home="$HOME_DIR" -Dmqtt.logs="$LOGS" -Dmqtt.stop.seconds="${MQTT_STOP_TIMEOUT:-60}" "$@"
     if [ -n "$FOREGROUND" ] && [ "$role" != embedded ]; then
         "$JAVA" "$@" </dev/null &
     else

@@ -43,7 +43,7 @@ environment:
   JAVA_HOME             Java 17 or later (default: java in PATH)
   MQTT_JAVA_OPTS        JVM options of the gateway (default: -Xms256m -Xmx1g)
   MQTT_START_TIMEOUT    seconds until a start fails (default: 60)
-  MQTT_STOP_TIMEOUT     seconds until a stop kills the process (default: 60)
+  MQTT_STOP_TIMEOUT     seconds until a stop kills the process (default: 60); set at the start too, it gives fronts more time to move clients
   MQTT_EMBEDDED_JAVA_OPTS, MQTT_EMBEDDED_NAMESRV_PORT, MQTT_EMBEDDED_BROKER_PORT
                         for the embedded RocketMQ (default: -Xms512m -Xmx512m, 9876, 10911); its broker also uses
                         the port two below (10909)

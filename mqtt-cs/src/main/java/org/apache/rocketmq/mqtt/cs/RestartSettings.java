@@ -9,7 +9,13 @@ import java.time.Duration;
  * @param willDelay how long the will of a client waits that a stopping gateway has disconnected
  * @param moveTimeout how long the session of a {@link FrontConnection} waits for its next gateway
  * @param movesAfterEachPacket for tests
+ * @param stopTimeout after which a stopping process is killed; 0 if it is not known
  */
-public record RestartSettings(Duration willDelay, Duration moveTimeout, boolean movesAfterEachPacket) {
+public record RestartSettings(
+        Duration willDelay, Duration moveTimeout, boolean movesAfterEachPacket, Duration stopTimeout) {
     public static final RestartSettings DEFAULT = new RestartSettings(Duration.ZERO, Duration.ofMinutes(3), false);
+
+    public RestartSettings(Duration willDelay, Duration moveTimeout, boolean movesAfterEachPacket) {
+        this(willDelay, moveTimeout, movesAfterEachPacket, Duration.ZERO);
+    }
 }

@@ -430,7 +430,8 @@ public record Settings(
         settings.restarts = new RestartSettings(
                 checked.get(ListenerKeys.DRAIN_WILL_DELAY),
                 checked.get(ListenerKeys.MOVE_TIMEOUT),
-                checked.get(ListenerKeys.MOVE_AFTER_EACH_PACKET));
+                checked.get(ListenerKeys.MOVE_AFTER_EACH_PACKET),
+                Duration.ofSeconds(Long.getLong("mqtt.stop.seconds", 0))); // the script passes MQTT_STOP_TIMEOUT on
         settings.serverReference = checked.get(ListenerKeys.SERVER_REFERENCE);
         settings.maxKeepAliveSeconds = checked.get(LimitKeys.MAX_KEEP_ALIVE);
         settings.maxPacketSize = Math.min(checked.get(LimitKeys.MAX_PACKET_SIZE), StoreSettings.LARGEST_MESSAGE);

@@ -31,6 +31,9 @@ final class FrontCluster implements AutoCloseable {
 
     private static final int MOST_GATEWAYS = 3;
 
+    /** As in the unit for systemd. */
+    static final int STOP_SECONDS = 600;
+
     private static final String HOST = "127.0.0.1";
     private static final String RULES = "allow subscribe topic=" + StayingDevices.OFFLINE_EVENTS + "\nallow both\n";
 
@@ -70,6 +73,7 @@ final class FrontCluster implements AutoCloseable {
         common.put("MQTT_META_ADDR", HOST + ":" + member.service);
         common.put("MQTT_BIND_ADDRESS", HOST);
         common.put("MQTT_AUTH", "anonymous");
+        common.put("MQTT_STOP_TIMEOUT", Integer.toString(STOP_SECONDS));
         common.put("MQTT_OPEN_TOPICS", "*");
         common.put(
                 "MQTT_ACL_FILE",
@@ -144,7 +148,7 @@ final class FrontCluster implements AutoCloseable {
         ProcessHandle script = ProcessHandle.of(Objects.requireNonNull(running.remove(number)))
                 .orElseThrow(() -> new IOException("gateway " + number + " ended by itself"));
         script.destroy();
-        Wait.until("gateway " + number + " has stopped", () -> !script.isAlive());
+        Wait.within(STOP_SECONDS + 15, "gateway " + number + " has stopped", 0.2, () -> !script.isAlive());
     }
 
     /** Starts and stops gateways until the first so many run. */

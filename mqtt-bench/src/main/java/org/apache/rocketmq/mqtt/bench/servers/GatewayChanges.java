@@ -67,7 +67,8 @@ record GatewayChanges(FrontCluster cluster, MqttServers front, Options options, 
         long begun = System.nanoTime();
         change.action.run();
         long done = System.nanoTime();
-        Wait.until(
+        Wait.within(
+                FrontCluster.STOP_SECONDS,
                 "the gateways have equal shares",
                 SCRAPE_SECONDS,
                 () -> isBalanced(cluster.shares(), devices.connections()));

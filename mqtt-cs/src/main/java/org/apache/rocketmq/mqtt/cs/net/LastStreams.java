@@ -6,6 +6,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.cs.Blocking;
+import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.OpenChannels;
 import org.slf4j.Logger;
@@ -24,12 +25,46 @@ final class LastStreams {
     private static final int SPARE_ROUNDS = 3;
 
     /** Fronts that finish within this time after the close time-out need not hurry. */
-    static final Duration UNHURRIED = Duration.ofMillis((ROUNDS - LATE_ROUNDS - SPARE_ROUNDS) * ROUND_MILLIS);
+    private static final Duration UNHURRIED = Duration.ofMillis((ROUNDS - LATE_ROUNDS - SPARE_ROUNDS) * ROUND_MILLIS);
 
     /** For the delay of a will and the last acknowledgements. */
     private static final long CLOSE_MILLIS = 3_000;
 
+    /** For all rounds, and for what a stop does after them. */
+    private static final Duration END_OF_STOP = Duration.ofSeconds(50);
+
+    private static final Duration LONGEST_EXTENSION = Duration.ofDays(1);
+
+    /** An extension ends after so many rounds in a row in which no stream has left. */
+    private static final int IDLE_ROUNDS = 10;
+
     private LastStreams() {}
+
+    /** Moves that are faster than the other gateways can take them make all clients wait, so they get the time that is left. */
+    static Duration extension(Duration stopTimeout, Duration closeTimeout) {
+        long seconds = stopTimeout.minus(closeTimeout).minus(END_OF_STOP).toSeconds();
+        return Duration.ofSeconds(Math.max(0, Math.min(seconds, LONGEST_EXTENSION.toSeconds())));
+    }
+
+    private static Duration extension(ConnectSettings settings) {
+        return extension(settings.restarts().stopTimeout(), settings.closeTimeout());
+    }
+
+    /** From the start of a stop until fronts have to hurry. */
+    static Duration timeToMove(ConnectSettings settings) {
+        return settings.closeTimeout().plus(extension(settings)).plus(UNHURRIED);
+    }
+
+    /** @param round as in {@link #haveLeft} */
+    static void awaitWhileLeaving(int streams, IntSupplier round, Duration longest) {
+        int remaining = streams;
+        int idle = 0;
+        for (long left = longest.toMillis() / ROUND_MILLIS; left > 0 && remaining > 0 && idle < IDLE_ROUNDS; left--) {
+            int before = remaining;
+            remaining = round.getAsInt();
+            idle = remaining < before ? 0 : idle + 1;
+        }
+    }
 
     /**
      * Blocks while they keep leaving, at the pace of the other gateways, or in a hurry if that is too slow. Closes the
@@ -37,7 +72,9 @@ final class LastStreams {
      *
      * @param isParking whether large sessions are on their way to the metadata, which takes several rounds
      */
-    static void finish(Host host, OpenChannels streams, Runnable hurry, BooleanSupplier isParking) {
+    static void finish(
+            Host host, ConnectSettings settings, OpenChannels streams, Runnable hurry, BooleanSupplier isParking) {
+        awaitWhileLeaving(streams.size(), () -> remainingAfterRound(host, streams), extension(settings));
         if (haveLeft(streams.size(), () -> remainingAfterRound(host, streams), hurry, isParking)) {
             return;
         }

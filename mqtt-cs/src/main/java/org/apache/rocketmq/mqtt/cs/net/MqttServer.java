@@ -366,7 +366,7 @@ public final class MqttServer implements AutoCloseable {
             closeUnanswered();
         }
         if (fronts != null) {
-            LastStreams.finish(host, connections, fronts.streams::hurry, node::isParking);
+            LastStreams.finish(host, settings, connections, fronts.streams::hurry, node::isParking);
             fronts.links.close(Duration.ofNanos(Math.max(remaining(deadline), MIN_WAIT_FOR_FRONTS_NANOS)));
         }
         host.join(node.groups().close());

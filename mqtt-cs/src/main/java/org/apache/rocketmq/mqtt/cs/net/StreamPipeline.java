@@ -61,7 +61,7 @@ final class StreamPipeline implements StreamAcceptor {
 
     @Override
     public Duration timeToStop() {
-        return node.settings().closeTimeout().plus(LastStreams.UNHURRIED);
+        return LastStreams.timeToMove(node.settings());
     }
 
     @Override

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -42,6 +43,16 @@ final class LastStreamsTest {
     void waitsForASessionThatTakesLongToPark() {
         assertThat(LastStreams.haveLeft(remaining, () -> round(rounds < 5 ? 0 : remaining), () -> {}, () -> true))
                 .isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 10, 0", "60, 10, 0", "70, 10, 5", "600, 10, 120", "600, 1, 270", "600, 0, 10"})
+    void usesTheStopTimeoutOnlyWhileStreamsLeave(int stopSeconds, int leaving, int expectedRounds) {
+        Duration extension = LastStreams.extension(Duration.ofSeconds(stopSeconds), Duration.ofSeconds(10));
+
+        LastStreams.awaitWhileLeaving(remaining, () -> round(leaving), extension);
+
+        assertThat(rounds).isEqualTo(expectedRounds);
     }
 
     private int round(int leaving) {
