@@ -64,10 +64,7 @@ public final class ConnectionLimiter {
     private final BanList clientBans;
     private final BanList addressBans;
     /** Clients that were authenticated, with their address. They stay allowed when the address is banned. */
-    private final Cache<Long, Boolean> knownClients = Caffeine.newBuilder()
-            .maximumSize(MAX_KNOWN_CLIENTS)
-            .executor(Runnable::run)
-            .build();
+    private final RecentKeys<Boolean> knownClients = new RecentKeys<>(MAX_KNOWN_CLIENTS);
 
     /** What a connection has counted. Releases it when the connection closes. Event loop only. */
     private final class Ticket implements ChannelFutureListener {
@@ -266,8 +263,7 @@ public final class ConnectionLimiter {
 
     /** Whether too many logins from the address have failed, and this client has not logged in from there before. */
     public boolean isAddressBanned(ClientId client, @Nullable String serviceUser, String address, long now) {
-        return addressBans.isBanned(keyOf(address), now)
-                && knownClients.getIfPresent(keyOf(client, serviceUser, address)) == null;
+        return addressBans.isBanned(keyOf(address), now) && !knownClients.contains(keyOf(client, serviceUser, address));
     }
 
     /** Counts a failed authentication for the client's address. */
@@ -276,7 +272,7 @@ public final class ConnectionLimiter {
     }
 
     public void countAuthFailure(ClientId client, @Nullable String serviceUser, String address, long now) {
-        knownClients.invalidate(keyOf(client, serviceUser, address));
+        knownClients.remove(keyOf(client, serviceUser, address));
         if (addressBans.add(keyOf(address), now)) {
             LOG.info(
                     "remote={} banned: authentication failed more often than maxAuthFailures allows; last client={}",
@@ -328,7 +324,7 @@ public final class ConnectionLimiter {
             return hash(address);
         }
         ByteBuffer bytes = ByteBuffer.wrap(parsed.getAddress());
-        return bytes.remaining() == Integer.BYTES ? bytes.getInt() : bytes.getLong();
+        return hash(Long.toString(bytes.remaining() == Integer.BYTES ? bytes.getInt() : bytes.getLong()));
     }
 
     private long hash(String text) {

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.net;
 
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelPipeline;
+import io.netty.channel.RecvByteBufAllocator;
+import io.netty.channel.socket.SocketChannel;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.Map;
 import java.util.Objects;
@@ -18,6 +21,9 @@ import org.apache.rocketmq.mqtt.cs.transport.Transport;
 
 /** Sets up each connection of one listener: the handlers of its {@link Transport}, and then those of its {@link Protocol}. */
 final class ListenerPipeline extends ChannelInitializer<Channel> {
+
+    /** Netty's default, of which each socket would keep its own. */
+    private static final RecvByteBufAllocator READS = new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(16);
 
     private final Protocol protocol;
 
@@ -47,6 +53,9 @@ final class ListenerPipeline extends ChannelInitializer<Channel> {
             return;
         }
         connections.add(channel);
+        if (channel instanceof SocketChannel) {
+            channel.config().setRecvByteBufAllocator(READS);
+        }
         boolean isAddressKnown = !transport.isFromLoadBalancer(channel);
         if (isAddressKnown && !acceptAddress(channel, ConnectionOrigin.of(channel), node)) {
             return;

@@ -15,7 +15,7 @@ import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
 
 /**
  * Handles the client's acknowledgements of messages. One with an unused packet id is late and harmless. One that does
- * not match the message in flight is a protocol violation [MQTT-4.8.0-1]. Event loop only; ends with the session.
+ * not match the message in flight is a protocol violation [MQTT-4.8.0-1]. Event loop only.
  */
 final class AckFlow {
 

@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConnectionRegistry {
 
+    private static final CompletionStage<Void> NO_OTHERS = CompletableFuture.completedStage(null);
+
     private final Host host;
     private final ConcurrentHashMap<ClientId, ConnectionSlot> slots = new ConcurrentHashMap<>();
 
@@ -118,8 +120,11 @@ public final class ConnectionRegistry {
             this.leaseEnd = leaseEnd;
             this.firstEpoch = claim.epoch();
             this.owner = owner;
-            this.othersClosed =
-                    previous == null ? closedElsewhere : previous.closed.thenCompose(done -> closedElsewhere);
+            if (previous != null) {
+                this.othersClosed = previous.closed.thenCompose(done -> closedElsewhere);
+            } else {
+                this.othersClosed = closedElsewhere.toCompletableFuture().isDone() ? NO_OTHERS : closedElsewhere;
+            }
         }
 
         Claim claim() {

@@ -3,21 +3,14 @@ package org.apache.rocketmq.mqtt.cs.session;
 
 import static org.apache.rocketmq.mqtt.cs.ProtocolOptions.MAX_UNRELEASED;
 
-import java.nio.charset.StandardCharsets;
-import java.util.BitSet;
-import java.util.Collections;
 import java.util.IdentityHashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.zip.CRC32C;
 import org.apache.rocketmq.mqtt.common.internal.DelayedTopic;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
-import org.apache.rocketmq.mqtt.common.internal.ReservedKeys;
 import org.apache.rocketmq.mqtt.common.internal.UnfinishedSends;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -35,7 +28,6 @@ import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.cs.access.Limit;
 import org.apache.rocketmq.mqtt.cs.access.Refusal;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
-import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.Ack;
 import org.apache.rocketmq.mqtt.cs.codec.Packet.Publish;
 import org.apache.rocketmq.mqtt.cs.codec.PacketType;
 import org.apache.rocketmq.mqtt.cs.codec.ReasonCode;
@@ -49,16 +41,9 @@ import org.jspecify.annotations.Nullable;
  * Handles the messages that a client publishes: checks them, gives them to the {@link PublishStore}, and acknowledges
  * them when they are stored. {@link PendingRequests} limits how many wait for that.
  *
- * <p>A message of QoS 2 is stored once, however often the client sends it before PUBREL [MQTT-4.3.3-2]. A persistent
- * session records the packet id, and the key under which the message is stored, before the message; and the PUBREL
- * before its answer. So the message is stored once even if the gateway crashes in between, and the client continues at
- * another one. The write of a PUBREL also reserves the next packet id with a key, so that its message need not wait.
- *
- * <p>Event loop only; ends with the session.
+ *  <p>Event loop only; ends with the session.
  */
 final class PublishFlow {
-
-    private static final int LAST_PACKET_ID = 65_535;
 
     private final ClientConnection connection;
     private final NodeServices node;
@@ -68,11 +53,8 @@ final class PublishFlow {
     private final Origin.Published origin;
     private final PublishStore store;
     private final AckQueue pubAcks;
-    private final AckQueue pubRecs;
-    /** Packet ids of QoS 2 messages that this connection received and the client has not released. */
-    private final BitSet unreleased = new BitSet(0);
-    /** The same of earlier connections, with the keys of the messages, which may be stored. Only shrinks. */
-    private Map<Integer, String> earlierUnreleased = Collections.emptyMap();
+    /** Null until the client uses QoS 2. */
+    private @Nullable ReceivedPacketIds received;
 
     /** Null until the client publishes. */
     private @Nullable PublishHistory history;
@@ -83,17 +65,6 @@ final class PublishFlow {
 
     /** Whether a message was left for the client to send again. */
     private boolean hasDropped;
-
-    private long keys;
-
-    /** Of the last new message of QoS 2; -1 before the first. */
-    private int lastPacketId = -1;
-
-    /** The packet id that the next message of QoS 2 will probably have; 0 if the ids follow no known rule. */
-    private int expectedPacketId;
-
-    /** Null unless the expected packet id is recorded ahead of its message. */
-    private @Nullable Reservation reservation;
 
     private UnfinishedSends unfinished = UnfinishedSends.NONE;
 
@@ -108,14 +79,9 @@ final class PublishFlow {
     /** Null unless the client has left messages that are {@link #notRecorded}. */
     private @Nullable CompletionStage<Boolean> isEndKnown;
 
-    /** Answers that wait until a packet id is recorded as free. */
-    private int forgetting;
     /** Null until the client publishes. */
     @Nullable
     PublishRate rate;
-
-    /** After a crash it counts as a message that may be stored, so a message with this packet id is searched for. */
-    private record Reservation(int packetId, String key, CompletionStage<Void> recorded) {}
 
     /** @param onFinished called whenever the store has finished a message */
     PublishFlow(
@@ -135,7 +101,6 @@ final class PublishFlow {
         this.permit = slot.permit;
         this.store = node.store();
         this.pubAcks = new AckQueue(connection, PacketType.PUBACK);
-        this.pubRecs = new AckQueue(connection, PacketType.PUBREC);
     }
 
     /** Continues the messages of QoS 2 that earlier connections received and the client has not released. */
@@ -144,7 +109,7 @@ final class PublishFlow {
         if (state.received().isEmpty()) {
             forgetUnfinished();
         } else {
-            earlierUnreleased = new LinkedHashMap<>(state.received());
+            received().resume(state.received());
         }
     }
 
@@ -167,14 +132,26 @@ final class PublishFlow {
         return history;
     }
 
+    private ReceivedPacketIds received() {
+        if (received == null) {
+            received = new ReceivedPacketIds(
+                    connection, node.ports().nodes(), writer, slot.claim().epoch());
+        }
+        return received;
+    }
+
     List<Integer> unreleased() {
-        return unreleased.stream().boxed().toList();
+        return received == null ? List.of() : received.ofThisConnection();
+    }
+
+    /** See {@link ReceivedPacketIds#cancelReservation}. */
+    List<SessionChange> cancelReservation() {
+        return received == null ? List.of() : received.cancelReservation();
     }
 
     /** The last gateway of this connection has stored these messages of QoS 2. */
     void arrive(List<Integer> packetIds) {
-        packetIds.forEach(unreleased::set);
-        packetIds.forEach(earlierUnreleased::remove);
+        packetIds.forEach(packetId -> received().arrive(packetId));
     }
 
     /** Whether messages must wait for the will of an earlier connection. */
@@ -190,15 +167,15 @@ final class PublishFlow {
     boolean isStoredAlone(Publish publish) {
         return publish.retain()
                 && publish.qos() == Qos.EXACTLY_ONCE
-                && earlierUnreleased.containsKey(publish.packetId());
+                && received().isOfEarlierConnection(publish.packetId());
     }
 
     boolean awaitsPubRec(int packetId) {
-        return pubRecs.contains(packetId);
+        return received != null && received.pubRecs.contains(packetId);
     }
 
     boolean awaitsAnyPubRec() {
-        return !pubRecs.isEmpty();
+        return received != null && !received.pubRecs.isEmpty();
     }
 
     /** The client has left. If its session ends, it will not send its messages again. */
@@ -236,10 +213,10 @@ final class PublishFlow {
                             publish.packetId()));
         }
         int packetId = publish.packetId();
-        if (publish.qos() == Qos.EXACTLY_ONCE && unreleased.get(packetId)) {
+        if (publish.qos() == Qos.EXACTLY_ONCE && received().isOfThisConnection(packetId)) {
             node.meters().published(publish.qos()).increment();
-            if (!pubRecs.contains(packetId)) {
-                pubRecs.add(packetId).stored();
+            if (!awaitsPubRec(packetId)) {
+                received().pubRecs.add(packetId).stored();
             }
             return;
         }
@@ -386,7 +363,7 @@ final class PublishFlow {
         int most = node.settings().protocol().receiveMaximum();
         boolean isTold = connection.client().dialect().isMqtt5()
                 && connection.client().requested().wantsLimits();
-        if (!isTold || unreleased.cardinality() < most) {
+        if (!isTold || received().countOfThisConnection() < most) {
             return false;
         }
         connection.reject(new Fault(
@@ -403,12 +380,12 @@ final class PublishFlow {
             switch (publish.qos()) {
                 case AT_MOST_ONCE -> {} // has no answer
                 case AT_LEAST_ONCE -> pubAcks.add(publish.packetId()).refused(reasonCode, reason);
-                case EXACTLY_ONCE -> refuse(publish, pubRecs.add(publish.packetId()), reasonCode, reason);
+                case EXACTLY_ONCE -> refuse(publish, received().pubRecs.add(publish.packetId()), reasonCode, reason);
             }
         } else if (isDenied && node.settings().protocol().dropsDenied()) { // [MQTT-3.3.5-2]
             node.meters().deniedDropped.increment();
             if (publish.qos() != Qos.AT_MOST_ONCE) {
-                (publish.qos() == Qos.AT_LEAST_ONCE ? pubAcks : pubRecs)
+                (publish.qos() == Qos.AT_LEAST_ONCE ? pubAcks : received().pubRecs)
                         .add(publish.packetId())
                         .stored();
             }
@@ -423,9 +400,8 @@ final class PublishFlow {
 
     private void storeOnce(Publish publish) {
         int packetId = publish.packetId();
-        String earlierKey = earlierUnreleased.remove(packetId);
-        boolean isNew = earlierKey == null;
-        if (isNew && writer.isStored() && earlierUnreleased.size() + unreleased.cardinality() >= MAX_UNRELEASED) {
+        ReceivedPacketIds ids = received();
+        if (writer.isStored() && !ids.isOfEarlierConnection(packetId) && ids.count() >= MAX_UNRELEASED) {
             Refusal refusal = node.permissions()
                     .reached(
                             Limit.UNRELEASED,
@@ -434,19 +410,20 @@ final class PublishFlow {
             connection.close(DisconnectReason.PROTOCOL_ERROR, refusal.detail());
             return;
         }
-        unreleased.set(packetId);
-        Reservation reserved = isNew ? takeReservation(packetId) : null;
-        String key = completeKey(earlierKey != null ? earlierKey : reserved != null ? reserved.key : newKey(), publish);
+        ReceivedPacketIds.Received added = ids.add(publish);
         StoreAttempt attempt = permit.attempt(
-                key, !isNew, node.ports().pauses().now(), () -> hasJustLeft(Qos.EXACTLY_ONCE), history());
-        PendingAck ack = pubRecs.add(packetId);
+                added.key(),
+                !added.isNew(),
+                node.ports().pauses().now(),
+                () -> hasJustLeft(Qos.EXACTLY_ONCE),
+                history());
+        PendingAck ack = ids.pubRecs.add(packetId);
         if (writer.isStored()) {
-            if (!isNew) {
+            if (!added.isNew()) {
                 records().awaitEarlier(this::awaitUnfinished);
             }
-            CompletionStage<Void> recorded = isNew
-                    ? (reserved != null ? reserved.recorded : record(packetId, key))
-                            .exceptionallyCompose(this::notRecorded)
+            CompletionStage<Void> recorded = added.recorded() != null
+                    ? added.recorded().exceptionallyCompose(this::notRecorded)
                     : CompletableFuture.completedStage(null);
             storeAndAcknowledge(
                     publish,
@@ -467,77 +444,6 @@ final class PublishFlow {
                     message -> inOrder(() -> store.store(
                             message, origin, attempt, null, connection.client().person())));
         }
-    }
-
-    private String newKey() {
-        return origin.claim().epoch() + "-" + keys++; // epochs are unique
-    }
-
-    /**
-     * Adds a checksum of the message to a reserved key. An old image of a member's disk can have a reservation that
-     * another message has used since, and DUP does not tell them apart: some clients never set it.
-     */
-    private String completeKey(String key, Publish publish) {
-        if (!ReservedKeys.isReserved(key)) {
-            return key;
-        }
-        CRC32C checksum = new CRC32C();
-        checksum.update(publish.topic().value().getBytes(StandardCharsets.UTF_8));
-        checksum.update(0); // no topic contains it
-        checksum.update(publish.payload().bytes());
-        String complete = key + Long.toHexString(checksum.getValue());
-        writer.add(
-                new SessionChange.Received(publish.packetId(), complete)); // usually the PUBREL replaces it unwritten
-        return complete;
-    }
-
-    private CompletionStage<Void> record(int packetId, String key) {
-        writer.add(new SessionChange.Received(packetId, key));
-        return writer.flush();
-    }
-
-    /** Returns the reservation of a new message, if it has one. Clients count their packet ids up, or repeat one. */
-    private @Nullable Reservation takeReservation(int packetId) {
-        int stride = packetId - lastPacketId;
-        expectedPacketId = (stride == 0 || stride == 1) && packetId + stride <= LAST_PACKET_ID ? packetId + stride : 0;
-        lastPacketId = packetId;
-        Reservation taken = reservation;
-        if (taken != null && taken.packetId == packetId) {
-            reservation = null;
-            return taken;
-        }
-        cancelReservation().forEach(writer::add);
-        return null;
-    }
-
-    /** None is made while packet ids of earlier connections are left: the expected one may be among them. */
-    private void reserve() {
-        if (writer.isStored()
-                && reservation == null
-                && expectedPacketId != 0
-                && !unreleased.get(expectedPacketId)
-                && earlierUnreleased.isEmpty()
-                && node.ports().nodes().allSupport(Feature.FLEETS)) { // earlier releases do not complete the key
-            String key = ReservedKeys.reserve(newKey());
-            reservation = new Reservation(expectedPacketId, key, record(expectedPacketId, key));
-        }
-    }
-
-    /** A client repeats its messages before it sends new ones [MQTT-4.6.0-1], so these reservations were not used. */
-    private void forgetEarlierReservations() {
-        earlierUnreleased.forEach((packetId, key) -> {
-            if (ReservedKeys.isReserved(key)) {
-                writer.add(new SessionChange.Forgotten(packetId));
-            }
-        });
-        earlierUnreleased.values().removeIf(ReservedKeys::isReserved);
-    }
-
-    /** Returns the change that frees a reserved packet id. No message was stored with its key. */
-    List<SessionChange> cancelReservation() {
-        Reservation unused = reservation;
-        reservation = null;
-        return unused == null ? List.of() : List.of(new SessionChange.Forgotten(unused.packetId));
     }
 
     /**
@@ -562,18 +468,8 @@ final class PublishFlow {
                 connection.executor());
     }
 
-    /** Frees the packet id [MQTT-4.3.3-2]. An unknown id is answered too, because the first PUBCOMP may be lost. */
     void onPubRel(int packetId) {
-        if (lastPacketId != -1 && unreleased.get(packetId)) {
-            forgetEarlierReservations();
-        }
-        boolean isKnown = earlierUnreleased.containsKey(packetId) || unreleased.get(packetId);
-        Ack answer =
-                new Ack(PacketType.PUBCOMP, packetId, isKnown ? ReasonCode.SUCCESS : ReasonCode.PACKET_ID_NOT_FOUND);
-        forget(packetId, () -> connection.send(answer));
-        if (isKnown) {
-            reserve();
-        }
+        received().onPubRel(packetId);
     }
 
     /** A message without its PUBREC may not be stored, and comes again: its packet id must stay known. */
@@ -581,26 +477,6 @@ final class PublishFlow {
         if (!awaitsPubRec(packetId)) {
             onPubRel(packetId);
         }
-    }
-
-    /**
-     * Frees the packet id of a message of QoS 2. A persistent session records that before the callback, which answers the
-     * client, because the client may use the id for another message on its next connection.
-     */
-    private void forget(int packetId, Runnable onForgotten) {
-        boolean isKnown = earlierUnreleased.remove(packetId) != null || unreleased.get(packetId);
-        unreleased.clear(packetId);
-        if (isKnown) {
-            writer.add(new SessionChange.Forgotten(packetId));
-        } else if (forgetting == 0) { // otherwise it may be a repeated PUBREL, whose answer must wait too
-            onForgotten.run();
-            return;
-        }
-        forgetting++;
-        writer.flush(() -> {
-            forgetting--;
-            onForgotten.run();
-        });
     }
 
     /** @param ack null at QoS 0 */
@@ -709,7 +585,7 @@ final class PublishFlow {
     /** Refuses a message. The packet id of one of QoS 2 is free then [MQTT5-4.3.3-9]. */
     private void refuse(Publish publish, PendingAck ack, int reasonCode, String reason) {
         if (publish.qos() == Qos.EXACTLY_ONCE) {
-            forget(publish.packetId(), () -> ack.refused(reasonCode, reason));
+            received().forget(publish.packetId(), () -> ack.refused(reasonCode, reason));
         } else {
             ack.refused(reasonCode, reason);
         }

@@ -48,10 +48,9 @@ final class Session {
     final SessionWriter writer;
     final SessionDelivery delivery;
     final Subscriptions subscriptions;
-    private final SubscriptionResume resumption;
+    private final SubscribeSteps steps;
     final PublishFlow publishes;
     final SubscribeFlow subscribes;
-    final AckFlow acks;
 
     private final ClientConnection connection;
     private final NodeServices node;
@@ -104,7 +103,8 @@ final class Session {
         this.onFinished = onFinished;
         this.events = new SessionEvents(connection, ownership, node);
         this.writer = connection.client().isStored()
-                ? loop.commits().open(owned.claimed().claim(), ownership.owner(), owned.unwritten(), this::writeRefused)
+                ? loop.commits()
+                        .open(ownership.slot().claim(), ownership.owner(), owned.unwritten(), this::writeRefused)
                 : SessionWriter.NONE;
         this.delivery = deliveries.apply(writer);
         SubscriptionContext context = new SubscriptionContext(
@@ -116,19 +116,23 @@ final class Session {
                 events,
                 ownership.slot().claim());
         this.subscriptions = new Subscriptions(context);
-        SubscribeSteps steps = new SubscribeSteps(context, subscriptions);
-        this.resumption = new SubscriptionResume(steps);
+        this.steps = new SubscribeSteps(context, subscriptions);
+
         this.publishes = new PublishFlow(connection, node, ownership.slot(), writer, requests, onFinished);
         if (ownership.expirySeconds == 0) {
             ownership.slot().permit.sessionEnds();
         }
         this.subscribes = new SubscribeFlow(connection, node, steps, delivery, events, requests, onFinished);
-        this.acks = new AckFlow(
-                connection, delivery, node.meters().acks, node.ports().tracer());
     }
 
     ConnectedClient client() {
         return connection.client();
+    }
+
+    /** It has no state, so no session keeps one. */
+    AckFlow acks() {
+        return new AckFlow(
+                connection, delivery, node.meters().acks, node.ports().tracer());
     }
 
     UnsubscribeFlow unsubscribes() {
@@ -176,12 +180,13 @@ final class Session {
                 writer.add(new SessionChange.Unsubscribed(new TopicFilter(mark.value()), mark));
             }
             Absence absence = new Absence(node.host(), queues, ownership.owner());
+            SubscriptionResume resumption = new SubscriptionResume(steps);
             absence.end(
-                    () -> writer.flush(() -> prepareResume(state, now, absence, () -> {
+                    () -> writer.flush(() -> prepareResume(resumption, state, now, absence, () -> {
                         events.connected();
                         accept(isKnownToClient, answer); // [MQTT-3.2.2-2]
                         node.meters().resumed.increment();
-                        resume(state, now, absence, Collections.emptySet());
+                        resume(resumption, state, now, absence, Collections.emptySet());
                         delivery.resume(state.inflight()); // with the options of the subscriptions
                         delivery.resumeRetained(state, subscribes.retainedOfClient());
                         countAsResuming(now);
@@ -212,7 +217,8 @@ final class Session {
         }
     }
 
-    private void prepareResume(SessionState state, StartPoint now, Absence absence, Runnable then) {
+    private void prepareResume(
+            SubscriptionResume resumption, SessionState state, StartPoint now, Absence absence, Runnable then) {
         if (node.subscribeChecks().memory.allows(state.subscriptions().size())) {
             resumption.prepare(state, now, absence, () -> subscribeAutomatically(state, then));
         } else {
@@ -307,6 +313,7 @@ final class Session {
         events.arrived(ticket.events());
         new DeliveryMove(delivery).rejoinGroups(ticket.delivery());
         resume(
+                new SubscriptionResume(steps),
                 state,
                 queues.recentPoint(),
                 new Absence(
@@ -321,7 +328,12 @@ final class Session {
     }
 
     /** @param now where queues start that have no stored position */
-    private void resume(SessionState state, StartPoint now, Absence absence, Set<TopicFilter> routed) {
+    private void resume(
+            SubscriptionResume resumption,
+            SessionState state,
+            StartPoint now,
+            Absence absence,
+            Set<TopicFilter> routed) {
         QueueName directQueue = node.ports().queues().peerQueueOf(client().id());
         publishes.resume(state);
         delivery.resume(

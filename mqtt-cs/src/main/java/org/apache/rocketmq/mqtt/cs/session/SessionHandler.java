@@ -156,7 +156,8 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
                 node.settings(),
                 client.dialect().isMqtt5(),
                 () -> node.permissions()
-                        .throttled(ThrottleReason.UNANSWERED, client.id(), "until half of its requests are answered"),
+                        .throttled(
+                                ThrottleReason.UNANSWERED, this.client.id(), "until half of its requests are answered"),
                 this::closeIfIdle);
         this.session = new Session(this, loop, ownership, owned, this::newDelivery, requests, this::requestFinished);
         this.order = new PacketOrder(this, requests, session, this::apply);
@@ -170,7 +171,8 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         this.disconnects = new DisconnectFlow(this, node.settings().serverReference());
         this.keepAlive = client.keepAliveSeconds() == 0
                 ? null
-                : new KeepAlive(this, () -> inbound.isThrottled() || output.isDelayed(), client.keepAliveSeconds());
+                : new KeepAlive(
+                        this, () -> this.inbound.isThrottled() || output.isDelayed(), client.keepAliveSeconds());
         inbound.enter(Tenant.of(client.id()));
         inbound.waitFor(loop.turns());
         inbound.limitAliases(node.settings().clientLimits().maxTopicLength());
@@ -352,9 +354,11 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
                 order.add(packet);
             }
             case PUBREL, SUBSCRIBE, UNSUBSCRIBE, PINGREQ, AUTH -> order.add(packet);
-            case PUBACK -> session.acks.onPubAck(((Packet.Ack) packet).packetId(), ((Packet.Ack) packet).reasonCode());
-            case PUBREC -> session.acks.onPubRec(((Packet.Ack) packet).packetId(), ((Packet.Ack) packet).reasonCode());
-            case PUBCOMP -> session.acks.onPubComp(((Packet.Ack) packet).packetId());
+            case PUBACK ->
+                session.acks().onPubAck(((Packet.Ack) packet).packetId(), ((Packet.Ack) packet).reasonCode());
+            case PUBREC ->
+                session.acks().onPubRec(((Packet.Ack) packet).packetId(), ((Packet.Ack) packet).reasonCode());
+            case PUBCOMP -> session.acks().onPubComp(((Packet.Ack) packet).packetId());
             case DISCONNECT -> onDisconnect((Packet.Disconnect) packet);
             case CONNECT -> endInput(new Fault(Fault.Kind.SECOND_CONNECT, "[MQTT-3.1.0-2]"));
             case CONNACK, SUBACK, UNSUBACK, PINGRESP, RESERVED_0 ->

@@ -316,16 +316,16 @@ public final class SessionOwnership {
             Consumer<@Nullable Owned> onDone,
             Consumer<Throwable> onFailure) {
         Claimed claimed = granted.claimed();
-        claim = claimed.claim();
+        claim = new Claim(client, claimed.claim().epoch()); // frees the copy of the id in the answer
         isStored = moved != null ? moved.isStored() : expirySeconds != 0 || claimed.isPresent();
         if (isStored) {
-            unwritten.claimed(claimed.claim());
+            unwritten.claimed(claim);
         }
         answered.complete(null);
         CompletionStage<LastChanges> elsewhere = node.takeovers().disconnectElsewhere(claimed, loop);
         inherited = node.takeovers().inherited(claimed, elsewhere);
         // even if this connection has ended, it ends the older ones, and later ones must wait for them
-        ConnectionSlot registered = node.registry().register(claimed.claim(), owner, elsewhere.thenAccept(last -> {}));
+        ConnectionSlot registered = node.registry().register(claim, owner, elsewhere.thenAccept(last -> {}));
         slot = registered;
         if (ended || registered == null) {
             CompletionStage<Void> unused =

@@ -12,7 +12,7 @@ import org.apache.rocketmq.mqtt.meta.command.RouteRow;
 
 /**
  * The owners of each route of one kind: the nodes and stored sessions that need a topic filter or a client's direct
- * messages. A key of nodes costs one map entry, a key of stored sessions little more than its text. One thread writes,
+ * messages. A key of other nodes costs one map entry, any other little more than its text. One thread writes,
  * any thread may call {@link #has} and {@link #others} without waiting.
  */
 final class RouteOwners {
@@ -24,7 +24,8 @@ final class RouteOwners {
     private final String self;
     private final PackedTexts stored;
 
-    /** The nodes of each key. The lists are immutable. Keys with the same single owner share one list. */
+    private final PackedTexts own;
+    /** The other nodes of each key. The lists are immutable. Keys with the same single owner share one list. */
     private final Map<String, List<String>> owners = new ConcurrentHashMap<>();
 
     /** The shared list of each single owner. Used by the writing thread only. */
@@ -36,17 +37,18 @@ final class RouteOwners {
     private volatile int ownRows;
 
     RouteOwners(RouteRow.Kind kind, String self, SipHash hash) {
-        this(kind, self, new PackedTexts(hash));
+        this(kind, self, new PackedTexts(hash), new PackedTexts(hash));
     }
 
-    private RouteOwners(RouteRow.Kind kind, String self, PackedTexts stored) {
+    private RouteOwners(RouteRow.Kind kind, String self, PackedTexts stored, PackedTexts own) {
         this.kind = kind;
         this.self = self;
         this.stored = stored;
+        this.own = own;
     }
 
     RouteOwners copy() {
-        RouteOwners copy = new RouteOwners(kind, self, new PackedTexts(stored));
+        RouteOwners copy = new RouteOwners(kind, self, new PackedTexts(stored), new PackedTexts(own));
         copy.owners.putAll(owners);
         copy.otherRows = otherRows;
         copy.ownRows = ownRows;
@@ -63,11 +65,15 @@ final class RouteOwners {
     }
 
     Change set(RouteRow row) {
-        if (row.owner().equals(RouteRow.STORED)) {
-            if (!stored.set(row.key(), row.isPresent())) {
+        boolean isOwn = row.owner().equals(self);
+        if (isOwn || row.owner().equals(RouteRow.STORED)) {
+            if (!(isOwn ? own : stored).set(row.key(), row.isPresent())) {
                 return Change.NONE;
             }
-            return owners.containsKey(row.key()) ? Change.OWNERS : Change.KEYS;
+            count(row.owner(), row.isPresent() ? 1 : -1);
+            return owners.containsKey(row.key()) || (isOwn ? stored : own).contains(row.key())
+                    ? Change.OWNERS
+                    : Change.KEYS;
         }
         return row.isPresent() ? add(row.key(), row.owner()) : remove(row.key(), row.owner());
     }
@@ -86,7 +92,7 @@ final class RouteOwners {
             owners.put(key, List.copyOf(more));
         }
         count(owner, 1);
-        return before == null && !stored.contains(key) ? Change.KEYS : Change.OWNERS;
+        return before == null && !isPacked(key) ? Change.KEYS : Change.OWNERS;
     }
 
     private Change remove(String key, String owner) {
@@ -102,7 +108,7 @@ final class RouteOwners {
             owners.put(key, left.size() == 1 ? singleOwners.computeIfAbsent(left.get(0), List::of) : left);
         }
         count(owner, -1);
-        return left.isEmpty() && !stored.contains(key) ? Change.KEYS : Change.OWNERS;
+        return left.isEmpty() && !isPacked(key) ? Change.KEYS : Change.OWNERS;
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // only one thread writes
@@ -142,28 +148,30 @@ final class RouteOwners {
 
     /** Looks at the nodes twice, because a key can pass between them and a stored session meanwhile. */
     boolean has(String key) {
-        return owners.containsKey(key) || stored.contains(key) || owners.containsKey(key);
+        return owners.containsKey(key) || isPacked(key) || own.contains(key) || owners.containsKey(key);
+    }
+
+    private boolean isPacked(String key) {
+        return own.contains(key) || stored.contains(key);
     }
 
     void forEachKey(Consumer<String> action) {
         stored.forEach(action);
-        owners.keySet().stream().filter(key -> !stored.contains(key)).forEach(action);
+        own().stream().filter(key -> !stored.contains(key)).forEach(action);
+        owners.keySet().stream().filter(key -> !isPacked(key)).forEach(action);
     }
 
     /** The keys of this node. */
     List<String> own() {
         List<String> keys = new ArrayList<>();
-        owners.forEach((key, all) -> {
-            if (all.contains(self)) {
-                keys.add(key);
-            }
-        });
+        own.forEach(keys::add);
         return keys;
     }
 
     /** Calls {@code action} with the removal of each key and owner. */
     void forEachRemoval(Consumer<RouteRow> action) {
         stored.forEach(key -> action.accept(new RouteRow(kind, key, RouteRow.STORED, false)));
+        own.forEach(key -> action.accept(new RouteRow(kind, key, self, false)));
         owners.forEach((key, all) -> all.forEach(owner -> action.accept(new RouteRow(kind, key, owner, false))));
     }
 }
