@@ -8,11 +8,12 @@ import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.cs.Blocking;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
+import org.apache.rocketmq.mqtt.cs.FrontConnection;
 import org.apache.rocketmq.mqtt.cs.OpenChannels;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Deals with the connections of fronts that a stopping gateway still has after its close time-out. */
+/** Gives the connections of fronts more time to leave a stopping gateway than its close time-out. */
 final class LastStreams {
 
     private static final Logger LOG = LoggerFactory.getLogger(LastStreams.class);
@@ -55,6 +56,17 @@ final class LastStreams {
         return settings.closeTimeout().plus(extension(settings)).plus(UNHURRIED);
     }
 
+    /** Comes before the close time-out, so that forwards and direct clients go on meanwhile. */
+    static void extendStop(Host host, ConnectSettings settings, OpenChannels connections) {
+        IntSupplier streams = () -> (int) connections.all().stream()
+                .filter(FrontConnection.class::isInstance)
+                .count();
+        awaitWhileLeaving(
+                streams.getAsInt(),
+                () -> remainingAfterRound(host, connections) == 0 ? 0 : streams.getAsInt(),
+                extension(settings));
+    }
+
     /** @param round as in {@link #haveLeft} */
     static void awaitWhileLeaving(int streams, IntSupplier round, Duration longest) {
         int remaining = streams;
@@ -72,9 +84,8 @@ final class LastStreams {
      *
      * @param isParking whether large sessions are on their way to the metadata, which takes several rounds
      */
-    static void finish(
-            Host host, ConnectSettings settings, OpenChannels streams, Runnable hurry, BooleanSupplier isParking) {
-        awaitWhileLeaving(streams.size(), () -> remainingAfterRound(host, streams), extension(settings));
+    static void finish(Host host, OpenChannels streams, Runnable hurry, BooleanSupplier isParking) {
+
         if (haveLeft(streams.size(), () -> remainingAfterRound(host, streams), hurry, isParking)) {
             return;
         }

@@ -348,12 +348,14 @@ public final class MqttServer implements AutoCloseable {
         if (current == null || current.acceptor.isShuttingDown()) {
             return;
         }
-        long deadline = host.nanos() + settings.closeTimeout().toNanos();
+
         listening.close();
         if (fronts != null) {
             fronts.links.stopListening();
             fronts.streams.stop();
+            LastStreams.extendStop(host, settings, connections);
         }
+        long deadline = host.nanos() + settings.closeTimeout().toNanos();
         QueueKeeper keeper = queueKeeper;
         if (keeper != null) {
             keeper.close();
@@ -366,7 +368,7 @@ public final class MqttServer implements AutoCloseable {
             closeUnanswered();
         }
         if (fronts != null) {
-            LastStreams.finish(host, settings, connections, fronts.streams::hurry, node::isParking);
+            LastStreams.finish(host, connections, fronts.streams::hurry, node::isParking);
             fronts.links.close(Duration.ofNanos(Math.max(remaining(deadline), MIN_WAIT_FOR_FRONTS_NANOS)));
         }
         host.join(node.groups().close());
