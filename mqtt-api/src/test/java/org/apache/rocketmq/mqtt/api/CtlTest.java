@@ -104,6 +104,16 @@ final class CtlTest {
     }
 
     @Test
+    void generatesNoUserIfAnotherFormatIsExpected(@TempDir Path folder) throws Exception {
+        Path names = Files.writeString(folder.resolve("names"), "a\n");
+
+        assertThat(run("users", "generate", names.toString(), "--output", "json"))
+                .isEqualTo(64);
+
+        assertThat(messages.toString(StandardCharsets.UTF_8)).contains("NAME:PASSWORD");
+    }
+
+    @Test
     void generatesNoUserFromItsOwnOutput(@TempDir Path folder) throws Exception {
         Path passwords = Files.writeString(folder.resolve("passwords"), "a:the-password\n");
 

@@ -53,6 +53,10 @@ final class FleetUsers {
 
     /** @return whether each name has got a password */
     boolean run(ApiClient api) throws IOException {
+        if (!arguments.output().equals("table")) {
+            throw new UsageException(
+                    "--output: " + arguments.output() + " (expected: none, this command prints lines NAME:PASSWORD)");
+        }
         List<Name> names = namesIn(arguments.values().get(0));
         ImportCalls calls = new ImportCalls(api, arguments.options().get("reason"));
         try (ProgressBar progress = new ProgressBar(messages, names.size())) {
