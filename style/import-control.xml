@@ -81,6 +81,7 @@
 
     <!-- Counts by hash, for millions of first levels; the answers to a reader take turns. -->
     <subpackage name="backend">
+      <allow pkg="com.google.common.cache"/>
       <allow class="com.google.common.util.concurrent.MoreExecutors"/>
       <allow pkg="com.google.common.hash"/>
       <allow pkg="io.netty.util.collection"/>

@@ -101,7 +101,7 @@ groups:
       - alert: MqttMessagesNotDelivered
         expr: >
           sum by (job, instance, reason) (increase(mqtt_discard_total{reason=~
-          "dead_letter|expired_at_broker|undecodable|displaced_by_copy|light_queue_quota|dispatch_refused"}[10m]))
+          "dead_letter|expired_at_broker|feed_expired|undecodable|displaced_by_copy|light_queue_quota|dispatch_refused"}[10m]))
           > 0
         labels: {severity: warning}
         annotations:
@@ -269,6 +269,15 @@ groups:
         annotations:
           summary: RocketMQ brokers have little room for more light queues
           description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. Raise their limits, or keep light queues in RocksDB. bin/mqtt.sh check prints the steps.'
+          help: docs/operation/operation.md#alerts
+
+      - alert: MqttBoundaryAhead
+        expr: mqtt_broker_problems{cause="boundary_ahead"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: RocketMQ brokers will switch to buckets, which cannot be undone
+          description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. RocketMQ consumers of a light queue will get no further messages of gateways. To avoid that, raise maxRocksDbLightQueues.'
           help: docs/operation/operation.md#alerts
 
       - alert: MqttStoreRetries

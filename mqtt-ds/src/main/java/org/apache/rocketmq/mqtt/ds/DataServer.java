@@ -55,6 +55,7 @@ import org.apache.rocketmq.mqtt.common.runtime.Scheduler.RepeatingTask;
 import org.apache.rocketmq.mqtt.common.runtime.Stalls;
 import org.apache.rocketmq.mqtt.ds.backend.BackendReader;
 import org.apache.rocketmq.mqtt.ds.backend.LightQueueDispatcher;
+import org.apache.rocketmq.mqtt.ds.backend.RepeatedSends;
 import org.apache.rocketmq.mqtt.ds.backend.RouteRequestHandler;
 import org.apache.rocketmq.mqtt.ds.backend.TopicFollower;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
@@ -72,6 +73,7 @@ import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
 import org.apache.rocketmq.mqtt.ds.directory.TopicQuota;
 import org.apache.rocketmq.mqtt.ds.event.EventPublisher;
 import org.apache.rocketmq.mqtt.ds.event.ReceiptDesk;
+import org.apache.rocketmq.mqtt.ds.fetch.DisplacedEntries;
 import org.apache.rocketmq.mqtt.ds.fetch.RecentBursts;
 import org.apache.rocketmq.mqtt.ds.format.NamespaceOwners;
 import org.apache.rocketmq.mqtt.ds.format.Namespaces;
@@ -254,6 +256,7 @@ public final class DataServer implements AutoCloseable {
                 : null;
         if (boundaries != null) {
             buckets.shareWith(boundaries);
+            cluster.warnBeforeBoundaries(settings.maxRocksDbLightQueues());
             cluster.calls().confirmBoundariesWith(boundaries::confirm);
         }
         inspector = new QueueInspector(cluster, buckets, new QueueScanner(cluster, buckets));
@@ -274,6 +277,7 @@ public final class DataServer implements AutoCloseable {
                 this::startReading,
                 scheduler,
                 meters);
+        cluster.calls().repairWith(new DisplacedEntries(cluster, parents, subscribedQueues.fillers()));
         health = new BrokerHealth(cluster, topics, host::nanos, meters);
         cluster.listen(subscribedQueues);
         cluster.listen(health);
@@ -327,6 +331,7 @@ public final class DataServer implements AutoCloseable {
                 topics,
                 scheduler,
                 meters);
+        subscribedQueues.waitFor(store::whenAtSlave);
         retries = new LmqRetryStore(store, meters);
         dispatcher = new LightQueueDispatcher(
                 store::dispatch,
@@ -334,6 +339,7 @@ public final class DataServer implements AutoCloseable {
                 queues,
                 this::onArrivalFromService,
                 cluster.routes()::hasLightQueues,
+                new RepeatedSends(cluster.calls().keys()::findAll, meters),
                 scheduler,
                 meters);
         backend = new BackendReader(

@@ -65,9 +65,7 @@ final class DeadLettersTest {
     @Test
     void deliversTheMessageAfterADeadLetter() throws Exception {
         Subscriber subscriber = GATEWAY.subscribe(topic + "/x");
-        long before = GATEWAY.meters.count("mqtt_queue_fillers");
         giveUp(send("first"));
-        await().atMost(30, SECONDS).until(() -> GATEWAY.meters.count("mqtt_queue_fillers") > before);
         publish("next");
         await().atMost(30, SECONDS)
                 .untilAsserted(() -> assertThat(delivered(subscriber)).containsExactly("first", "next"));

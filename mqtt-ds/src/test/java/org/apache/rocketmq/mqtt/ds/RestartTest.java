@@ -107,15 +107,16 @@ final class RestartTest {
     void readsATopicCreatedDuringTheDowntimeFromItsStart() throws Exception {
         String nameServer = SharedRocketMq.get().namesrvAddr();
         DefaultMQProducer service = service(nameServer);
-        // Must match no message of another test: gateways with separate metadata would store their copies under one key.
-TopicFilter filter = new TopicFilter("+/" + topic);
+        // Must match no message of another test: gateways with separate metadata would store their copies under one
+        // key.
+        TopicFilter filter = new TopicFilter("+/" + topic);
         routes.add(filter);
         DataServer first = server(nameServer, metadata);
         StartPoint from =
                 first.queues().startPoint(filter).toCompletableFuture().get(20, SECONDS);
         first.close();
         send(service, belowTopic("first in a new topic"));
-retain(service, topic + "/retained", "kept", false);
+        retain(service, topic + "/retained", "kept", false);
         DataServer second = server(nameServer, metadata);
         Subscriber back = open.add(Subscriber.resuming(filter, from, second));
         await().atMost(20, SECONDS).until(() -> back.payloads().contains("first in a new topic"));
@@ -476,7 +477,6 @@ retain(service, topic + "/retained", "kept", false);
         return message;
     }
 
-    
     private MessageExt belowTopic(String body) {
         MessageExt message = serviceMessage(body);
         message.putUserProperty("originMqttTopic", topic + "/" + topic);

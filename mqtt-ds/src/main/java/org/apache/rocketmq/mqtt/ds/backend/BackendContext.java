@@ -33,5 +33,18 @@ record BackendContext(
             Meters.Counter pulls,
             Meters.Counter failures,
             Meters.Counter skipped,
-            LogThrottle warnings) {}
+            Meters.Counter expired,
+            LogThrottle warnings) {
+
+        /** @param kind of the pulls, in their metric */
+        static PullTerms of(long holdMillis, String kind, Meters meters, LogThrottle warnings) {
+            return new PullTerms(
+                    holdMillis,
+                    meters.counter("mqtt_pulls", "kind", kind),
+                    meters.counter("mqtt_feed_failures"),
+                    meters.discard("feed_not_handled"),
+                    meters.discard("feed_expired"),
+                    warnings);
+        }
+    }
 }

@@ -114,12 +114,8 @@ public final class BackendReader implements RouteListener, AutoCloseable {
                         new RetainedMessageWriter(retained, scheduler, meters),
                         receipts,
                         routed),
-                new BackendContext.PullTerms(
-                        pullHold.toMillis(),
-                        meters.counter("mqtt_pulls", "kind", "feed"),
-                        meters.counter("mqtt_feed_failures"),
-                        meters.discard("feed_not_handled"),
-                        new LogThrottle(cluster.host()::nanos)));
+                BackendContext.PullTerms.of(
+                        pullHold.toMillis(), "feed", meters, new LogThrottle(cluster.host()::nanos)));
     }
 
     private static CompletionStage<Boolean> exists(TopicDirectory topics, String topic) {

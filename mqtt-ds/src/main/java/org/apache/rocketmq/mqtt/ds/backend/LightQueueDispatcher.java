@@ -41,6 +41,7 @@ public final class LightQueueDispatcher {
     private final QueueDirectory queues;
     private final ArrivalListener arrivals;
     private final Predicate<String> indexed;
+    final RepeatedSends repeats;
     private final ShardWrites writes;
     private final AtomicLong runs = new AtomicLong();
     private volatile Consumer<TopicName> observer = topic -> {};
@@ -73,6 +74,7 @@ public final class LightQueueDispatcher {
             QueueDirectory queues,
             ArrivalListener arrivals,
             Predicate<String> indexed,
+            RepeatedSends repeats,
             Scheduler scheduler,
             Meters meters) {
         this.store = store;
@@ -80,6 +82,7 @@ public final class LightQueueDispatcher {
         this.queues = queues;
         this.arrivals = arrivals;
         this.indexed = indexed;
+        this.repeats = repeats;
         this.writes = new ShardWrites(scheduler, meters.discard("dispatch_refused"));
     }
 

@@ -16,6 +16,8 @@ import org.apache.rocketmq.mqtt.ds.broker.pull.ConsumeQueue;
 import org.apache.rocketmq.mqtt.ds.format.InnerBatches;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The messages that were pulled from one consume queue and wait for their turn, and how far the queue is known. It has a
@@ -27,6 +29,7 @@ final class PulledQueue {
     /** After so many messages in a row that it does not need, the reader {@linkplain PullPauses pauses} between its pulls. */
     static final int SKIPPED_BEFORE_PAUSES = 64;
 
+    private static final Logger LOG = LoggerFactory.getLogger(PulledQueue.class);
     private static final int MAX_MESSAGES_PER_PULL = 32;
 
     /** A backlog is pulled before fewer messages and bytes have run out, since the other queues would wait. */
@@ -199,6 +202,7 @@ final class PulledQueue {
         if (response.next() == from) {
             throw new GatewayException(Category.RETRY, address.broker() + " returned no messages and no next offset");
         }
+        countExpired(Math.min(response.min(), response.next()) - next);
         List<MessageExt> messages = response.withoutContentOfGateways();
         if (!messages.isEmpty()) {
             long last = messages.get(messages.size() - 1).getCommitLogOffset();
@@ -212,6 +216,17 @@ final class PulledQueue {
         }
         next = Math.max(next, response.next());
         letsGather = !messages.isEmpty() && skippedInARow >= SKIPPED_BEFORE_PAUSES && next >= response.max();
+    }
+
+    private void countExpired(long messages) {
+        if (messages > 0) {
+            context.pullTerms().expired().add(messages);
+            LOG.warn(
+                    "queue={} offset={} the broker has deleted {} messages before they were read: devices miss those of services",
+                    address,
+                    next,
+                    messages);
+        }
     }
 
     private void add(MessageExt message) {

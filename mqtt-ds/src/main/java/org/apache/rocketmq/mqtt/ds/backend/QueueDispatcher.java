@@ -8,8 +8,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
@@ -53,6 +56,12 @@ final class QueueDispatcher implements QueueHandler {
     /** See {@link ReferenceStore.Step#run}. */
     private volatile long run;
 
+    /** Skipped repeats whose originals are in no light queue yet. The checkpoints stay before them. */
+    private final AtomicInteger unsafeRepeats = new AtomicInteger();
+
+    /** When the broker has stored the first message of this reader; 0 before it. */
+    private volatile long firstStoredAtMillis;
+
     /** Decides what a message needs, and {@linkplain #add adds} it for the light queues that lack it. */
     @FunctionalInterface
     interface Router {
@@ -78,6 +87,9 @@ final class QueueDispatcher implements QueueHandler {
 
     @Override
     public CompletionStage<Void> handle(MessageExt stored, boolean again) {
+        if (firstStoredAtMillis == 0) {
+            firstStoredAtMillis = stored.getStoreTimestamp();
+        }
         long block = Dispatch.blockOf(stored.getQueueOffset());
         if (blocks.getOrDefault(stored.getQueueId(), -1L) != block) {
             blocks = new HashMap<>(blocks);
@@ -114,11 +126,49 @@ final class QueueDispatcher implements QueueHandler {
                 again,
                 again,
                 new CompletableFuture<>());
+        RepeatedSends.Handled original =
+                RepeatedSends.concern(dispatch) ? store.repeats.add(handler, broker, dispatch) : null;
+        if (original != null && original.broker().equals(broker)) { // after a failure, both are read again
+            return add(handler, stored, message, Set.of(), again).thenCombine(original.done(), (passed, added) -> null);
+        } else if (original != null) { // its broker may have failed, so later messages do not wait for it
+            unsafeRepeats.incrementAndGet();
+            CompletionStage<Void> unused = original.done()
+                    .exceptionallyCompose(fault -> copy(dispatch))
+                    .thenRun(unsafeRepeats::decrementAndGet);
+            return add(handler, stored, message, Set.of(), again);
+        }
         if (batch == null) {
             batch = new OpenBatch(last, broker.host().nanos());
         }
-        batch.add(dispatch, run, !again && assignment.isActive() && waiting.areStored(), store.references());
+        boolean mayOffer = !again && assignment.isActive() && waiting.areStored() && !mayRepeatUnseenMessage(dispatch);
+        batch.add(dispatch, run, mayOffer, store.references());
         return dispatch.done();
+    }
+
+    private boolean mayRepeatUnseenMessage(Dispatch message) {
+        return RepeatedSends.concern(message)
+                && message.stored().getStoreTimestamp() - firstStoredAtMillis <= RepeatedSends.WINDOW_MILLIS
+                && store.references().showsLogOffsets(broker, message.stored().getTopic());
+    }
+
+    private CompletionStage<List<Dispatch>> withoutRepeats(List<Dispatch> messages) {
+        if (messages.stream().noneMatch(this::mayRepeatUnseenMessage)) {
+            return CompletableFuture.completedStage(messages);
+        }
+        List<CompletableFuture<Boolean>> areRepeats = messages.stream()
+                .map(each -> mayRepeatUnseenMessage(each)
+                        ? store.untilDone(
+                                        each.message(),
+                                        assignment,
+                                        () -> store.repeats.isInIndex(broker, each.stored()))
+                                .toCompletableFuture()
+                        : CompletableFuture.completedFuture(false))
+                .toList();
+        return Stages.all(areRepeats)
+                .thenApply(asked -> IntStream.range(0, messages.size())
+                        .filter(i -> !areRepeats.get(i).join())
+                        .mapToObj(messages::get)
+                        .toList());
     }
 
     /** Whether the message has a maximum age, of which an entry would hide too much. */
@@ -164,6 +214,7 @@ final class QueueDispatcher implements QueueHandler {
         ended.end()
                 .exceptionallyCompose(this::unlessSkipped)
                 .thenCompose(before -> needed(all))
+                .thenCompose(this::withoutRepeats)
                 .thenCompose(needed -> inTurn(DispatchStep.plan(needed, broker, store.references()), this::run))
                 .thenRun(() -> earlier.pass(all))
                 .whenComplete((done, fault) -> {
@@ -175,7 +226,7 @@ final class QueueDispatcher implements QueueHandler {
     /** A checkpoint within a reference would hide its first message from the next reader. */
     @Override
     public boolean canResume(boolean again) {
-        return waiting.areStored() && (!again || earlier.isSettled());
+        return waiting.areStored() && unsafeRepeats.get() == 0 && (!again || earlier.isSettled());
     }
 
     private CompletionStage<List<Dispatch>> needed(List<Dispatch> messages) {

@@ -68,12 +68,8 @@ public final class TopicFollower implements Duty {
         this.owner = task -> scheduler.after(0, task);
         this.handler = handler;
         this.marksAtStart = cluster.commitLogs().knownMarks();
-        this.pullTerms = new BackendContext.PullTerms(
-                PULL_HOLD_MILLIS,
-                meters.counter("mqtt_pulls", "kind", handler.name()),
-                meters.counter("mqtt_feed_failures"),
-                meters.discard("feed_not_handled"),
-                new LogThrottle(cluster.host()::nanos));
+        this.pullTerms = BackendContext.PullTerms.of(
+                PULL_HOLD_MILLIS, handler.name(), meters, new LogThrottle(cluster.host()::nanos));
     }
 
     public String duty() {

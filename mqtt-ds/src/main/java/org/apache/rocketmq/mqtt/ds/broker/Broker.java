@@ -335,8 +335,13 @@ public final class Broker {
 
     /** Whether the broker remembers each name of a light queue, and has no known boundary. */
     public boolean mayGetBoundary() {
+        return keepsLightQueuesInRocksDb() && boundary() == null;
+    }
+
+    /** False for the embedded broker, which has an index of its own. */
+    public boolean keepsLightQueuesInRocksDb() {
         LightQueueBudget budget = lightQueues.budget();
-        return budget != null && budget.keepsNames() && boundary() == null;
+        return budget != null && budget.keepsNames();
     }
 
     /** False if the known boundary hides a message from the readers of the light queues that it names. */

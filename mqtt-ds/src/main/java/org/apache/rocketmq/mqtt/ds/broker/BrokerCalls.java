@@ -56,6 +56,14 @@ public final class BrokerCalls {
     private final Map<Broker, QueueEnds> ends = new ConcurrentHashMap<>();
     private volatile NamespaceOwners owners = new NamespaceOwners(Set.of(), Tenants.none());
 
+    private volatile Repair repair = (queue, offset, pulled) -> CompletableFuture.completedStage(pulled);
+
+    /** Corrects the answer to a pull from a light queue, before any reader sees it. */
+    @FunctionalInterface
+    public interface Repair {
+        CompletionStage<PullResponse> of(QueueAddress queue, long offset, PullResponse pulled);
+    }
+
     BrokerCalls(BrokerConnections connections) {
         this.connections = connections;
         this.blocks = new PulledBlocks(connections.host);
@@ -72,6 +80,11 @@ public final class BrokerCalls {
     /** To be called before the first request. */
     public void useOwners(NamespaceOwners wanted) {
         owners = wanted;
+    }
+
+    /** To be called before the first request. */
+    public void repairWith(Repair wanted) {
+        repair = wanted;
     }
 
     public NamespaceOwners owners() {
@@ -191,7 +204,7 @@ public final class BrokerCalls {
                 .join(
                         new SharedPulls.Pull(server, broker.logGeneration(), queue, supported, offset, max),
                         () -> request(server, queue, supported, offset, max, holdMillis))
-                .thenCompose(response -> checked(queue, server, pulled(queue, server, offset, response)));
+                .thenCompose(response -> repaired(queue, server, offset, response));
     }
 
     /** Reads a queue from the master, or from one slave while the master is down. */
@@ -215,7 +228,7 @@ public final class BrokerCalls {
             Replica server, QueueAddress queue, PullFilter filter, long offset, int max, long holdMillis) {
 
         return request(server, queue, supported(filter, queue.broker(), server), offset, max, holdMillis)
-                .thenCompose(response -> checked(queue, server, pulled(queue, server, offset, response)));
+                .thenCompose(response -> repaired(queue, server, offset, response));
     }
 
     private static PullFilter supported(PullFilter filter, Broker broker, Replica server) {
@@ -233,6 +246,19 @@ public final class BrokerCalls {
                 RequestCode.PULL_MESSAGE,
                 filter.addTo(RequestHeaders.pull(queue.topic(), queue.queueId(), offset, max, holdMillis)),
                 holdMillis > 0 ? holdMillis + HELD_PULL_GRACE_MILLIS : AsyncRemotingClient.TIMEOUT_MILLIS);
+    }
+
+    /** Like {@link #pullLatest}, for the {@link Repair} itself. */
+    public CompletionStage<PullResponse> pullUnrepaired(QueueAddress queue, long offset, int max) {
+        Replica server = queue.broker().forPulls();
+        return request(server, queue, PullFilter.ALL, offset, max, 0)
+                .thenCompose(answer -> checked(queue, server, pulled(queue, server, offset, answer)));
+    }
+
+    private CompletionStage<PullResponse> repaired(
+            QueueAddress queue, Replica server, long offset, RemotingCommand answer) {
+        CompletionStage<PullResponse> checked = checked(queue, server, pulled(queue, server, offset, answer));
+        return MixAll.isLmq(queue.topic()) ? checked.thenCompose(pulled -> repair.of(queue, offset, pulled)) : checked;
     }
 
     private CompletionStage<PullResponse> checked(QueueAddress queue, Replica server, PullResponse response) {

@@ -304,6 +304,11 @@ public final class Cluster implements AutoCloseable {
         return budgets.wideBucketsDue(broker, mostNames);
     }
 
+    /** @param mostNames the setting from which brokers with RocksDB get a boundary; 0: none */
+    public void warnBeforeBoundaries(int mostNames) {
+        budgets.mostNames = mostNames;
+    }
+
     /** Also those that are not listed. */
     public Collection<Broker> allBrokers() {
         return brokers.all();

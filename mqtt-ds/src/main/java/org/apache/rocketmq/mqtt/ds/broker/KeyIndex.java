@@ -55,6 +55,13 @@ public final class KeyIndex {
                         .map(found -> broker.positionOf(found.getCommitLogOffset())));
     }
 
+    /** All messages with a UNIQ_KEY that the index has. They have no owner yet, so they must not be delivered. */
+    public CompletionStage<List<MessageExt>> findAll(Broker broker, String topic, String key) {
+        return connections
+                .read(broker.reachable(), broker, RequestCode.QUERY_MESSAGE, query(topic, key))
+                .thenApply(response -> messagesIn(response, broker, topic, key).toList());
+    }
+
     /** Remembers a stored message for {@link #lastIndexed}. Prefers a small one, because each answer contains it. */
     public void stored(Broker broker, String topic, String key, int bodyBytes) {
         Sample known = samples.get(broker);
@@ -143,12 +150,15 @@ public final class KeyIndex {
     }
 
     private static Optional<MessageExt> messageIn(RemotingCommand response, Broker broker, String topic, String key) {
+        return messagesIn(response, broker, topic, key).findFirst();
+    }
+
+    private static Stream<MessageExt> messagesIn(RemotingCommand response, Broker broker, String topic, String key) {
         return switch (response.getCode()) {
             case ResponseCode.SUCCESS ->
                 EncodedMessages.in(response.getBody()).stream()
-                        .filter(found -> topic.equals(found.getTopic()) && key.equals(MessageCodec.uniqueKey(found)))
-                        .findFirst();
-            case ResponseCode.QUERY_NOT_FOUND -> Optional.empty();
+                        .filter(found -> topic.equals(found.getTopic()) && key.equals(MessageCodec.uniqueKey(found)));
+            case ResponseCode.QUERY_NOT_FOUND -> Stream.empty();
             default -> throw AsyncRemotingClient.refusal("message " + key + " on " + broker, response);
         };
     }

@@ -55,6 +55,7 @@ final class LightQueueBudgets {
     private final int maxInFiles;
     private final Scheduler scheduler;
     private final AtomicBoolean isUpdating = new AtomicBoolean(true); // until the start
+    volatile int mostNames;
     private volatile boolean hasNews;
     private volatile boolean closed;
     private long lastOwn; // owned by the update, like the next fields
@@ -141,7 +142,20 @@ final class LightQueueBudgets {
     /** See {@link LightQueueBudget#wideBucketsDue}. */
     int wideBucketsDue(Broker broker, int mostNames) {
         LightQueueBudget budget = broker.lightQueues.budget();
-        return budget == null ? 0 : budget.wideBucketsDue(mostNames, Math.max(census.ownOrAsked(), usedAt(broker)));
+        return budget == null ? 0 : budget.wideBucketsDue(mostNames, namesAt(broker));
+    }
+
+    private long namesAt(Broker broker) {
+        return Math.max(census.ownOrAsked(), usedAt(broker));
+    }
+
+    /** Warns from half of the way on: a boundary cannot be undone. */
+    private Optional<BrokerProblem> comingBoundary(Broker broker, LightQueueBudget budget) {
+        if (mostNames == 0 || !broker.mayGetBoundary() || budget.wideBucketsDue(mostNames, 2 * namesAt(broker)) == 0) {
+            return Optional.empty();
+        }
+        return Optional.of(new BrokerProblem(
+                broker.name(), broker.address(), Cause.BOUNDARY_AHEAD, "maxRocksDbLightQueues=" + mostNames));
     }
 
     LightQueueRoom room() {
@@ -208,7 +222,14 @@ final class LightQueueBudgets {
     /** The text has no count, so that it is the same on all gateways. */
     Optional<BrokerProblem> problemOf(Broker broker) {
         LightQueueBudget budget = broker.lightQueues.budget();
-        if (budget == null || !isLimited(broker)) {
+        if (budget == null) {
+            return Optional.empty();
+        }
+        return shortage(broker, budget).or(() -> comingBoundary(broker, budget));
+    }
+
+    private Optional<BrokerProblem> shortage(Broker broker, LightQueueBudget budget) {
+        if (!isLimited(broker)) {
             return Optional.empty();
         }
         if (broker.lightQueues.hasReachedQuota()) {

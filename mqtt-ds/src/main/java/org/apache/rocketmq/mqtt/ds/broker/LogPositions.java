@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
+import com.google.common.collect.Ordering;
 import java.util.List;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
@@ -30,10 +31,12 @@ public record LogPositions(List<Long> positions, long end) {
         if (entries == null || entries.size() < Math.min(max, body.getMaxQueueIndex() - offset)) {
             return UNKNOWN;
         }
-        return new LogPositions(
-                entries.stream()
-                        .map(each -> broker.positionOf(each.getPhysicOffset()))
-                        .toList(),
-                Math.max(body.getMaxQueueIndex(), offset + entries.size()));
+        List<Long> positions = entries.stream()
+                .map(each -> broker.positionOf(each.getPhysicOffset()))
+                .toList();
+        if (!Ordering.natural().isOrdered(positions)) { // a copy of a message has replaced its entry
+            return UNKNOWN;
+        }
+        return new LogPositions(positions, Math.max(body.getMaxQueueIndex(), offset + entries.size()));
     }
 }

@@ -4,10 +4,8 @@ package org.apache.rocketmq.mqtt.ds.broker;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.EncodedMessages;
@@ -29,7 +27,7 @@ public final class PulledBlocks {
     private static final int MOST_WANTED = 4_096;
     private static final Duration MEMORY = Duration.ofSeconds(10);
 
-    private final Map<Block, CompletableFuture<EncodedMessages>> running = new ConcurrentHashMap<>();
+    private final RunningReads<Block, EncodedMessages> running = new RunningReads<>();
     private final Cache<Block, EncodedMessages> pulled;
     private final Cache<Block, Boolean> wanted;
 
@@ -69,22 +67,10 @@ public final class PulledBlocks {
         if (known != null) {
             return CompletableFuture.completedStage(known);
         }
-        CompletableFuture<EncodedMessages> mine = new CompletableFuture<>();
-        CompletableFuture<EncodedMessages> earlier = running.putIfAbsent(block, mine);
-        if (earlier != null) {
-            return earlier;
-        }
-        pull.get().whenComplete((messages, fault) -> {
-            if (fault == null && messages.size() == SIZE) {
+        return running.join(block, pull, messages -> {
+            if (messages.size() == SIZE) {
                 pulled.put(block, messages);
             }
-            running.remove(block);
-            if (fault == null) {
-                mine.complete(messages);
-            } else {
-                mine.completeExceptionally(fault);
-            }
         });
-        return mine;
     }
 }

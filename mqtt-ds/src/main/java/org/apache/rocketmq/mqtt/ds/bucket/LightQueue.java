@@ -160,16 +160,6 @@ public final class LightQueue {
                 : index.pull(bucket, offset, name(), () -> ofAll.apply(bucket, offset));
     }
 
-    /**
-     * Shows the listener an entry that follows the first one within some time. Does nothing once there are buckets, or
-     * with RocksDB: there a dead letter takes no new offset, and a pull costs the broker a kilobyte until it restarts.
-     */
-    public CompletionStage<?> awaitSecondEntry(long holdMillis) {
-        return buckets.isUnused() && broker().opensFilesForLightQueues()
-                ? report(own, 1, calls.pull(own, PullFilter.ALL, 1, 1, holdMillis))
-                : CompletableFuture.completedStage(null);
-    }
-
     /** Like {@link #pull}, in another way that knows no buckets. Finds no messages once a bucket may have entries. */
     public CompletionStage<PullResponse> pullWith(
             Function<QueueAddress, CompletionStage<PullResponse>> way, long offset) {

@@ -26,7 +26,8 @@ public enum Requirement {
     FAILOVER("controller mode, if used, keeps messages", Requirement::failover),
     SLAVE_READS("slaves, if any, can be read", Requirement::slaveReads),
     RETENTION("messages are kept for absent devices", Requirement::retention),
-    LOCAL_LOG("messages stay on the broker's disk", Requirement::localLog);
+    LOCAL_LOG("messages stay on the broker's disk", Requirement::localLog),
+    METRICS("metrics, if exported, have room for light queues", Requirement::metrics);
 
     /** A light queue in RocksDB costs little. One in a file does not, so RocketMQ's default is enough there. */
     private static final int QUOTA_IN_ROCKSDB = 2_000_000;
@@ -120,6 +121,13 @@ public enum Requirement {
     }
 
     private static Optional<Finding> queueStore(BrokerFacts facts) {
+        String selective = "rocksdbCQSelectiveDoubleWriteEnable";
+        if (facts.isOn(selective)
+                && facts.isOn("rocksdbCQDoubleWriteEnable")
+                && !facts.keepsLightQueuesInFiles()
+                && !facts.isBefore(5, 5, 1)) {
+            return noDelivery(facts, selective, "true", "false", "RocksDB gets only the queues of lite topics, ");
+        }
         String type = facts.setting("storeType").orElse("default");
         boolean isOld =
                 facts.release().map(release -> release.isBefore(5, 3, 2)).orElse(false);
@@ -230,6 +238,20 @@ public enum Requirement {
         return facts.setting(key)
                 .filter(plugIns -> plugIns.contains("TieredMessageStore"))
                 .flatMap(plugIns -> advice(facts, key, plugIns, expected, meaning));
+    }
+
+    /** Several metrics get a series for each light queue that is pulled, and all applications share the limit. */
+    private static Optional<Finding> metrics(BrokerFacts facts) {
+        String key = "metricsOtelCardinalityLimit";
+        boolean exports =
+                !facts.setting("metricsExporterType").orElse("DISABLE").equals("DISABLE");
+        long series = facts.keepsLightQueuesInFiles() ? BrokerFacts.DEFAULT_QUOTA : QUOTA_IN_ROCKSDB;
+        String expected = "more than the broker's light queues and the series of other applications together";
+        String meaning =
+                "each light queue that is read takes a series, and other applications lose theirs above this limit";
+        return facts.setting(key)
+                .filter(limit -> exports && facts.number(key) < series)
+                .flatMap(limit -> advice(facts, key, limit, expected, meaning));
     }
 
     /** The broker cannot deliver to devices. For a slave only an advice: it serves while the master is away. */

@@ -33,7 +33,7 @@ final class LightQueueAdvice {
         if (budget.isExceeded()) {
             return Row.advice(ROOM, "none: the quota is exceeded");
         }
-        String needs = budget.isInFiles() ? "; each needs an open file and a memory map" : "";
+        String needs = budget.isInFiles() ? costOfFile(facts) : "";
         if (count.isEmpty()) {
             String where = ". The broker does not tell their number: see the gateway's mqtt_light_queues_used";
             return Row.passed(ROOM, limit + needs + where);
@@ -42,6 +42,14 @@ final class LightQueueAdvice {
         return LightQueueRoom.isRunningOut(count.get(), queues)
                 ? Row.advice(ROOM, detail + "; " + LightQueueRoom.outlook(count.get(), queues))
                 : Row.passed(ROOM, detail);
+    }
+
+    private static String costOfFile(BrokerFacts facts) {
+        String key = "mappedFileSizeConsumeQueue";
+        return "; each needs an open file and a memory map"
+                + facts.setting(key)
+                        .map(bytes -> ", three inodes, and " + key + "=" + bytes + " bytes in a copy that fills holes")
+                        .orElse("");
     }
 
     /** Empty unless the broker has its light queues in files, and its release can keep them in RocksDB instead. */

@@ -4,9 +4,11 @@ package org.apache.rocketmq.mqtt.ds.fetch;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.LongStream;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.Meters;
@@ -17,7 +19,6 @@ import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.SendCalls.Content;
 import org.apache.rocketmq.mqtt.ds.bucket.LightQueue;
-import org.apache.rocketmq.mqtt.ds.format.CopyTopics;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
@@ -25,9 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps RocketMQ 5.5 from losing messages after dead letters. If the original was the first message, or the queue was
- * deleted since, the broker does not count a dead letter in its light queue. It assigns the same offset to the next
- * message, and drops that one: a filler, which is stored first. Extra fillers do no harm.
+ * Stores empty messages in light queues whose next messages RocketMQ would drop. With files, a broker does not count an entry
+ * that {@linkplain DisplacedEntries a copy} has added. It then assigns offsets that are in use. Extra fillers do no harm.
  */
 public record OffsetFillers(BrokerCalls calls, String topic, Meters.Counter stored, Meters.Counter displaced)
         implements LightQueue.PullListener {
@@ -46,11 +46,19 @@ public record OffsetFillers(BrokerCalls calls, String topic, Meters.Counter stor
             lag = lagAfter(queue, entry, at++, lag);
         }
         if (lag > 0 && at == response.max() && queue.broker().takesMessages()) {
-            store(queue, lag);
+            long count = lag;
+            store(queue, count).exceptionally(fault -> {
+                LOG.warn(
+                        "queue={} RocketMQ may drop the next {} messages, fillers failed: {}",
+                        queue,
+                        count,
+                        fault.toString());
+                return null;
+            });
         }
     }
 
-    /** Messages name the offset that the broker assigned, dead letters that of the original: they were not counted. */
+    /** Messages name the offset that the broker assigned, copies that of the original: they were not counted. */
     private long lagAfter(QueueAddress queue, MessageExt entry, long offset, long before) {
         if (isFiller(entry)) {
             return 0;
@@ -59,14 +67,14 @@ public record OffsetFillers(BrokerCalls calls, String topic, Meters.Counter stor
         if (assigned < 0) {
             return before;
         }
-        if (CopyTopics.contain(entry.getTopic())) {
-            return assigned == offset ? before : before + 1;
+        if (MessageCodec.mayHaveCopiedOffsets(entry)) { // DisplacedEntries has dealt with those outside feeds
+            return assigned != offset && LmqNames.isOfNode(queue.topic()) ? before + 1 : before;
         }
         long lag = Math.max(0, offset - assigned);
-        if (lag < before) {
+        if (lag < before && !LmqNames.isOfNode(queue.topic())) {
             displaced.add(before - lag);
             LOG.warn(
-                    "queue={} offset={} dead letters took the offsets of {} messages: RocketMQ lost them, unless they were fillers",
+                    "queue={} offset={} copies of consumers took the offsets of {} messages: RocketMQ lost them, unless they were fillers",
                     queue,
                     offset,
                     before - lag);
@@ -75,13 +83,13 @@ public record OffsetFillers(BrokerCalls calls, String topic, Meters.Counter stor
     }
 
     /** @param count number of messages that the broker would drop */
-    private void store(QueueAddress queue, long count) {
+    CompletionStage<Void> store(QueueAddress queue, long count) {
         if (count > MOST) {
             LOG.error(
-                    "queue={} was deleted and has a dead letter since: RocketMQ drops the next {} messages. Delete the queue again",
+                    "queue={} begins with a copy of a consumer: RocketMQ drops the next {} messages. Delete the queue",
                     queue,
                     count);
-            return;
+            return CompletableFuture.completedStage(null);
         }
         QueueAddress address = new QueueAddress(queue.broker(), topic, 0);
         List<CompletionStage<Void>> sends = LongStream.range(0, Math.min(count, BATCH))
@@ -94,17 +102,9 @@ public record OffsetFillers(BrokerCalls calls, String topic, Meters.Counter stor
                             stored.increment();
                         }))
                 .toList();
-        Stages.all(sends).whenComplete((done, fault) -> {
-            if (fault != null) {
-                LOG.warn(
-                        "queue={} RocketMQ may drop the next {} messages after dead letters, fillers failed: {}",
-                        queue,
-                        count,
-                        fault.toString());
-            } else if (count > BATCH) {
-                store(queue, count - BATCH);
-            }
-        });
+        return Stages.all(sends)
+                .thenCompose(
+                        done -> count > BATCH ? store(queue, count - BATCH) : CompletableFuture.completedStage(null));
     }
 
     private Map<String, String> properties(String queue) {

@@ -15,6 +15,7 @@ import java.util.function.Supplier;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.KnownEntry;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.Skipped;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.Unwanted;
@@ -34,12 +35,25 @@ import org.slf4j.LoggerFactory;
 
 /** Pulls messages from one light queue at one broker, decodes them and finds offsets. No state; any thread. */
 public record QueueReader(
-        BrokerCalls calls, LightQueue queue, LmqMeters meters, RecentBursts bursts, LateCopies copies) {
+        BrokerCalls calls,
+        LightQueue queue,
+        LmqMeters meters,
+        RecentBursts bursts,
+        LateCopies copies,
+        Replication replication) {
 
     private static final Logger LOG = LoggerFactory.getLogger(QueueReader.class);
 
     /** As much as brokers return for one pull. */
     private static final long MOST_REFERENCED_BYTES = 256 << 10;
+
+    /** Holds back messages that a failover could make arrive twice. */
+    @FunctionalInterface
+    public interface Replication {
+        Replication NOT_AWAITED = (broker, position) -> CompletableFuture.completedStage(null);
+
+        CompletionStage<Void> whenAtSlave(Broker broker, long position);
+    }
 
     /**
      * @param first offset of the first message; above the requested offset if messages there have expired
@@ -86,14 +100,6 @@ public record QueueReader(
     /** Like {@link #pull}, but a backlog in the bucket comes from the entries that all readers share. */
     public CompletionStage<PullResponse> pull(SharedEntries shared, long offset, int max) {
         return queue.pull(offset, max, (bucket, at) -> shared.pull(bucket, at, () -> true));
-    }
-
-    /** A consumer may give up the only message of the queue, which then needs one of the {@link OffsetFillers}. */
-    public void watchForDeadLetter(long holdMillis) {
-        queue.awaitSecondEntry(holdMillis).exceptionally(fault -> {
-            LOG.debug("queue={} is not watched for a dead letter: {}", queue, fault.toString());
-            return null;
-        });
     }
 
     /** Like {@link #pull}; see {@link SharedEntries#pull}. */
@@ -158,6 +164,7 @@ public record QueueReader(
         List<Unresolved> unannounced =
                 references.isEmpty() ? references : resolveAnnounced(references, messages, announced.get());
         return resolve(unannounced, messages)
+                .thenCompose(resolved -> whenQos2IsAtSlave(messages, response))
                 .thenCombine(
                         copies.among(queue, first, response.messages().subList(0, messages.size())),
                         (resolved, late) -> {
@@ -178,6 +185,26 @@ public record QueueReader(
                                                     .map(Unresolved::index)
                                                     .toList());
                         });
+    }
+
+    private CompletionStage<Void> whenQos2IsAtSlave(List<StoredMessage> entries, PullResponse response) {
+        for (int i = entries.size() - 1; i >= 0; i--) {
+            if (hasQos2(entries.get(i))) {
+                return replication.whenAtSlave(
+                        queue.broker(),
+                        queue.broker().positionOf(response.messages().get(i).getCommitLogOffset()));
+            }
+        }
+        return CompletableFuture.completedStage(null);
+    }
+
+    private static boolean hasQos2(StoredMessage entry) {
+        for (StoredMessage part : entry.parts()) {
+            if (hasQos2(part)) {
+                return true;
+            }
+        }
+        return entry.isDeliverable() && entry.message().qos() == Qos.EXACTLY_ONCE;
     }
 
     private static StoredMessage without(Set<Long> positions, StoredMessage entry) {

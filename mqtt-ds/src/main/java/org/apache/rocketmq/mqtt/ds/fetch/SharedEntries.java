@@ -177,7 +177,7 @@ public final class SharedEntries {
         }
         List<MessageExt> entries = List.copyOf(found.values());
         // First, since readers rely on it. A queue that gets its first subscriber later is searched anyway.
-        otherQueues.tellOf(entries, index -> !MessageCodec.isCopy(entries.get(index)), broker, null);
+        otherQueues.tellOf(entries, index -> true, broker, null);
         pulled.putAll(found);
         return found;
     }
@@ -188,6 +188,7 @@ public final class SharedEntries {
         long last = broker.positionOf(Reference.lastOffsetOf(entry));
         if (broker.positionOf(entry.getCommitLogOffset()) != place.position()
                 || broker.logGeneration() != place.logGeneration()
+                || MessageCodec.mayHaveCopiedOffsets(entry) // in another queue, it may hide a message
                 || bodyBytes(entry) > MOST_BYTES_OF_ENTRY) {
             return false;
         }

@@ -4,15 +4,13 @@ package org.apache.rocketmq.mqtt.ds.fetch;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.apache.rocketmq.mqtt.common.internal.Host;
-import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.ds.broker.RunningReads;
 
 /**
  * Lets the sessions that need the same stored messages share a read. When a gateway fails during a roll-out, thousands
@@ -24,7 +22,7 @@ public final class SharedReads<K, V> {
     private static final long MOST_BYTES =
             Math.min(8 << 20, Runtime.getRuntime().maxMemory() / 64);
 
-    private final Map<K, CompletableFuture<V>> running = new ConcurrentHashMap<>();
+    private final RunningReads<K, V> running = new RunningReads<>();
     private final Cache<K, V> large;
     private final ToLongFunction<V> bytes;
     private final Host host;
@@ -45,23 +43,11 @@ public final class SharedReads<K, V> {
         if (known != null) {
             return CompletableFuture.completedStage(known);
         }
-        CompletableFuture<V> mine = new CompletableFuture<>();
-        CompletableFuture<V> earlier = running.putIfAbsent(key, mine);
-        if (earlier != null) {
-            return earlier;
-        }
-        CompletionStage<V> unused = Stages.start(read, Runnable::run).whenComplete((value, fault) -> {
-            if (fault == null && bytes.applyAsLong(value) >= LARGE_BYTES) {
+        return running.join(key, read, value -> {
+            if (bytes.applyAsLong(value) >= LARGE_BYTES) {
                 large.put(key, value);
                 Future<?> unusedTimer = host.after(MEMORY, () -> large.invalidate(key));
             }
-            running.remove(key);
-            if (fault == null) {
-                mine.complete(value);
-            } else {
-                mine.completeExceptionally(fault);
-            }
         });
-        return mine;
     }
 }

@@ -43,6 +43,12 @@ public final class GatewayMark {
         return property.apply(message, MessageProperties.GATEWAY) != null && !isCopied(message, property);
     }
 
+    /** The unique key of the message from which a copy was made. */
+    public static @Nullable String keyOfOriginal(MessageExt copy) {
+        String marked = copy.getProperty(MessageProperties.MARKED_KEY);
+        return marked == null ? copy.getProperty(MessageProperties.UNIQUE_KEY) : marked;
+    }
+
     /** Whether a service has copied the properties of a gateway's message into this one. */
     public static boolean isCopied(MessageExt stored) {
         return isCopied(stored, MessageExt::getProperty);

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.rocketmq.common.message.MessageAccessor;
+import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -282,6 +283,11 @@ public final class MessageCodec {
     /** Whether the message is in light queues only because RocketMQ or a service copied the properties of another. */
     public static boolean isCopy(MessageExt stored) {
         return CopyTopics.contain(stored.getTopic()) || GatewayMark.isCopied(stored);
+    }
+
+    /** Also true for a message of a service that a consumer has received and sent again. */
+    public static boolean mayHaveCopiedOffsets(MessageExt stored) {
+        return isCopy(stored) || stored.getProperty(MessageConst.PROPERTY_MAX_OFFSET) != null;
     }
 
     public static boolean hasTopicProperty(MessageExt stored) {

@@ -48,7 +48,12 @@ public record BrokerProblem(String broker, String address, Cause cause, String d
         FEW_LIGHT_QUEUES(
                 "has little room for more light queues",
                 "Raise the limit; with files, first its ulimit -n and vm.max_map_count. Or keep light queues in"
-                        + " RocksDB: bin/mqtt.sh check prints the steps");
+                        + " RocksDB: bin/mqtt.sh check prints the steps"),
+        BOUNDARY_AHEAD(
+                "has used a quarter of its budget of names",
+                "At half, all devices share buckets for good: RocketMQ consumers of a light queue get no further messages of"
+                        + " gateways, and a restore of an older backup skips messages. To avoid that, raise the broker's heap and"
+                        + " maxRocksDbLightQueues");
 
         private final String state;
         private final String remedy;
@@ -72,6 +77,9 @@ public record BrokerProblem(String broker, String address, Cause cause, String d
 
     /** Whether an operator must act now. A broker is read-only because an operator has made it so. */
     public boolean isError() {
-        return cause != Cause.READ_ONLY && cause != Cause.INDEX_BEHIND && cause != Cause.FEW_LIGHT_QUEUES;
+        return cause != Cause.READ_ONLY
+                && cause != Cause.INDEX_BEHIND
+                && cause != Cause.FEW_LIGHT_QUEUES
+                && cause != Cause.BOUNDARY_AHEAD;
     }
 }

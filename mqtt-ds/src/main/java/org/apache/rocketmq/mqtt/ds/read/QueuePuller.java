@@ -57,6 +57,9 @@ final class QueuePuller {
     /** Null unless the start is being searched. Any thread reads it. */
     private volatile @Nullable CompletionStage<Found> search;
 
+    /** Whether the turn waits for the search of a resumed subscriber, and then reads to the end. Any thread reads it. */
+    volatile boolean awaitsSearch;
+
     private long steps;
     private int failures;
     private int emptyPulls;
@@ -104,15 +107,24 @@ final class QueuePuller {
         if (view.isStartValid()) {
             pull();
         } else if (window.start() == null) {
-            view.queue.afterSearchAt(broker, () -> onStepDone(this::startWithoutSearchIfKnown, null));
+            awaitsSearch = true;
+            view.queue.afterSearchAt(broker, reader, (found, generation) -> {
+                awaitsSearch = false;
+                onStepDone(() -> startAfterSearch(found, generation), null);
+            });
         } else {
             findStart();
         }
     }
 
-    private void startWithoutSearchIfKnown() {
+    private void startAfterSearch(@Nullable Found found, long generation) {
         Start known = view.knownStart();
-        if (known == null || known.position() > view.earliest) {
+        if (found != null
+                && found.entries() != null
+                && found.from() <= view.earliest
+                && generation == reader.offsetGeneration()) {
+            startAt(found, generation);
+        } else if (known == null || known.position() > view.earliest) {
             findStart();
         } else {
             begin(known);
@@ -335,9 +347,6 @@ final class QueuePuller {
         }
         view.signal();
         view.keepMessages();
-        if (window.end() == 1) {
-            reader.watchForDeadLetter(context.holdMillis());
-        }
     }
 
     private void tellOtherQueues(ReadResult result) {

@@ -132,6 +132,9 @@ final class SharedQueueReader {
 
     /** Starts a new reader at the offset of a search result, which saves a second search. */
     void startAt(Found found, long offsetGeneration) {
+        if (puller.awaitsSearch) {
+            return; // a reference in the queue of another device has opened this reader
+        }
         if (found.from() > view.earliest || !demand.begin()) {
             check();
         } else if (window.start() == null) {

@@ -62,7 +62,13 @@ final class SubscribedQueue {
         SharedQueueReader create(SubscribedQueue queue, Broker broker, long start);
     }
 
-    private record Search(String broker, QueueReader reader, CompletableFuture<Found> result) {}
+    private record Search(String broker, QueueReader reader, long offsetGeneration, CompletableFuture<Found> result) {}
+
+    @FunctionalInterface
+    interface SearchListener {
+        /** @param found null unless the listener's own reader has made a search with success */
+        void onEnd(@Nullable Found found, long offsetGeneration);
+    }
 
     private record Rest(
             Broker broker, Start start, @Nullable KnownEntry entry) {}
@@ -269,12 +275,13 @@ final class SubscribedQueue {
     }
 
     /** Runs a task now, or when the running search at a broker has ended in any way. */
-    void afterSearchAt(Broker broker, Runnable task) {
+    void afterSearchAt(Broker broker, QueueReader reader, SearchListener task) {
         Search search = searchAt(broker.name());
         if (search == null) {
-            task.run();
+            task.onEnd(null, 0);
         } else {
-            CompletionStage<?> unused = search.result.whenComplete((found, fault) -> task.run());
+            CompletionStage<?> unused = search.result.whenComplete(
+                    (found, fault) -> task.onEnd(reader.equals(search.reader) ? found : null, search.offsetGeneration));
         }
     }
 
@@ -356,7 +363,7 @@ final class SubscribedQueue {
             return;
         }
         long generation = reader.offsetGeneration();
-        Search search = new Search(broker.name(), reader, new CompletableFuture<>());
+        Search search = new Search(broker.name(), reader, generation, new CompletableFuture<>());
         setRunning(search, true);
         signalChange();
         CompletionStage<Found> unused = reader.locateWithEntries(

@@ -86,6 +86,7 @@ public final class SubscribedQueues implements LightQueues, BrokerListener, Memo
     private final Map<Source, Meters.Counter> arrivals = new EnumMap<>(Source.class);
     private final LongAdder fromOthers = new LongAdder();
     private volatile List<StartPoint> cuts = List.of();
+    private volatile QueueReader.Replication replication = QueueReader.Replication.NOT_AWAITED;
 
     /**
      * @param node the name of this gateway
@@ -298,6 +299,15 @@ public final class SubscribedQueues implements LightQueues, BrokerListener, Memo
             joined.checks.add(1, now);
         }
         return joined;
+    }
+
+    /** To be called before the first subscription. */
+    public void waitFor(QueueReader.Replication wanted) {
+        replication = wanted;
+    }
+
+    public OffsetFillers fillers() {
+        return fillers;
     }
 
     private SubscribedQueue newQueue(QueueName name) {
@@ -548,6 +558,6 @@ public final class SubscribedQueues implements LightQueues, BrokerListener, Memo
 
     QueueReader reader(QueueName name, Broker broker) {
         LightQueue queue = new LightQueue(cluster.calls(), buckets, broker, name, fillers, bucketIndex);
-        return new QueueReader(cluster.calls(), queue, context.meters(), bursts, copies);
+        return new QueueReader(cluster.calls(), queue, context.meters(), bursts, copies, replication);
     }
 }

@@ -188,6 +188,16 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
         return replication == null ? List.of() : replication.findings(masters);
     }
 
+    /** See {@link ReplicationWaiter#awaitRead}. A master may have shown the message just before it failed. */
+    public CompletionStage<Void> whenAtSlave(Broker broker, long position) {
+        if (replication == null || !broker.hasSlave() || broker.showsOnlyCopiedMessages()) {
+            return CompletableFuture.completedStage(null);
+        }
+        return broker.answers()
+                ? replication.awaitRead(broker, position)
+                : senders.cluster().calls().messageAt(broker, position).thenApply(atSlave -> null);
+    }
+
     @Override
     public CompletionStage<Void> append(Message message) {
         return append(message, null, null);

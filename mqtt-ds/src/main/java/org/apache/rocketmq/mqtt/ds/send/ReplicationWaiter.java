@@ -26,7 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delays the acknowledgement of messages that only a master has, until a slave has them, too. There is no timeout: the
+ * Delays the acknowledgement of messages that only a master has, until a slave has them, too, and at QoS 2 their delivery.
+ * There is no timeout: the
  * publisher would send the message again, and it would be stored twice. {@code pendingMemory} limits the waiting
  * messages. Each broker has one open request at most. Any thread; one loop owns the backlogs.
  */
@@ -48,6 +49,9 @@ final class ReplicationWaiter {
     /** For other threads: the brokers with too many fruitless polls. */
     private final Set<Broker> stalled = ConcurrentHashMap.newKeySet();
 
+    /** For other threads: a slave has all messages before this log position, unless a later log generation lacks it. */
+    private final Map<Broker, Long> copiedTo = new ConcurrentHashMap<>();
+
     private static final class Backlog {
         List<Waiting> messages = new ArrayList<>();
         int fruitlessPolls;
@@ -61,6 +65,7 @@ final class ReplicationWaiter {
         final long logGeneration;
         long end = -1; // an offset of the master's commit log behind the message; -1: not known yet
         boolean hadAnswer;
+        boolean isRead;
 
         Waiting(Broker broker, long position, boolean needsSlave) {
             this.needsSlave = needsSlave;
@@ -72,6 +77,7 @@ final class ReplicationWaiter {
         /** The log of another master can have other messages at the same offsets. */
         boolean mayBeLost(Broker broker) {
             return !broker.hasMaster()
+                    || (isRead && !broker.answers()) // the reader goes on at a slave
                     || !broker.address().equals(master)
                     || broker.logGeneration() != logGeneration
                     || broker.isOfEarlierGeneration(position);
@@ -104,7 +110,24 @@ final class ReplicationWaiter {
         if (!needsSlave && broker.hasMaster() && !broker.hasSlave()) {
             return CompletableFuture.completedStage(null);
         }
-        Waiting message = new Waiting(broker, position, needsSlave);
+        return add(broker, new Waiting(broker, position, needsSlave));
+    }
+
+    /**
+     * Completes when subscribers may get a message of QoS 2 that was just read. If only the master had it, the next master would
+     * store and deliver it again [MQTT-4.3.3-2]. Fails with RETRY.
+     */
+    CompletionStage<Void> awaitRead(Broker broker, long position) {
+        long copied = copiedTo.getOrDefault(broker, -1L);
+        if (position < copied && !broker.isOfEarlierGeneration(copied - 1)) {
+            return CompletableFuture.completedStage(null);
+        }
+        Waiting message = new Waiting(broker, position, false);
+        message.isRead = true;
+        return add(broker, message);
+    }
+
+    private CompletionStage<Void> add(Broker broker, Waiting message) {
         owner.execute(() -> {
             boolean isFirst = !backlogs.containsKey(broker);
             backlogs.computeIfAbsent(broker, fresh -> new Backlog()).messages.add(message);
@@ -136,7 +159,10 @@ final class ReplicationWaiter {
             if (each.mayBeLost(broker)) {
                 finished.add(() -> each.copied.completeExceptionally(new GatewayException(
                         Category.RETRY, broker + ": its master is away, and its slaves may lack the latest messages")));
-            } else if ((!each.needsSlave && !broker.hasSlave()) || (now != null && each.isCopied(broker, now))) {
+            } else if (now != null && each.isCopied(broker, now)) {
+                copiedTo.put(broker, broker.positionOf(each.end));
+                finished.add(() -> each.copied.complete(null));
+            } else if (!each.needsSlave && !broker.hasSlave()) {
                 finished.add(() -> each.copied.complete(null));
             } else {
                 left.add(each);

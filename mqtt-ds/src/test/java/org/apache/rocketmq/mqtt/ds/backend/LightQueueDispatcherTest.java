@@ -47,6 +47,8 @@ final class LightQueueDispatcherTest {
             new QueueDirectory(new InMemoryRoutes()),
             (queue, broker, position, content, source) -> {},
             topic -> true,
+            new RepeatedSends(
+                    (broker, topic, key) -> CompletableFuture.completedStage(List.of()), new CountingMeters()),
             delayed,
             new CountingMeters());
 

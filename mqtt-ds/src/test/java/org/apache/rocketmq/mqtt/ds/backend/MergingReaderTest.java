@@ -68,6 +68,21 @@ final class MergingReaderTest {
     }
 
     @Test
+    void countsMessagesThatExpireBeforeTheyAreReadButNotFilteredOnes() {
+        started();
+        queue.answers.add(new PullResponse(PullResponse.Outcome.OFFSET_MOVED, List.of(), 3, 3, 5));
+        queue.answers.add(new PullResponse(PullResponse.Outcome.NOTHING_MATCHED, List.of(), 5, 3, 5));
+        for (int i = 0; i < 5; i++) {
+            queue.add(new MessageExt());
+        }
+
+        queue.store("kept");
+
+        assertThat(handled).containsExactly("kept");
+        assertThat(meters.discarded("feed_expired")).isEqualTo(3);
+    }
+
+    @Test
     void pausesBetweenPullsOnlyWhileAllMessagesAreFromDevices() {
         MergingReader reader = started();
         for (int i = 0; i < PulledQueue.SKIPPED_BEFORE_PAUSES; i++) {
@@ -379,12 +394,7 @@ final class MergingReaderTest {
     }
 
     private MergingReader started(List<QueueAddress> addresses, Function<QueueAddress, ConsumeQueue> sources) {
-        BackendContext.PullTerms pullTerms = new BackendContext.PullTerms(
-                1_000,
-                meters.counter("mqtt_pulls"),
-                meters.counter("mqtt_feed_failures"),
-                meters.discard("feed_not_handled"),
-                warnings);
+        BackendContext.PullTerms pullTerms = BackendContext.PullTerms.of(1_000, "feed", meters, warnings);
         ShardContext context = new ShardContext(
                 sources,
                 this::askForEnds,

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -462,6 +463,79 @@ final class QueueDispatcherTest {
         assertThat(meters.discarded("feed_not_handled")).isZero();
     }
 
+    @Test
+    void addsASendThatTheSdkRepeatsOnce() {
+        subscribe("t/+");
+        start();
+
+        sendOnce("t/a", "open", 0);
+        sendOnce("t/a", "open", 3_000);
+        dispatch();
+        sendOnce("t/a", "open", 6_000);
+        dispatch();
+
+        assertThat(received("t/+")).containsExactly("open");
+        assertThat(meters.count("mqtt_feed_repeats")).isEqualTo(2);
+        assertThat(checkpointsNow()).containsExactly(broker.counted(3));
+    }
+
+    @Test
+    void recognizesARepeatOfAMessageThatTheLastGatewayHasRead() {
+        subscribe("t/+");
+        start();
+        sendOnce("t/a", "open", 0);
+        dispatch();
+
+        start();
+        sendOnce("t/a", "open", 3_000);
+        sendOnce("t/a", "close", 4_000);
+        dispatch();
+
+        assertThat(received("t/+")).containsExactly("open", "close");
+    }
+
+    @Test
+    void addsEachUseOfAMessageObjectWithAnotherBodyTargetOrTime() {
+        subscribe("t/+");
+        start();
+
+        sendOnce("t/a", "open", 0);
+        sendOnce("t/a", "close", 1);
+        sendOnce("t/a", "open", 2);
+        sendOnce("t/b", "open", 3);
+        sendOnce("t/b", "open", 4 + RepeatedSends.WINDOW_MILLIS);
+        dispatch();
+
+        assertThat(received("t/+")).containsExactly("open", "close", "open", "open", "open");
+    }
+
+    @Test
+    void addsEqualMessagesOfABatchThatShareItsKey() {
+        subscribe("t/+");
+        start();
+
+        long storedAt = sendOnce("t/a", "step", 0).getStoreTimestamp();
+        sendOnce("t/a", "step", 0).setStoreTimestamp(storedAt);
+        dispatch();
+
+        assertThat(received("t/+")).containsExactly("step", "step");
+    }
+
+    private MessageExt sendOnce(String topic, String body, long bornAtMillis) {
+        MessageExt message = send(topic, 0);
+        message.setBody(body.getBytes(StandardCharsets.UTF_8));
+        message.setBornTimestamp(bornAtMillis);
+        message.getProperties().putAll(Map.of(MessageProperties.QOS, "2", MessageProperties.UNIQUE_KEY, "key"));
+        return message;
+    }
+
+    private CompletableFuture<List<MessageExt>> withKey(String key) {
+        return CompletableFuture.completedFuture(sources.stream()
+                .flatMap(each -> each.messages.stream())
+                .filter(each -> key.equals(each.getProperty(MessageProperties.UNIQUE_KEY)))
+                .toList());
+    }
+
     private List<Long> checkpointsNow() {
         return checkpoints.stream().map(AtomicLong::get).toList();
     }
@@ -491,17 +565,13 @@ final class QueueDispatcherTest {
                         queues,
                         (queue, at, position, content, from) -> {},
                         topic -> true,
+                        new RepeatedSends((at, topic, key) -> withKey(key), meters),
                         delayed,
                         meters),
                 new ServiceReceipts(delayed, meters),
                 meters.discard("feed_no_topic"),
                 meters.discard("feed_invalid_property"));
-        BackendContext.PullTerms terms = new BackendContext.PullTerms(
-                1_000,
-                meters.counter("mqtt_pulls"),
-                meters.counter("mqtt_feed_failures"),
-                meters.discard("feed_not_handled"),
-                new LogThrottle(() -> 0));
+        BackendContext.PullTerms terms = BackendContext.PullTerms.of(1_000, "feed", meters, new LogThrottle(() -> 0));
         ShardContext context = new ShardContext(
                 at -> sources.get(at.queueId()),
                 (at, topic) -> CompletableFuture.completedStage(FakeConsumeQueue.endsOf(sources)),

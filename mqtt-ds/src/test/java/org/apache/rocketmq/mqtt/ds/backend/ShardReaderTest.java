@@ -133,6 +133,7 @@ final class ShardReaderTest {
                 meters.counter("pulls"),
                 meters.counter("failures"),
                 meters.counter("skipped"),
+                meters.counter("expired"),
                 new LogThrottle(System::nanoTime));
         BackendContext context = new BackendContext(
                 cluster,

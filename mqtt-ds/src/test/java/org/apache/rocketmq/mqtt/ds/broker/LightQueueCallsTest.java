@@ -26,7 +26,6 @@ import org.apache.rocketmq.mqtt.ds.broker.trial.TrialCalls;
 import org.apache.rocketmq.mqtt.ds.bucket.BucketUse;
 import org.apache.rocketmq.mqtt.ds.bucket.LightQueue;
 import org.apache.rocketmq.mqtt.ds.capability.SendSupport;
-import org.apache.rocketmq.mqtt.ds.internal.LightQueueBudget;
 import org.apache.rocketmq.mqtt.ds.internal.Network;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
@@ -214,19 +213,6 @@ final class LightQueueCallsTest {
         assertThat(pulled.outcome()).isEqualTo(PullResponse.Outcome.OFFSET_MOVED);
         assertThat(pulled.next()).isZero();
         assertThat(master.asked()).doesNotContain(RequestCode.PULL_MESSAGE);
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void watchesForADeadLetterOnlyInFiles(boolean isInFiles) throws Exception {
-        master.hasEmptyQueues();
-        broker.isRocketMq = true;
-        broker.lightQueues.setBudget(
-                new LightQueueBudget(isInFiles, LightQueueBudget.UNLIMITED, false, false, true, false));
-
-        done(lightQueue().awaitSecondEntry(0));
-
-        assertThat(master.asked().contains(RequestCode.PULL_MESSAGE)).isEqualTo(isInFiles);
     }
 
     private LightQueue lightQueue() {

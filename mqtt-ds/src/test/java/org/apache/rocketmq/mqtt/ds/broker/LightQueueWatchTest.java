@@ -63,6 +63,22 @@ final class LightQueueWatchTest {
     }
 
     @Test
+    void warnsLongBeforeABoundary() throws Exception {
+        brokerIs("V5_5_0", OF_5_5 + " rocksdbCQDoubleWriteEnable=true combineCQUseRocksdbForLmq=true");
+        server.showsMarkerAt(100);
+        Cluster cluster = gateway();
+
+        cluster.warnBeforeBoundaries(10_000);
+
+        use(cluster, 0, 2_000);
+        assertThat(problem(cluster)).isEmpty();
+        use(cluster, 0, 3_000);
+
+        assertThat(problem(cluster)).contains(Cause.BOUNDARY_AHEAD);
+        assertThat(cluster.wideBucketsDue(broker(cluster), 10_000)).isZero();
+    }
+
+    @Test
     void followsEachNewQueueAtOnce() throws Exception {
         brokerIs("V4_9_7", OF_4);
         Cluster cluster = gateway();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.ds.capability.Finding.Severity;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,23 @@ class RequirementTest {
 
     private static List<Finding> check(String version, String settings) {
         return Requirement.checkAll(facts(0, version, settings, LightQueuePull.ANSWERED));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "V5_5_0, metricsExporterType=PROM metricsOtelCardinalityLimit=250, metricsOtelCardinalityLimit=250",
+        "V5_5_0, metricsExporterType=DISABLE metricsOtelCardinalityLimit=250, ''",
+        "V5_5_0, metricsExporterType=PROM metricsOtelCardinalityLimit=50000, ''",
+        "V5_5_0, metricsExporterType=LOG metricsOtelCardinalityLimit=50000 storeType=defaultRocksDB, metricsOtelCardinalityLimit=50000",
+        "V5_5_1, rocksdbCQDoubleWriteEnable=true combineCQUseRocksdbForLmq=true rocksdbCQSelectiveDoubleWriteEnable=true, rocksdbCQSelectiveDoubleWriteEnable=true",
+        "V5_5_0, rocksdbCQDoubleWriteEnable=true combineCQUseRocksdbForLmq=true rocksdbCQSelectiveDoubleWriteEnable=true, ''",
+        "V5_5_1, rocksdbCQDoubleWriteEnable=true rocksdbCQSelectiveDoubleWriteEnable=true, ''"
+    })
+    void namesASettingThatHarmsOnlyTogetherWithOthers(String version, String settings, String named) {
+        assertThat(check(version, settings.replace(' ', '\n')).stream()
+                        .map(finding -> finding.key() + "=" + finding.found())
+                        .collect(Collectors.joining(" ")))
+                .isEqualTo(named);
     }
 
     @ParameterizedTest

@@ -74,7 +74,8 @@ final class LateCopiesTest {
                 Buckets.ownQueue(cluster.calls(), broker, QUEUE),
                 new LmqMeters(meters),
                 bursts,
-                new LateCopies());
+                new LateCopies(),
+                QueueReader.Replication.NOT_AWAITED);
     }
 
     @AfterEach

@@ -115,7 +115,8 @@ final class ReaderWithBucketTest {
                 Buckets.withBucket(cluster.calls(), broker, QUEUE),
                 lmqMeters,
                 new RecentBursts(),
-                new LateCopies());
+                new LateCopies(),
+                QueueReader.Replication.NOT_AWAITED);
         subscribed = new SubscribedQueue(QUEUE, (queue, at, start) -> reader);
         subscribed.add(new SubscribedQueue.Subscriber(
                 StartPoint.EARLIEST.with(broker.name(), 0), false, new Session(), Runnable::run));
@@ -350,7 +351,8 @@ final class ReaderWithBucketTest {
                 Buckets.withBucket(cluster.calls(), calls.queue().broker(), new QueueName(name), index),
                 calls.meters(),
                 calls.bursts(),
-                calls.copies());
+                calls.copies(),
+                QueueReader.Replication.NOT_AWAITED);
     }
 
     /** Announces a message with its content, and shows it in the feed. */

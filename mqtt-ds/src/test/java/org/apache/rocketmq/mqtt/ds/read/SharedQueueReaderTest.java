@@ -91,7 +91,8 @@ final class SharedQueueReaderTest {
                 Buckets.ownQueue(cluster.calls(), broker, QUEUE),
                 lmqMeters,
                 new RecentBursts(),
-                new LateCopies());
+                new LateCopies(),
+                QueueReader.Replication.NOT_AWAITED);
         context = Contexts.of(cluster.calls(), scheduler, lmqMeters, cluster.commitLogs()::refresh);
         reader = new SharedQueueReader(subscribed, calls, 0, context);
     }

@@ -137,7 +137,8 @@ final class SubscribedQueueTest {
                         Buckets.ownQueue(Brokers.silent(), at, QUEUE),
                         meters,
                         new RecentBursts(),
-                        new LateCopies()),
+                        new LateCopies(),
+                        QueueReader.Replication.NOT_AWAITED),
                 from,
                 Contexts.of(Brokers.silent(), scheduler, meters, asked -> CompletableFuture.completedStage(null)));
     }

@@ -47,6 +47,20 @@ final class ReplicationWaiterTest {
     }
 
     @Test
+    void holdsAReadMessageUntilASlaveHasItAndAsksNoMoreForEarlierOnes() {
+        Brokers.addSlave(broker, "127.0.0.1:2");
+        CompletableFuture<Void> read = replication.awaitRead(broker, 80).toCompletableFuture();
+        assertThat(read).isNotDone();
+        report(200, 100);
+        assertThat(read).isCompleted();
+        int asked = requests;
+
+        assertThat(replication.awaitRead(broker, 90).toCompletableFuture()).isCompleted();
+        assertThat(requests).isEqualTo(asked);
+        assertThat(replication.awaitRead(broker, 100).toCompletableFuture()).isNotDone();
+    }
+
+    @Test
     void waitsUntilTheMasterShowsTheMessage() {
         CompletableFuture<Void> message = await(100);
         report(100, 100);
