@@ -89,19 +89,30 @@ record LossCheck(History history, Excuses excuses, Verdict verdict) {
         }
         for (Connection connection : connections) {
             long from = Math.max(Math.max(published(message), subscription.granted), connection.accepted);
-            long to = from + Checks.PROMPT;
-            boolean alive = message.expirySeconds == 0 || to < message.sent + message.expirySeconds * SECOND;
-            if (alive && to < Math.min(subscription.until(), history.now()) && connection.isReceiving(from, to)) {
-                verdict.check(
-                        "delivery-late",
-                        arrived <= to,
-                        () -> excuse.get()
-                                .or(() -> excuses.delays().delay(message, subscription, connection, from, to)),
-                        () -> message + " was due for " + subscription + " at " + Times.text(from) + ", and came at "
-                                + Times.text(arrived));
-                return;
+            // A fault only postpones the limit.
+            for (; isReceiving(message, subscription, connection, from); from += SECOND) {
+                long begin = from;
+                Optional<Excuse> delay = arrived <= from + Checks.PROMPT
+                        ? Optional.empty()
+                        : excuses.delays().delay(message, subscription, connection, from, from + Checks.PROMPT);
+                if (delay.isEmpty() || !isReceiving(message, subscription, connection, from + SECOND)) {
+                    verdict.check(
+                            "delivery-late",
+                            arrived <= from + Checks.PROMPT,
+                            () -> excuse.get().or(() -> delay),
+                            () -> message + " was due for " + subscription + " at " + Times.text(begin)
+                                    + ", and came at " + Times.text(arrived));
+                    return;
+                }
             }
         }
+    }
+
+    /** Whether a connection could take a message during the whole limit that begins at a time. */
+    private boolean isReceiving(Message message, Subscription subscription, Connection connection, long from) {
+        long to = from + Checks.PROMPT;
+        boolean alive = message.expirySeconds == 0 || to < message.sent + message.expirySeconds * SECOND;
+        return alive && to < Math.min(subscription.until(), history.now()) && connection.isReceiving(from, to);
     }
     /** A subscription that has ended may lack its last messages, but none before one that it got. */
     private void gap(

@@ -27,12 +27,9 @@ record OrderExcuses(Limits limits, Disturbances faults, Causes causes) {
         long to = Math.max(storedBy(message), storedBy(later.message));
         boolean moved = !message.attempts.isEmpty()
                 && !later.message.isSentOnlyOn(message.attempts.get(0).connection());
-        // With one broker no topic moves, so the messages behind one that has failed must wait for it [MQTT-4.6.0-5].
-        boolean mustWait = limits.brokers() == 1
-                && message.attempts.size() > 1
-                && message.lostCopies == 0
-                && !message.destroyed
-                && message.topic.equals(later.message.topic);
+        // Unless a topic has moved, the messages behind one that has failed must wait for it [MQTT-4.6.0-5].
+        boolean hasOneLog = message.brokers.size() <= 1 && message.brokers.equals(later.message.brokers);
+        boolean mustWait = hasOneLog && message.lostCopies == 0 && !message.destroyed;
         // Topics return to a broker that has failed only when their gateway has the metadata.
         long since = faults.during(ANY, message.sent, to, META_CUT)
                 .filter(cut -> limits.brokers() > 1)
@@ -43,8 +40,8 @@ record OrderExcuses(Limits limits, Disturbances faults, Causes causes) {
                 // Sessions merge their queues when they read, so the broker can also fail then.
                 .or(() -> Excuse.BROKER_UNREADABLE.when(!message.topic.equals(later.message.topic)
                         && faults.hit(later.connection.gateway, later.at, later.at, BROKER_FAILED)))
-                .or(() -> Excuse.LAYOUT_UNKNOWN.when(mayMissLayout(message.sent, later.at)))
-                .or(() -> Excuse.INDEX_STALLED.when(causes.hasStalledIndex(message.sent, to)))
+                .or(() -> Excuse.LAYOUT_UNKNOWN.when(!hasOneLog && mayMissLayout(message.sent, later.at)))
+                .or(() -> Excuse.INDEX_STALLED.when(!hasOneLog && causes.hasStalledIndex(message.sent, to)))
                 .or(() -> Excuse.BROKER_LOST_ENTRY.when(message.entryDestroyed < overtaken.at))
                 .or(() -> Excuse.ROUTE_COPY.when(causes.mayBeCopy(overtaken)))
                 .or(() -> Excuse.GATEWAY_SUSPENDED.when(moved && message.qos == 0 && mayBeUnchecked(message, to)));

@@ -45,9 +45,10 @@ record RepeatExcuses(Limits limits, Disturbances faults, Causes causes) {
     Optional<Excuse> secondCopy(Delivery second) {
         Message message = second.message;
         boolean atLeastOnce = message.qos == 1 && message.origin == Message.Origin.CLIENT;
+        boolean mayPrecedeSlave = message.qos < 2 || !limits.keepsAcknowledged();
         return Excuse.BROKER_LOST_ENTRY
-                .when(message.entryDestroyed < second.at)
-                .or(() -> Excuse.BROKER_LOST_MESSAGE.when(message.destroyed))
+                .when(mayPrecedeSlave && message.entryDestroyed < second.at)
+                .or(() -> Excuse.BROKER_LOST_MESSAGE.when(mayPrecedeSlave && message.destroyed))
                 .or(() -> Excuse.INDEX_STALLED.when(atLeastOnce
                         && message.stored.size() > 1
                         && causes.hasStalledIndex(message.due(), storedBy(message))))

@@ -113,6 +113,16 @@ public final class Workload {
                 step(end - 20, end + 200, pick(features).get()));
     }
 
+    /** Commands of a service around one fault. A reader that takes over then finds some before and behind its checkpoint. */
+    public List<ClientStep> commandsDuring(Duration from, Duration to) {
+        long begin = from.toMillis();
+        return List.of(step(begin - 2_000, begin, commands()), step(begin, to.toMillis(), commands()));
+    }
+
+    private Action commands() {
+        return new Action.Send(new Content(topics(3), random.nextInt(1, 3), Option.NONE, 0));
+    }
+
     /** For the subscribers of the {@link #steps} that were drawn before. */
     public Interruptions interruptions(RandomGenerator stream) {
         return new Interruptions(

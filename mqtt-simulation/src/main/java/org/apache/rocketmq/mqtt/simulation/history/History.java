@@ -147,6 +147,10 @@ public final class History {
         return value.find() ? value.group(1) : "";
     }
 
+    public void storedAt(String broker, byte[] body) {
+        find(body).ifPresent(message -> message.brokers.add(broker));
+    }
+
     public void lost(String topic, byte[] body, boolean isLost) {
         original(topic, body).ifPresent(message -> message.lostCopies += isLost ? 1 : -1);
     }

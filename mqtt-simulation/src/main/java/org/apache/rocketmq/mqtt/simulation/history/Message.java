@@ -7,6 +7,8 @@ import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** One application message. Its payload begins with its number. */
@@ -34,6 +36,9 @@ public final class Message {
 
     /** When those copies were sent that took more than a second to their broker, and were overtaken by another. */
     public final List<Long> lateSends = new ArrayList<>();
+
+    /** Those that have stored it, or a copy for light queues. */
+    public final Set<String> brokers = new TreeSet<>();
 
     /** The consume queue of its first copy, if that has a message group. */
     public @Nullable Queue queueOfGroup;

@@ -130,6 +130,7 @@ record Sends(BrokerProcess broker) {
         MessageExt message =
                 new MessageExt(queue.id(), request.number(BORN_MILLIS), host, server.machine.millis(), host, null);
         message.setTopic(queue.topic());
+        message.setBrokerName(broker.group.name());
         message.setBody(body);
         message.setBodyCRC(UtilAll.crc32(body));
         message.setQueueOffset(server.log.nextOffset(queue));

@@ -35,6 +35,10 @@ public final class StoredMessage {
         return message.getTopic();
     }
 
+    public String broker() {
+        return message.getBrokerName();
+    }
+
     public int queueId() {
         return message.getQueueId();
     }

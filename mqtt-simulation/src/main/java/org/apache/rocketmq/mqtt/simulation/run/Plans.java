@@ -88,6 +88,10 @@ public final class Plans {
                 .max()
                 .ifPresent(scenes::addAfterFaults);
         load.addAll(scenes.steps());
+        for (Fault fault : faults) {
+            Duration from = fault.at().minus(BEGIN);
+            load.addAll(workload.commandsDuring(from, from.plus(fault.lasts())));
+        }
         List<Duration> begins =
                 faults.stream().map(fault -> fault.at().minus(BEGIN)).toList();
         load.addAll(workload.interruptions(new SeededRandom(seed, "interruptions"))

@@ -238,6 +238,7 @@ public final class Run {
                 message.body(),
                 Duration.ofMillis(message.sentMillis() - Machine.START_MILLIS).toNanos());
         history.stored(topic, message.properties(), message.body());
+        history.storedAt(message.broker(), message.body());
         if (message.properties().containsKey("__SHARDINGKEY")) {
             history.grouped(topic, message.queueId(), message.body());
         }

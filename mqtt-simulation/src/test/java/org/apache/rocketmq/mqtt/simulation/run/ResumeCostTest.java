@@ -64,6 +64,7 @@ final class ResumeCostTest {
         "NO_MESSAGE, V5, 10000, 0.3",
         "ONE_WAS_DELIVERED, V5, 10000, 0.3",
         "ONE_WAITS, V5, 10000, 1.5",
+        "FIRST_WAITS_IN_A_BURST, V5, 10000, 1.5",
         "ONE_WAS_DELIVERED, V5, 4, 2.05",
         "ONE_WAITS, V5, 4, 4.3",
         "ONE_WAS_DELIVERED, V4_9, 10000, 2.2",
@@ -81,6 +82,7 @@ final class ResumeCostTest {
     enum Past {
         NO_MESSAGE,
         ONE_WAITS,
+        FIRST_WAITS_IN_A_BURST,
         ONE_WAS_DELIVERED
     }
 
@@ -90,14 +92,16 @@ final class ResumeCostTest {
         for (int i = 0; i < FLEET; i++) {
             Profile device = Profile.of("device" + i, Profile.Protocol.MQTT5, 0, Profile.LASTING);
             steps.add(new ClientStep(Plans.BEGIN, new Action.Subscribe(device, "a/x/" + i, 1, List.of())));
-            if (past != Past.NO_MESSAGE) {
+            if (past == Past.FIRST_WAITS_IN_A_BURST) {
+                steps.add(at(14_000, new Action.Publish(WRITER, Content.of("a/x/" + i, 1))));
+            } else if (past != Past.NO_MESSAGE) {
                 Content command = new Content(List.of("a/x/" + i), 1, Content.Option.NONE, 0);
                 steps.add(at(8_000 + 5L * i, new Action.Publish(WRITER, command)));
                 if (past == Past.ONE_WAITS) {
                     steps.add(at(14_000 + 5L * i, new Action.Publish(WRITER, command)));
                 }
             }
-            if (resumes || past == Past.ONE_WAITS) {
+            if (resumes || past == Past.ONE_WAITS || past == Past.FIRST_WAITS_IN_A_BURST) {
                 SessionEnd end = resumes ? SessionEnd.NONE : SessionEnd.CLEAN_START;
                 steps.add(at(12_000, new Action.Leave(device, Connection.End.DISCONNECTED, 8_000 + i, 0, end, false)));
             }
