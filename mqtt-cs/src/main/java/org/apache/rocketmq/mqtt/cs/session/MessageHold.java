@@ -9,6 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.Will;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.cs.PortCall;
@@ -29,11 +31,16 @@ final class MessageHold {
     final CompletableFuture<Void> released = new CompletableFuture<>();
 
     private final EventExecutor loop;
+    private final @Nullable Will will;
     private final ArrayDeque<CompletableFuture<Void>> held = new ArrayDeque<>(1);
 
-    /** @param earlier completes on any thread */
-    MessageHold(CompletionStage<Void> earlier, SessionOwner owner, EventExecutor loop) {
+    /**
+     * @param earlier completes on any thread
+     * @param will has the topic of the awaited will; null if that is not known
+     */
+    MessageHold(CompletionStage<Void> earlier, @Nullable Will will, SessionOwner owner, EventExecutor loop) {
         this.loop = loop;
+        this.will = will;
         PortCall.call(owner, () -> earlier, stored -> release(null), this::release);
     }
 
@@ -42,6 +49,11 @@ final class MessageHold {
         CompletableFuture<Void> allowed = new CompletableFuture<>();
         held.add(allowed);
         return allowed.thenCompose(done -> store.get());
+    }
+
+    /** Whether a new subscription would get the will, which is older than its connection. */
+    boolean concerns(TopicFilter filter) {
+        return will != null && !released.isDone() && filter.matches(will.topic());
     }
 
     /** The connection has ended. */

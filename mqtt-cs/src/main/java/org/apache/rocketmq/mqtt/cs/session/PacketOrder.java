@@ -160,7 +160,7 @@ final class PacketOrder {
         boolean isUnsubscribing = session.isUnsubscribing();
         boolean isStoring = session.publishes.isStoring();
         if (input instanceof Packet.Subscribe subscribe) {
-            if (isStoring || isUnsubscribing) {
+            if (isStoring || isUnsubscribing || session.awaitsWill(subscribe)) {
                 return false;
             }
             if (session.subscriptions.areChangedBy(subscribe)) {

@@ -125,6 +125,12 @@ final class Session {
         this.subscribes = new SubscribeFlow(connection, node, steps, delivery, events, requests, onFinished);
     }
 
+    /** Whether a SUBSCRIBE must wait for the will of the client's last connection. */
+    boolean awaitsWill(Packet.Subscribe packet) {
+        MessageHold hold = ownership.slot().hold;
+        return hold != null && packet.requests().stream().anyMatch(each -> hold.concerns(each.filter()));
+    }
+
     ConnectedClient client() {
         return connection.client();
     }
@@ -161,6 +167,10 @@ final class Session {
     void start(Owned owned, PacketProperties answer, StartListener listener) {
         LightQueues queues = node.ports().queues();
         QueueName directQueue = queues.peerQueueOf(client().id());
+        MessageHold hold = ownership.slot().hold;
+        if (hold != null) {
+            CompletionStage<Void> unused = hold.released.thenRun(() -> connection.execute(onFinished));
+        }
         StartPoint now = queues.recentPoint();
         if (!writer.isStored()) {
             begin(directQueue, now, answer, listener);

@@ -351,7 +351,7 @@ public final class SessionOwnership {
                 last -> {
                     if (!ended) {
                         inherited = NO_CHANGES; // frees the memory
-                        holdMessages(registered, granted.dueWills());
+                        holdMessages(registered, granted);
                         onDone.accept(
                                 last.contains(LastChanges.SESSION_ENDS) ? emptied(claimed) : new Owned(claimed, last));
                     }
@@ -360,11 +360,14 @@ public final class SessionOwnership {
     }
 
     /** The wills of earlier connections precede the messages of this one, and so do messages that wait for them. */
-    private void holdMessages(ConnectionSlot own, List<Long> dueWills) {
+    private void holdMessages(ConnectionSlot own, Granted granted) {
         List<CompletionStage<Void>> earlier = new ArrayList<>(node.registry().holdsBefore(own.claim()));
-        earlier.add(node.wills().stored(client, dueWills));
+        earlier.add(node.wills().stored(client, granted.dueWills()));
         if (!earlier.stream().allMatch(each -> each.toCompletableFuture().isDone())) {
-            MessageHold hold = new MessageHold(Stages.all(earlier), owner, loop);
+            // Only a takeover shows the old will, but a device gives each connection the same one.
+            DueWill overtaken = granted.claimed().overtaken();
+            MessageHold hold =
+                    new MessageHold(Stages.all(earlier), overtaken == null ? will : overtaken.will(), owner, loop);
             own.hold = hold;
             node.meters().holding.up();
             CompletionStage<Void> unused = hold.released.thenRun(() -> {

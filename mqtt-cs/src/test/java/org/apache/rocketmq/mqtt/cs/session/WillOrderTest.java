@@ -211,6 +211,23 @@ final class WillOrderTest {
         fakes.appends.open();
     }
 
+    @Test
+    void aClientThatSubscribesAfterATakeoverDoesNotGetItsOldWill() {
+        byte[] withWill = connect("MQTT", 4, 0x06, 0, text("device"), text("status"), text("offline"));
+        watcher.subscribe("status", 0);
+        gateway.open().send(withWill);
+        fakes.appends.shut();
+        TestClient back = gateway.connect("device");
+
+        back.send(subscribe(1, "commands", 0), subscribe(2, "status", 0));
+        assertThat(back.received()).singleElement().asString().startsWith("SUBACK");
+        fakes.appends.open();
+        gateway.run();
+
+        assertThat(back.received()).singleElement().asString().startsWith("SUBACK");
+        assertThat(watcher.received()).containsExactly("PUBLISH q0 status offline");
+    }
+
     private TestClient backBeforeItsWill() {
         TestClient device = gateway.connect(device());
         fakes.appends.shut();
