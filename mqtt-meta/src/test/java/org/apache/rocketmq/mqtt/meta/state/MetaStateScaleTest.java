@@ -26,6 +26,7 @@ import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A state with the size of a busy cluster, but a fifth of its retained messages. */
@@ -42,6 +43,7 @@ final class MetaStateScaleTest {
     private long index;
 
     @Test
+    @Timeout(600) // it shares the processors with the slow tests of other modules
     void reopensALargeState() {
         try (MetaState state = MetaState.open(temp.resolve("state"))) {
             apply(state, List.of(new Command.JoinNode("n", 1, "", null)));

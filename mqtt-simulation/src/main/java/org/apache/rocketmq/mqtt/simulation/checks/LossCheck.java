@@ -6,6 +6,7 @@ import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.Delivery;
@@ -89,23 +90,37 @@ record LossCheck(History history, Excuses excuses, Verdict verdict) {
         }
         for (Connection connection : connections) {
             long from = Math.max(Math.max(published(message), subscription.granted), connection.accepted);
-            // A fault only postpones the limit.
-            for (; isReceiving(message, subscription, connection, from); from += SECOND) {
-                long begin = from;
-                Optional<Excuse> delay = arrived <= from + Checks.PROMPT
-                        ? Optional.empty()
-                        : excuses.delays().delay(message, subscription, connection, from, from + Checks.PROMPT);
-                if (delay.isEmpty() || !isReceiving(message, subscription, connection, from + SECOND)) {
-                    verdict.check(
-                            "delivery-late",
-                            arrived <= from + Checks.PROMPT,
-                            () -> excuse.get().or(() -> delay),
-                            () -> message + " was due for " + subscription + " at " + Times.text(begin)
-                                    + ", and came at " + Times.text(arrived));
-                    return;
-                }
+            if (isReceiving(message, subscription, connection, from)) {
+                checkTime(message, subscription, connection, from, excuse);
+                return;
             }
         }
+    }
+
+    /** A fault only postpones the limit, to the first time without an excuse. */
+    private void checkTime(
+            Message message,
+            Subscription subscription,
+            Connection connection,
+            long due,
+            Supplier<Optional<Excuse>> loss) {
+        long arrived = arrival(message, subscription);
+        LongFunction<Optional<Excuse>> delay =
+                from -> excuses.delays().delay(message, subscription, connection, from, from + Checks.PROMPT);
+        long postponed = due;
+        while (arrived > postponed + Checks.PROMPT
+                && isReceiving(message, subscription, connection, postponed)
+                && delay.apply(postponed).isPresent()) {
+            postponed += SECOND;
+        }
+        boolean isOverdue =
+                arrived > postponed + Checks.PROMPT && isReceiving(message, subscription, connection, postponed);
+        verdict.check(
+                "delivery-late",
+                arrived <= due + Checks.PROMPT,
+                () -> loss.get().or(() -> isOverdue ? Optional.empty() : delay.apply(due)),
+                () -> message + " was due for " + subscription + " at " + Times.text(due) + ", and came at "
+                        + Times.text(arrived));
     }
 
     /** Whether a connection could take a message during the whole limit that begins at a time. */

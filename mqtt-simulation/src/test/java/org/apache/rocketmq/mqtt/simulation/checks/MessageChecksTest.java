@@ -20,6 +20,8 @@ import org.apache.rocketmq.mqtt.simulation.history.Receipt;
 import org.apache.rocketmq.mqtt.simulation.history.Request;
 import org.apache.rocketmq.mqtt.simulation.history.Session;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class MessageChecksTest {
     private final Story story = new Story();
@@ -313,6 +315,31 @@ class MessageChecksTest {
         story.deliver(message, client);
         message.receipts.add(new Receipt("other", "acknowledged", story.history.now()));
         assertThat(story.findings()).containsExactly("receipt-missing", "false-receipt");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8, 0", "20, 1"})
+    void aFaultOnlyPostponesTheTimeLimit(int seconds, int findings) {
+        Connection client = story.subscriber("a/+", 1);
+        story.fault(Disturbance.Kind.BROKER_FAILED, Disturbance.ANY, 3);
+        Message message = story.publish("a/1", 1);
+        story.pass(seconds);
+        story.deliver(message, client);
+        assertThat(story.findings()).filteredOn("delivery-late"::equals).hasSize(findings);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"broker-b, 0", "broker-a, 1"})
+    void aFailedBrokerExcusesDisorderOnlyIfTheTopicHasMoved(String secondBroker, int findings) {
+        Connection client = story.subscriber("a/+", 1);
+        story.fault(Disturbance.Kind.BROKER_FAILED, Disturbance.ANY, 3);
+        Message first = story.publish("a/1", 1);
+        Message second = story.publish("a/1", 1);
+        story.history.storedAt("broker-a", first.payload());
+        story.history.storedAt(secondBroker, second.payload());
+        story.deliver(second, client);
+        story.deliver(first, client);
+        assertThat(story.findings()).filteredOn("out-of-order"::equals).hasSize(findings);
     }
 
     @Test

@@ -46,6 +46,8 @@ final class OneTimeNamesTest {
             "ConnectionLimiter.knownClients",
             "LateCopies.ranges",
             "NewLightQueues.known",
+            "NewTopicStart.current", // one start point, like the next
+            "NewTopicStart.next",
             "ProgressLog.pages",
             "PublishHistory.brokers",
             "RecentArrivals.young",

@@ -6,8 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The first seeds, without any choice among them. */
+/** The first seeds, and some with rare situations. */
 final class SeedsTest {
     /** {@code .ci/run} goes on with the next seeds, in a JVM with the optimizing compiler. */
     private static final int SEEDS = 10;
@@ -18,6 +19,7 @@ final class SeedsTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @ValueSource(longs = {31415042, 31415097}) // with waitForSlave, a slave that lags becomes the master
     void keepsAllGuarantees(long seed) {
         assertThat(Run.of(Plans.of(seed)).findings())
                 .as("mqtt-simulation/simulate.sh --seed %d", seed)
