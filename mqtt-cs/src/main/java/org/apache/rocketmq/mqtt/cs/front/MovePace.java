@@ -8,7 +8,7 @@ import java.time.Duration;
  * the metadata, but wait for each other once a gateway or broker is saturated. Event loop only.
  */
 final class MovePace {
-    static final int FEWEST = 4;
+    static final int FEWEST = 8;
 
     /** Leaves room for outliers in a pause of one second. */
     private static final long QUICK_NANOS = Duration.ofMillis(200).toNanos();

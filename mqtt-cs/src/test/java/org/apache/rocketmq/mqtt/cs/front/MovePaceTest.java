@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class MovePaceTest {
     @ParameterizedTest
-    @CsvSource({"10, 4, 4", "200, 35, 40", "10000, 128, 128"})
+    @CsvSource({"10, 8, 8", "200, 35, 40", "10000, 128, 128"})
     void followsTheRateOfTheGateway(int arrivalsPerSecond, int fewest, int most) {
         MovePace pace = new MovePace(128);
 
@@ -22,7 +22,7 @@ final class MovePaceTest {
 
     /** Each move takes a second, and the stop may take 25. */
     @ParameterizedTest
-    @CsvSource({"40, 10, 4", "2500, 26, 100", "12800, 101, 128"})
+    @CsvSource({"80, 10, 8", "2500, 26, 100", "12800, 101, 128"})
     void spreadsSlowMovesOverTheStop(int all, int expectedSeconds, int expectedAtATime) {
         MovePace pace = new MovePace(128);
         int seconds = 0;
