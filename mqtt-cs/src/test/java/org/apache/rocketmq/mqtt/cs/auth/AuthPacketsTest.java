@@ -18,7 +18,11 @@ import java.util.Date;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.port.Authenticator;
+import org.apache.rocketmq.mqtt.common.port.Authenticator.Credentials;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
@@ -78,7 +82,25 @@ final class AuthPacketsTest {
                                 rounds,
                                 fakes.meters),
                         true);
-        fakes.authenticator = chain;
+        fakes.authenticator = new OnTestThread(chain);
+    }
+
+    /** An embedded event loop would go on in the thread that checks a password, while the test moves its clock. */
+    private record OnTestThread(Authenticator real) implements Authenticator {
+        @Override
+        public CompletionStage<Verdict> authenticate(Credentials credentials) {
+            return awaited(real.authenticate(credentials));
+        }
+
+        @Override
+        public Exchange begin(String method, Credentials credentials) {
+            Exchange exchange = real.begin(method, credentials);
+            return exchange == null ? null : data -> awaited(exchange.next(data));
+        }
+
+        private static <T> CompletionStage<T> awaited(CompletionStage<T> answer) {
+            return CompletableFuture.completedStage(answer.toCompletableFuture().join());
+        }
     }
 
     @AfterEach
