@@ -56,7 +56,7 @@ final class QueueDispatcher implements QueueHandler {
     /** See {@link ReferenceStore.Step#run}. */
     private volatile long run;
 
-    /** Skipped repeats whose originals are in no light queue yet. The checkpoints stay before them. */
+    /** Counts the skipped duplicates whose first send is still being dispatched; checkpoints advance only at 0. */
     private final AtomicInteger unsafeRepeats = new AtomicInteger();
 
     /** When the broker has stored the first message of this reader; 0 before it. */

@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores empty messages in light queues whose next messages RocketMQ would drop. With files, a broker does not count an entry
- * that {@linkplain DisplacedEntries a copy} has added. It then assigns offsets that are in use. Extra fillers do no harm.
+ * Stores empty messages at the offsets that {@linkplain DisplacedEntries copies} occupy, so that RocketMQ drops these instead
+ * of real messages. Extra fillers do no harm.
  */
 public record OffsetFillers(BrokerCalls calls, String topic, Meters.Counter stored, Meters.Counter displaced)
         implements LightQueue.PullListener {

@@ -26,8 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delays the acknowledgement of messages that only a master has, until a slave has them, too, and at QoS 2 their delivery.
- * There is no timeout: the
+ * Delays acknowledgements, and deliveries of QoS 2, until a slave has the message. There is no timeout: the
  * publisher would send the message again, and it would be stored twice. {@code pendingMemory} limits the waiting
  * messages. Each broker has one open request at most. Any thread; one loop owns the backlogs.
  */
