@@ -78,6 +78,7 @@ public final class ConnectQueue {
         private long number;
         private final long createdAtNanos = now();
         private long sinceNanos;
+        private long waitedForClaimNanos;
         private boolean isClaiming;
 
         /** Null unless it waits. */
@@ -103,6 +104,7 @@ public final class ConnectQueue {
                 return;
             }
             task = then;
+            sinceNanos = now();
             number = ++lastNumber;
             waitingFor(next).put(number, this);
             waitingChange.accept(1);
@@ -111,6 +113,11 @@ public final class ConnectQueue {
 
         public boolean isWaiting() {
             return task != null;
+        }
+
+        /** How long its claim has waited for a permit until now. That happens after a slow login. */
+        public long waitedForClaimNanos() {
+            return waitedForClaimNanos + (isWaiting() && step == Step.CLAIM ? now() - sinceNanos : 0);
         }
 
         private void begin(Runnable then) {
@@ -131,6 +138,7 @@ public final class ConnectQueue {
         private @Nullable Runnable stopWaiting() {
             Runnable waited = task;
             if (waited != null) {
+                waitedForClaimNanos = waitedForClaimNanos();
                 task = null;
                 waitingFor(step).remove(number);
                 waitingChange.accept(-1);

@@ -501,9 +501,10 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
 
     @SuppressWarnings("FutureReturnValueIgnored") // channelInactive reports the end
     private void timedOut() {
-        long left = nanosLeft();
-        if (left > 0 && state != State.DONE && ownership == null) {
-            setTimeout(left);
+        // The wait for its turn is no reason to refuse a client, which would only join the queue again.
+        long left = nanosLeft() + (node.expectsMetadata() ? ticket.waitedForClaimNanos() : 0);
+        if (left > 0 && state != State.DONE) {
+            setTimeout(ticket.isWaiting() && ownership != null ? Math.max(left, TimeUnit.SECONDS.toNanos(1)) : left);
             return;
         }
         switch (state) {

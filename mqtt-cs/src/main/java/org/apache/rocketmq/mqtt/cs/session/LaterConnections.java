@@ -56,7 +56,7 @@ public final class LaterConnections {
     public boolean mayExist(ClientId client) {
         List<String> others = new ArrayList<>(0);
         ports.routes().others(client, others::add);
-        return !others.isEmpty() || registry.find(client) != null;
+        return !others.stream().allMatch(ports.peers()::hasStopped) || registry.find(client) != null;
     }
 
     /**

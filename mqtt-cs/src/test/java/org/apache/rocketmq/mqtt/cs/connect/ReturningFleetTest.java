@@ -187,6 +187,22 @@ final class ReturningFleetTest {
     }
 
     @Test
+    void theWaitForATurnAfterASlowLoginIsNoTimeOut() {
+        fakes.logins.shut();
+        fakes.claims.shut();
+        List<TestClient> fleet = begin("device-", 2 * PERMITS);
+        gateway.pass(Duration.ofMillis(60));
+        fakes.logins.open();
+
+        for (int round = 0; round < 2; round++) {
+            gateway.pass(Duration.ofSeconds(7));
+            IntStream.range(0, PERMITS).forEach(i -> answerOldestClaim());
+        }
+
+        assertThat(fleet).allSatisfy(client -> assertThat(client.received()).containsExactly("CONNACK 0"));
+    }
+
+    @Test
     void aClientThatLeavesAfterItsLoginLeavesTheQueue() {
         fakes.logins.shut();
         TestClient leaving = begin("leaving");
