@@ -74,11 +74,6 @@ public final class OrderedRequests<T> {
 
         void givenUp(T message, String reason);
 
-        /** Whether messages that are given up are kept. If not, one that a probe has overtaken is still sent. */
-        default boolean hasDeadLetters() {
-            return true;
-        }
-
         /** A request has ended, so {@link #wantsMessages} may have changed. */
         default void answered() {}
     }
@@ -248,9 +243,7 @@ public final class OrderedRequests<T> {
     /** Removes the messages that are done from their lane, and returns the answers for the others. */
     private List<Answer> settle(Request<T> request, List<Answer> answers) {
         boolean isForEach = answers.size() == request.size;
-        if (request.lane.isProbing() && answers.get(0).kind() == Kind.ACCEPTED && receiver.hasDeadLetters()) {
-            giveUpOvertaken(request.lane);
-        }
+
         List<Keyed<T>> sent = request.lane.upcoming(request.size);
         List<Keyed<T>> kept = new ArrayList<>(0);
         List<Answer> open = new ArrayList<>(0);
@@ -286,14 +279,6 @@ public final class OrderedRequests<T> {
         return open;
     }
 
-    /** Sending them now would break the order of their key. */
-    private void giveUpOvertaken(RequestLane<T> lane) {
-        for (T each : lane.removeOvertaken(lane.upcoming(1).get(0).key())) {
-            unsent--;
-            receiver.givenUp(each, lane.failure + ", while a later message was accepted");
-        }
-    }
-
     private void doubt() {
         probes.doubt();
         works = false;
@@ -303,7 +288,7 @@ public final class OrderedRequests<T> {
 
     private void failed(Request<T> request, int messages, String reason, boolean isTimeout) {
         RequestLane<T> lane = request.lane;
-        lane.failure = reason;
+
         failure = reason;
         if (!lane.hasNextFailedBefore()) {
             doubt();

@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
  * one request on the way, and ends when it is empty.
  *
  * <p>If its first message always fails, only a later one can show whether the receiver works. Such a <i>probe</i> follows
- * at once on a failure. If it is accepted, it has overtaken the earlier messages of its key.
+ * at once on a failure. If it is accepted, the earlier messages are tried again: an outage may just have ended.
  */
 final class RequestLane<T> {
     private static final Backoff PAUSES = new Backoff(100, 5_000);
@@ -23,8 +23,7 @@ final class RequestLane<T> {
 
     final Object key;
     final List<Keyed<T>> messages = new ArrayList<>(2);
-    /** Why its latest request has failed. */
-    String failure = "";
+
     /** Index of the message that is sent next; above 0 only during a probe. */
     private int next;
 
@@ -69,22 +68,6 @@ final class RequestLane<T> {
 
     int timeouts() {
         return isProbing() ? 0 : timeouts;
-    }
-
-    /** Removes the messages of a key that stand before the present probe. */
-    List<T> removeOvertaken(Object probed) {
-        List<T> overtaken = new ArrayList<>(0);
-        for (int i = next - 1; i >= 0; i--) {
-            if (messages.get(i).key.equals(probed)) {
-                overtaken.add(0, messages.remove(i).message);
-                next--;
-                failedMessages -= i < failedMessages ? 1 : 0;
-                if (i == 0) {
-                    beginNextMessage();
-                }
-            }
-        }
-        return overtaken;
     }
 
     /** To be called when the accepted messages are removed. */

@@ -175,8 +175,8 @@ final class OrderedRequestsTest {
     /** The outage ends just before each of its requests in turn. */
     @ParameterizedTest
     @CsvSource({"1,1,1", "1,500,1", "100,1,1", "1,1,3", "1,500,3", "100,1,3"})
-    void anOutageKeepsTheOrderWheneverItEnds(int most, int batchSize, int devices) {
-        int endsWithDeadLetter = 0;
+    void anOutageMakesNoDeadLetterWheneverItEnds(int most, int batchSize, int devices) {
+        int endsBeforeProbe = 0;
         for (int failures = 1; failures < 60; failures++) {
             arrived.clear();
             givenUp.clear();
@@ -189,13 +189,16 @@ final class OrderedRequestsTest {
             add(3, 30, devices);
             pass(400);
 
+            assertThat(givenUp).isEmpty();
+            assertThat(arrived.stream().distinct()).hasSize(30);
+            assertThat(arrived).hasSizeLessThanOrEqualTo(31);
+            if (devices == 1 && arrived.indexOf(4) < arrived.indexOf(3)) {
+                endsBeforeProbe++;
+                arrived.remove(Integer.valueOf(4));
+            }
             assertOrderOfDevices(devices);
-            assertThat(arrived.stream().distinct()).hasSize(30 - givenUp.size());
-            assertThat(arrived.size() + givenUp.size()).isLessThanOrEqualTo(31);
-            assertThat(givenUp).isSubsetOf(3);
-            endsWithDeadLetter += givenUp.size();
         }
-        assertThat(endsWithDeadLetter)
+        assertThat(endsBeforeProbe)
                 .as("only the first probe of a single device cannot tell an outage from a bad message")
                 .isEqualTo(devices == 1 ? 1 : 0);
     }

@@ -124,11 +124,6 @@ public final class Webhook implements ReadAheadHandler.Target, AutoCloseable {
         }
 
         @Override
-        public boolean hasDeadLetters() {
-            return false;
-        }
-
-        @Override
         public void answered() {
             problem = requests.problem();
         }
