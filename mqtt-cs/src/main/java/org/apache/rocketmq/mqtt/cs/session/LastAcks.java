@@ -47,7 +47,7 @@ final class LastAcks {
         this.delivery = delivery;
         this.writer = writer;
         this.close = close;
-        this.ignoresOthers = reason != DisconnectReason.SHUTDOWN && reason != DisconnectReason.TAKEN_OVER;
+        this.ignoresOthers = !honoursDisconnect();
         if (before != null) {
             before.cancel();
             ignoresOthers |= before.ignoresOthers;
@@ -61,7 +61,7 @@ final class LastAcks {
      */
     void start(BiFunction<Runnable, Duration, Future<?>> schedule, boolean mayHaveUnreadEnd) {
         isWaiting = true;
-        awaitsDisconnect = mayHaveUnreadEnd && reason == DisconnectReason.TAKEN_OVER;
+        awaitsDisconnect = mayHaveUnreadEnd && honoursDisconnect();
         check();
         if (!isCancelled) {
             timer = schedule.apply(
@@ -77,8 +77,13 @@ final class LastAcks {
         ignoresOthers |= !hasRoom || (reason == DisconnectReason.SHUTDOWN && needsDeliveries(input));
         return !ignoresOthers
                 || (input instanceof Packet.PingReq && hasRoom && reason == DisconnectReason.SHUTDOWN)
-                || (input instanceof Packet.Disconnect && reason == DisconnectReason.TAKEN_OVER)
+                || (input instanceof Packet.Disconnect && honoursDisconnect())
                 || (input instanceof Packet.Ack ack && ack.type() != PacketType.PUBREL);
+    }
+
+    /** A client that is dismissed cannot discard its will any more. */
+    private boolean honoursDisconnect() {
+        return reason == DisconnectReason.SHUTDOWN || reason == DisconnectReason.TAKEN_OVER;
     }
 
     /** From now on, the session handles no further requests. */

@@ -113,6 +113,21 @@ final class PacketOrderTest {
     }
 
     @Test
+    void aDisconnectDuringAStopDiscardsTheWill_MQTT_3_14_4_3() {
+        TestClient device = gateway.connect(device(PERSISTENT | WILL));
+        fakes.routeAdds.shut();
+        device.send(subscribe(1, "a", 0));
+        device.fire(EndRequest.STOP);
+        gateway.pass(Duration.ofSeconds(1));
+
+        device.send(disconnect());
+        open(fakes.routeAdds);
+
+        assertThat(device.isOpen()).isFalse();
+        assertThat(stored()).isEmpty();
+    }
+
+    @Test
     void aStopAnswersPingsWhileASubscribeIsOpen() {
         fakes.routeAdds.shut();
         client.send(subscribe(1, "a", 0));
