@@ -36,6 +36,7 @@ final class HostedLaunch {
     private final AtomicBoolean hasFailed = new AtomicBoolean();
     private final CountDownLatch endWanted = new CountDownLatch(1);
     private final CountDownLatch ended = new CountDownLatch(1);
+    private volatile boolean isGivenUp;
 
     HostedLaunch(Path folder, Duration retryPause, Consumer<String> info, Consumer<String> error) {
         this.folder = folder;
@@ -143,7 +144,8 @@ final class HostedLaunch {
     void stop(Duration patience) {
         endWanted.countDown();
         try {
-            if (!ended.await(patience.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!isGivenUp && !ended.await(patience.toMillis(), TimeUnit.MILLISECONDS)) {
+                isGivenUp = true;
                 error.accept("did not stop within " + patience.toSeconds() + " s, and ends with the broker");
             }
         } catch (InterruptedException e) {

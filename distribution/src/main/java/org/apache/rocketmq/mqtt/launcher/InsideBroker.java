@@ -49,8 +49,18 @@ public final class InsideBroker {
         ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED); // of our Netty, not of the broker's
         HostedLaunch launch = new HostedLaunch(home.resolve("run"), RETRY_PAUSE, info, error);
         Launch.onBroken(launch::fail);
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> launch.stop(STOP_PATIENCE), "mqtt-gateway-stop"));
+        stopBeforeBroker(() -> launch.stop(STOP_PATIENCE));
         launch.begin(() -> start(conf, home));
+    }
+
+    /** The broker must store the last messages, or their publishers would send them again. */
+    private static void stopBeforeBroker(Runnable stop) {
+        Runtime.getRuntime().addShutdownHook(new Thread(stop, "mqtt-gateway-stop"));
+        try {
+            StopSignals.beforeHooks(stop);
+        } catch (ReflectiveOperationException e) {
+            LOG.warn("the gateway will stop together with the broker, so drain it before a restart", e);
+        }
     }
 
     private static Gateway start(Path conf, Path home) {

@@ -74,7 +74,10 @@ final class BrokerPluginTest {
             assertThat(systemProperties(rocketMq.broker()))
                     .contains("rocketmq.remoting.version=407") // 4.9.7
                     .noneMatch(line -> line.matches("(mqtt|logback|io\\.netty|jdk\\.http|java\\.util\\.concurrent).*"));
-            assertThat(home.resolve("logs/gateway.log")).content().contains("ready: ");
+            rocketMq.stop();
+            String log = Files.readString(home.resolve("logs/gateway.log"));
+            assertThat(log).contains("ready: ", "stopping").doesNotContain("together with the broker");
+            assertThat(log.substring(log.lastIndexOf("stopping"))).contains("stopped").doesNotContain("is left out");
         }
     }
 
