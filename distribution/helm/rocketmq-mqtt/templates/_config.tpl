@@ -69,10 +69,11 @@ MQTT_{{ regexReplaceAll "([a-z0-9])([A-Z])" . "${1}_${2}" | upper }}
 {{ ternary "https" "http" (eq (toString .Values.config.adminTls) "true") }}
 {{- end }}
 
-{{/* Seconds until the script kills a stopping process. Clients of fronts get up to 40 s more to move. */}}
+{{/* Seconds until the script kills a stopping process. Clients of fronts move slowly, so that none pauses for long. */}}
 {{- define "mqtt.stopSeconds" -}}
 {{- $close := get (include "mqtt.config" . | fromJson) "closeTimeoutMs" | default "10000" | atoi }}
-{{- ternary 55 (add (div $close 1000) (ternary 10 45 (eq .role "front"))) (eq .role "meta") }}
+{{- $moves := ternary 590 45 .root.Values.front.enabled }}
+{{- ternary 55 (add (div $close 1000) (ternary 10 $moves (eq .role "front"))) (eq .role "meta") }}
 {{- end }}
 
 {{- define "mqtt.secretName" -}}
