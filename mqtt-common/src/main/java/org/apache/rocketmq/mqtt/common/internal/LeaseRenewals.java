@@ -4,12 +4,12 @@ package org.apache.rocketmq.mqtt.common.internal;
 /** Nodes that tell when the lease of this node may have become sure again. Safe for any thread. */
 public interface LeaseRenewals {
 
-    /** @param listener runs on any thread after a renewal, or a failure to reach the metadata, and must not block */
+    /** @param listener runs on any thread after a renewal, and must not block */
     void onRenewal(Runnable listener);
 
     /**
-     * Whether the lease may have ended while this process was suspended, and the metadata was not asked since. If it does
-     * not answer, the clients continue (ADR 014). The listeners run when this turns false. Cheap.
+     * Whether the lease may have ended while this process was suspended, and no renewal has made it sure since.
+     * The listeners run when this turns false. Cheap.
      */
     default boolean isLeaseUnchecked() {
         return false;

@@ -206,8 +206,13 @@ public final class Metadata implements AutoCloseable {
         member.measure(meters);
         Metadata metadata =
                 new Metadata(member, new LocalTransport(member), node, peerAddress, timing, meters, scheduler, host);
-        metadata.lease.keptBy(member);
+        metadata.keepLeaseBy(member::keepLease);
         return metadata;
+    }
+
+    /** For the only member, which runs as long as this node. To be called before the start. */
+    public void keepLeaseBy(Consumer<Supplier<Command.RenewNode>> member) {
+        lease.keptBy(member);
     }
 
     /**

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.Host;
@@ -25,7 +26,6 @@ import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.GroupMarks;
 import org.apache.rocketmq.mqtt.meta.command.Homes;
 import org.apache.rocketmq.mqtt.meta.command.Result;
-import org.apache.rocketmq.mqtt.meta.member.MetaMember;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,6 +71,9 @@ final class NodeLease implements AutoCloseable {
 
     private volatile Consumer<Throwable> replaced = fault -> {};
 
+    /** Whether the lease has not been sure since the process was suspended. */
+    private volatile boolean isUnsureSinceSuspension;
+
     private volatile boolean isKept;
     private volatile boolean isHeld;
     private volatile boolean joined;
@@ -95,9 +98,6 @@ final class NodeLease implements AutoCloseable {
         /** Up to which revision this node has the routes; -1 while it loads a snapshot. */
         private volatile long routeRevision = -1;
 
-        /** The end of the last suspension, until a later request has ended; otherwise null. */
-        private volatile @Nullable Long resumedAt;
-
         private boolean isSending; // guarded by the NodeLease
 
         private InGroup(MetaClient client) {
@@ -119,26 +119,6 @@ final class NodeLease implements AutoCloseable {
 
         void setRouteRevision(long revision) {
             routeRevision = revision;
-        }
-
-        /**
-         * A renewal was answered, or a poll of the {@link RoutePoller} has failed: a renewal waits for as long as the
-         * metadata is away.
-         *
-         * @return false if the request is from before a suspension, and so tells nothing
-         */
-        boolean requestEnded(long sentAt) {
-            synchronized (NodeLease.this) {
-                Long resumed = resumedAt;
-                if (resumed != null && sentAt - resumed < 0) {
-                    return false;
-                }
-                resumedAt = null;
-            }
-            if (!isSure()) {
-                tellListeners();
-            }
-            return true;
         }
 
         /** The {@link RoutePoller} has learned that the given run has no lease. */
@@ -201,8 +181,8 @@ final class NodeLease implements AutoCloseable {
     }
 
     /** Lets the member in this process keep the lease, so that late renewals cannot end it. */
-    void keptBy(MetaMember member) {
-        member.keepLease(() -> new Command.RenewNode(node, incarnation));
+    void keptBy(Consumer<Supplier<Command.RenewNode>> member) {
+        member.accept(() -> new Command.RenewNode(node, incarnation));
         isKept = true;
     }
 
@@ -224,10 +204,7 @@ final class NodeLease implements AutoCloseable {
 
     /** See {@link LeaseRenewals#isLeaseUnchecked}. */
     boolean isUnchecked() {
-        return !isSure()
-                && (wasSuspended() || Arrays.stream(groups).anyMatch(group -> group.resumedAt != null))
-                && joined
-                && !hasLeft;
+        return !isSure() && (wasSuspended() || isUnsureSinceSuspension) && joined && !hasLeft;
     }
 
     private boolean wasSuspended() {
@@ -361,6 +338,7 @@ final class NodeLease implements AutoCloseable {
                 isHeld = !hasLeft;
                 joined = true;
             }
+            isUnsureSinceSuspension &= !isSure();
         }
         tellListeners();
     }
@@ -376,9 +354,7 @@ final class NodeLease implements AutoCloseable {
     private void renew(InGroup group) {
         long run;
         synchronized (this) {
-            if (wasSuspended()) {
-                Arrays.stream(groups).forEach(each -> each.resumedAt = host.nanos());
-            }
+            isUnsureSinceSuspension |= wasSuspended();
             ranAt = host.nanos();
             if (!joined || isJoining || group.isSending || hasLeft) {
                 return;
@@ -414,8 +390,7 @@ final class NodeLease implements AutoCloseable {
                     synchronized (this) {
                         group.isSending = false;
                     }
-                    if (!group.requestEnded(sentAt)
-                            || (isHeld && fault == null && host.nanos() - sentAt > leaseNanos / 3)) {
+                    if (isHeld && fault == null && host.nanos() - sentAt > leaseNanos / 3) {
                         renew(group); // the next renewal was due meanwhile, and this one may be too old
                     }
                 });
@@ -459,7 +434,6 @@ final class NodeLease implements AutoCloseable {
             synchronized (this) {
                 isJoining = false;
             }
-            Arrays.stream(groups).forEach(group -> group.requestEnded(host.nanos()));
         });
     }
 

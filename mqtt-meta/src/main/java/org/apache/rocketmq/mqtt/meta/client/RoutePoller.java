@@ -192,7 +192,7 @@ final class RoutePoller implements AutoCloseable {
         }
         if (delta == null) {
             LOG.debug("no answer about routes, retrying since={}", since, fault);
-            lease.requestEnded(askedAt);
+
             retry();
             return;
         }

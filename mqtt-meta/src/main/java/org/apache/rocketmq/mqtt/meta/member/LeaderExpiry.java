@@ -80,7 +80,7 @@ public final class LeaderExpiry {
     }
 
     /** Renews this lease at the start of each entry, so that the entry cannot end it. Any thread may call this. */
-    void keepLease(Supplier<Command.RenewNode> renewal) {
+    public void keepLease(Supplier<Command.RenewNode> renewal) {
         ownLease = renewal;
     }
 
