@@ -13,6 +13,7 @@ import java.util.List;
  * @param attempts number of earlier deliveries to the client; only retries and redelivered dead letters have any
  * @param parts the messages that the entry refers to, if it has none of its own; ordered by their commit log offsets, which
  *     are not above that of the entry. Their offsets are negative, and tell the store where to read them again
+ * @param isRouted false if only the queues that its sender has named are sure to get it, and not those of all matching filters
  */
 public record StoredMessage(
         Message message,
@@ -20,13 +21,24 @@ public record StoredMessage(
         long commitLogOffset,
         long storedAtMillis,
         int attempts,
-        List<StoredMessage> parts) {
+        List<StoredMessage> parts,
+        boolean isRouted) {
 
     private static final Message NONE =
             new Message(new TopicName("$none"), Payload.EMPTY, Qos.AT_MOST_ONCE, false, null);
 
     public StoredMessage {
         parts = List.copyOf(parts);
+    }
+
+    public StoredMessage(
+            Message message,
+            long offset,
+            long commitLogOffset,
+            long storedAtMillis,
+            int attempts,
+            List<StoredMessage> parts) {
+        this(message, offset, commitLogOffset, storedAtMillis, attempts, parts, true);
     }
 
     public StoredMessage(Message message, long offset, long commitLogOffset, long storedAtMillis, int attempts) {

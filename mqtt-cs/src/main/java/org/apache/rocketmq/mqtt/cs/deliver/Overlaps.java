@@ -58,9 +58,10 @@ final class Overlaps<T> {
         }
     }
 
-    /** The subscriptions with other filters than the given one that match a topic of it. */
+    /** The subscriptions with other filters than the given one that match a topic. */
     List<T> others(TopicFilter own, TopicName topic) {
-        if (byText.size() == 1 || (index == null && wildcards.isEmpty())) {
+        if (byText.size() == 1
+                || (index == null && wildcards.isEmpty() && own.value().equals(topic.value()))) {
             return List.of();
         }
         List<T> others = new ArrayList<>(0);

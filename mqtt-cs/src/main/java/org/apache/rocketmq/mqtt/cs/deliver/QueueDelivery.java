@@ -14,6 +14,7 @@ import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.Unwanted;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter.QueueProgress;
@@ -208,6 +209,13 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         return isUnreadable ? Cursor.NONE : position;
     }
 
+    /** Whether the queue is known to have further messages, or is being asked for them. */
+    boolean expectsMessages() {
+        return !isUnreadable
+                && !subscription.isPaused()
+                && (cursor == null ? subscription.expectsMessages(broker) : cursor.nextPosition() != Cursor.NONE);
+    }
+
     boolean lacksRoute() {
         return subscription.unroutedFrom(broker) != Cursor.NONE;
     }
@@ -316,6 +324,10 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         Cursor source = Objects.requireNonNull(cursor);
         isUnreadable = false;
         List<QueueSubscription> others = overlapping(next);
+        if (!others.isEmpty() && isOnlyNamed(next)) {
+            skip(next); // the filters that match deliver the one copy [MQTT-3.3.5-1]
+            return Result.SKIPPED;
+        }
         Qos qos = qosOf(next, others);
         Omission omission = subscription.omission(next, qos, broker);
         if (trimmer != null && trimmer.endsBefore(next)) {
@@ -373,6 +385,15 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         }
         send(next, qos, subscription.optionsWith(others), mustWait);
         return Result.SENT;
+    }
+
+    /** Whether a service has named this queue for a topic that its filter does not match, and those that do get it anyway. */
+    private boolean isOnlyNamed(StoredMessage stored) {
+        TopicName topic = stored.message().topic();
+        return stored.isRouted()
+                && subscription.filter != null
+                && !subscription.filter.matches(topic)
+                && topic.addressee() == null;
     }
 
     /** Looks only when the message could be sent. A subscriber that takes its messages in time loses none. */

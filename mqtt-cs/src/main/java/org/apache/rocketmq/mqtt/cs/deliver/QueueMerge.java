@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Delivers the messages that the subscriptions of a session have at one broker in the order of its log, which is that of
  * each publisher [MQTT-4.6.0-5]. A message waits while another queue may have an earlier one that is not read yet. One
- * behind a {@linkplain LogCuts cut} also waits for those before it at the other brokers.
+ * behind a {@linkplain LogCuts cut} also waits for those before it at the other brokers. A failure moves topics
+ * without a cut, so the backlogs of several brokers are merged by the times at which they were stored.
  *
  * <p>Only the earliest queue is asked for each message. The positions of the others are kept in a heap until they
  * {@linkplain #changed change}, so idle queues cost nothing. Event loop only; ends with the session.
@@ -36,6 +37,9 @@ final class QueueMerge extends MessageSource {
     static final Duration LONGEST_WAIT = Duration.ofSeconds(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(QueueMerge.class);
+    /** A message that is this old belongs to a backlog. */
+    private static final long BACKLOG_MILLIS = 1_000;
+
     private static final int MAX_FETCHES = 8;
     private static final int MAX_CHECKS = 128;
 
@@ -80,6 +84,15 @@ final class QueueMerge extends MessageSource {
     private @Nullable StartPoint awaitedCut;
 
     private @Nullable StartPoint passedCut;
+    /** When the message was stored that was last found to be the next. No further one is older. */
+    private long nextStoredAtMillis;
+    /** Whether that message is not of a backlog. */
+    private boolean isLive;
+    /** Whether it waits for the backlog of another broker. */
+    private boolean awaitsBacklog;
+    /** The other brokers do not wait for this one until it has a message. */
+    private boolean isStuck;
+
     private boolean isChecking;
     private boolean isQosChanged;
     private boolean hasAdvanced;
@@ -200,10 +213,9 @@ final class QueueMerge extends MessageSource {
             PositionHeap.Entry<QueueDelivery> second = others.first();
             long limit = second == null ? Cursor.NONE : second.position();
             boolean isPaused = first != null && first.subscription.isPaused();
-            if (next != null && next.commitLogOffset() <= limit && !isPaused) {
-                awaitedCut = unreachedCutBefore(next.commitLogOffset());
-                setWaiting(awaitedCut != null); // its timer finds a broker that has failed meanwhile
-                return awaitedCut == null ? next : null;
+            if (first != null && next != null && next.commitLogOffset() <= limit && !isPaused) {
+                setWaiting(waitsForOtherBrokers(first, next)); // its timer finds a broker that has failed meanwhile
+                return isWaiting ? null : next;
             }
             if (second != null && (first == null || limit < positionOf(first))) {
                 setEarliest(second.queue);
@@ -224,6 +236,35 @@ final class QueueMerge extends MessageSource {
         }
     }
 
+    private boolean waitsForOtherBrokers(QueueDelivery source, StoredMessage next) {
+        awaitedCut = unreachedCutBefore(next.commitLogOffset());
+        if (isWindowFull || merges == null) {
+            return awaitedCut != null;
+        }
+        nextStoredAtMillis = next.storedAtMillis();
+        isLive = context.loop.scheduler.nowMillis() - nextStoredAtMillis < BACKLOG_MILLIS
+                && !source.subscription.mayBeOfAbsence(next, broker);
+        isStuck = false;
+        awaitsBacklog = awaitedCut == null && merges.haveBacklogElsewhere(broker, nextStoredAtMillis, isLive);
+        return awaitedCut != null || awaitsBacklog;
+    }
+
+    /** Whether a message of another broker must wait for this one. Live messages do not wait for each other. */
+    boolean mayHaveOlder(long storedAtMillis, boolean isOtherLive) {
+        return nextStoredAtMillis < storedAtMillis
+                && !(isLive && isOtherLive)
+                && !isStuck
+                && awaitedCut == null
+                && mayHaveMessages()
+                && ((earliest != null && earliest.expectsMessages())
+                        || queues.stream().anyMatch(QueueDelivery::expectsMessages));
+    }
+
+    void markStuck() {
+        isStuck = true;
+        context.meters.orderGivenUp.increment();
+    }
+
     @SuppressWarnings("ReferenceEquality") // an equal cut only costs a second check
     private @Nullable StartPoint unreachedCutBefore(long position) {
         StartPoint cut = merges == null ? null : merges.cutBefore(broker, position);
@@ -237,8 +278,12 @@ final class QueueMerge extends MessageSource {
         return null;
     }
 
-    void continueAtCut(boolean hasAnyDelivered) {
-        hasAdvanced |= hasAnyDelivered && awaitedCut != null;
+    void continueAfterOthers(boolean hasAnyDelivered) {
+        hasAdvanced |= hasAnyDelivered && (awaitedCut != null || awaitsBacklog);
+        if (awaitsBacklog && merges != null && !merges.haveBacklogElsewhere(broker, nextStoredAtMillis, isLive)) {
+            awaitsBacklog = false;
+            ready();
+        }
         if (awaitedCut != null && merges != null && merges.haveReachedElsewhere(broker, awaitedCut)) {
             awaitedCut = null;
             ready();
@@ -395,6 +440,8 @@ final class QueueMerge extends MessageSource {
             }
             if (awaitedCut != null && merges != null) {
                 merges.giveUpRefusedBefore(broker, awaitedCut);
+            } else if (awaitsBacklog && merges != null) {
+                merges.giveUpBacklogsElsewhere(broker, nextStoredAtMillis);
             }
         }
         if (isWaiting) {

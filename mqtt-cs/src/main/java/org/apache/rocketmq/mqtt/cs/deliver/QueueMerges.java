@@ -33,6 +33,9 @@ final class QueueMerges {
     /** One for each broker that has had messages. */
     private List<QueueMerge> merges = List.of();
 
+    /** Whether each broker that is still being asked for a backlog has its merge. */
+    private boolean knowsAllBacklogs;
+
     /** @param onNothingNew called when a queue turns out to have no messages, which no delivery would show */
     QueueMerges(
             DeliveryContext context,
@@ -49,6 +52,7 @@ final class QueueMerges {
 
     void add(QueueSubscription subscription) {
         subscriptions.add(subscription);
+        knowsAllBacklogs = false;
         for (QueueMerge merge : merges) {
             subscription.at(merge.broker);
         }
@@ -151,7 +155,46 @@ final class QueueMerges {
     /** Whether a new message at a broker would overtake none, also none that another broker got before a change. */
     boolean areAtEnd(String broker) {
         StartPoint cut = cutBefore(broker, Cursor.NONE);
-        return haveReached(broker, Cursor.NONE) && (cut == null || haveReachedElsewhere(broker, cut));
+        return haveReached(broker, Cursor.NONE)
+                && (cut == null || haveReachedElsewhere(broker, cut))
+                && !haveBacklogElsewhere(broker, Long.MAX_VALUE, true);
+    }
+
+    /** Whether another broker that can be read may have older messages of a backlog. */
+    boolean haveBacklogElsewhere(String broker, long storedAtMillis, boolean isLive) {
+        if (!isLive && !knowsAllBacklogs) {
+            knowsAllBacklogs = true;
+            for (String other : context.loop.queues.recentPoint().marks().keySet()) {
+                if (!other.equals(broker)) {
+                    subscriptions.stream()
+                            .filter(each -> each.expectsMessages(other))
+                            .findAny()
+                            .ifPresent(each -> each.at(other));
+                }
+            }
+        }
+        for (int i = 0; i < merges.size(); i++) {
+            QueueMerge other = merges.get(i);
+            if (!other.broker.equals(broker)
+                    && other.mayHaveOlder(storedAtMillis, isLive)
+                    && isReadable(other.broker)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean isReadable(String broker) {
+        return context.output.takesFrom(broker)
+                && !context.loop.queues.hasFailed(broker)
+                && !context.loop.cuts.refusesPulls(broker);
+    }
+
+    /** Stops waiting for the backlogs of other brokers, which make no progress. */
+    void giveUpBacklogsElsewhere(String broker, long storedAtMillis) {
+        merges.stream()
+                .filter(other -> !other.broker.equals(broker) && other.mayHaveOlder(storedAtMillis, false))
+                .forEach(QueueMerge::markStuck);
     }
 
     /** The latest of the {@link LogCuts} that is not behind a log position; null if there is none. */
@@ -185,10 +228,10 @@ final class QueueMerges {
         });
     }
 
-    /** A merge has had its turn, and others may have waited for it at a cut. */
+    /** A merge has had its turn, and others may have waited for it. */
     void afterTurn(boolean hasDelivered) {
         for (int i = 0; i < merges.size(); i++) {
-            merges.get(i).continueAtCut(hasDelivered);
+            merges.get(i).continueAfterOthers(hasDelivered);
         }
     }
 

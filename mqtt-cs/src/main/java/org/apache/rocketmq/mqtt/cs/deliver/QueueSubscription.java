@@ -408,8 +408,11 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
 
     /** Like {@link #nextPosition}, before the first messages have arrived from the broker. */
     long expectedFrom(String broker) {
-        boolean mayHaveMessages = watch == null ? !closed : watch.expectsMessages(broker);
-        return mayHaveMessages ? from.at(broker) : unroutedFrom(broker);
+        return expectsMessages(broker) ? from.at(broker) : unroutedFrom(broker);
+    }
+
+    boolean expectsMessages(String broker) {
+        return watch == null ? !closed : watch.expectsMessages(broker);
     }
 
     /** The log position from which on messages may not be announced; {@link Cursor#NONE} if all are. */

@@ -403,7 +403,7 @@ public final class SessionDelivery {
 
     /** Retained messages, and those of a broker that has failed, must not hold up the packets of the client. */
     private boolean expectsMessagesBefore(StartPoint known) {
-        return awaitsRecord() || (!hasRetainedToSend() && merges.expectMessagesBefore(known));
+        return awaitsRecord() || merges.expectMessagesBefore(known);
     }
 
     /** Whether all messages wait until the metadata has recorded one of them. */
