@@ -97,6 +97,7 @@ import org.apache.rocketmq.mqtt.ds.replay.LogReplays;
 import org.apache.rocketmq.mqtt.ds.replay.ReplaySettings;
 import org.apache.rocketmq.mqtt.ds.send.LmqMessageStore;
 import org.apache.rocketmq.mqtt.ds.send.LmqRetryStore;
+import org.apache.rocketmq.mqtt.ds.send.OrphanedBursts;
 import org.apache.rocketmq.mqtt.ds.send.SendSettings;
 import org.apache.rocketmq.mqtt.ds.upgrade.EarlierGateways;
 import org.jspecify.annotations.Nullable;
@@ -128,6 +129,7 @@ public final class DataServer implements AutoCloseable {
     private final LmqMessageStore store;
     private final LayoutAgreement layout;
     private final LmqRetryStore retries;
+    private final OrphanedBursts orphans;
     private final InterestedNodes interestedNodes;
     private final ArrivalExchange arrivals;
     private final MissedMessageSweep sweep;
@@ -278,6 +280,9 @@ public final class DataServer implements AutoCloseable {
                 scheduler,
                 meters);
         cluster.calls().repairWith(new DisplacedEntries(cluster, parents, subscribedQueues.fillers()));
+        cluster.calls()
+                .routeIf((storedIn, topic) -> parents.mayStore(storedIn, topic.value())
+                        && cluster.openTopics().isOpen(storedIn));
         health = new BrokerHealth(cluster, topics, host::nanos, meters);
         cluster.listen(subscribedQueues);
         cluster.listen(health);
@@ -333,6 +338,7 @@ public final class DataServer implements AutoCloseable {
                 meters);
         subscribedQueues.waitFor(store::whenAtSlave);
         retries = new LmqRetryStore(store, meters);
+        orphans = store.orphanedBursts(bookmarks);
         dispatcher = new LightQueueDispatcher(
                 store::dispatch,
                 store.references(),
@@ -429,6 +435,7 @@ public final class DataServer implements AutoCloseable {
             host.await(backend.start(gateways.duties(), refreshMillis), START_TIMEOUT);
             tryRightToSend();
             answerRouteRequests();
+            gateways.duties().join(OrphanedBursts.DUTY, orphans);
             gateways.duties().ready();
         } catch (TimeoutException e) {
             throw new GatewayException(
@@ -692,6 +699,7 @@ public final class DataServer implements AutoCloseable {
         if (routeRequests != null) {
             CompletionStage<Void> unused = routeRequests.end();
         }
+        CompletionStage<Void> unusedEnd = orphans.end();
         backend.close();
         cluster.close();
     }

@@ -119,6 +119,39 @@ final class BackendServiceTest {
         device.disconnect();
     }
 
+    @Test
+    void aNamedFilterThatDoesNotMatchAddsNoSecondCopy_MQTT_3_3_5_1(GatewayUnderTest gateway) throws Exception {
+        String first = GatewayUnderTest.fresh();
+        MqttClient device = gateway.paho();
+        List<String> received = new CopyOnWriteArrayList<>();
+        device.setCallback(new Collecting(received));
+        device.subscribe(first + "/named", 1);
+        device.subscribe(first + "/matching", 1);
+        DefaultMQProducer service = new DefaultMQProducer("service-" + UUID.randomUUID(), RocketMqUnderTest.service());
+        service.setNamesrvAddr(gateway.nameServer());
+        service.setSendMsgTimeout(30_000);
+        service.start();
+        try {
+            for (String topic : List.of("/matching", "/other")) {
+                Message message = new Message(first, bytes("once"));
+                message.putUserProperty("originMqttTopic", first + topic);
+                message.putUserProperty("INNER_MULTI_DISPATCH", "%LMQ%" + first + "%named%");
+                service.send(message);
+            }
+            Message last = new Message(first, bytes("last"));
+            last.putUserProperty("originMqttTopic", first + "/matching");
+            service.send(last);
+            List<String> all = List.of(first + "/matching once", first + "/other once", first + "/matching last");
+
+            await().atMost(60, SECONDS).until(() -> received.containsAll(all));
+
+            assertThat(received).containsExactlyInAnyOrderElementsOf(all);
+        } finally {
+            SdkClients.inBackground(service::shutdown);
+        }
+        device.disconnect();
+    }
+
     private static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
     }

@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Combines completion stages. */
@@ -17,6 +18,15 @@ public final class Stages {
     public static CompletionStage<Void> all(Collection<? extends CompletionStage<?>> stages) {
         return CompletableFuture.allOf(
                 stages.stream().map(CompletionStage::toCompletableFuture).toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Starts each action when the one before has succeeded. */
+    public static <T> CompletionStage<Void> inTurn(Collection<T> all, Function<T, CompletionStage<Void>> action) {
+        CompletionStage<Void> done = CompletableFuture.completedStage(null);
+        for (T each : all) {
+            done = done.thenCompose(before -> action.apply(each));
+        }
+        return done;
     }
 
     /** The fault itself, which a dependent stage passes on inside another exception. */

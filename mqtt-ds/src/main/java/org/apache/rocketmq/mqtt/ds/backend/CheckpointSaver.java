@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.slf4j.Logger;
@@ -19,6 +20,7 @@ final class CheckpointSaver {
     private final ShardAssignment assignment;
     private final String duty;
     private final Bookmarks bookmarks;
+    private final Function<Boolean, CompletionStage<Void>> askSlaves; // with true, gives them time
     private final Executor owner;
     private final LogThrottle warnings; // shared, since an outage of the metadata concerns all shards
     private boolean saving;
@@ -28,12 +30,14 @@ final class CheckpointSaver {
             ShardAssignment assignment,
             String duty,
             Bookmarks bookmarks,
+            Function<Boolean, CompletionStage<Void>> askSlaves,
             Executor owner,
             LogThrottle warnings) {
         this.checkpoints = checkpoints;
         this.assignment = assignment;
         this.duty = duty;
         this.bookmarks = bookmarks;
+        this.askSlaves = askSlaves;
         this.owner = owner;
         this.warnings = warnings;
     }
@@ -47,6 +51,12 @@ final class CheckpointSaver {
 
     /** Completes on the owner's thread when the changes are stored, or the attempt has failed. */
     CompletionStage<Void> saveNow() {
+        return checkpoints.awaitSlaves()
+                ? askSlaves.apply(assignment.isOver()).thenComposeAsync(asked -> write(), owner)
+                : write();
+    }
+
+    private CompletionStage<Void> write() {
         // unless the next node may already have stored its own
         Map<String, Long> changes = assignment.isSure() ? checkpoints.unsaved() : Map.of();
         if (changes.isEmpty()) {

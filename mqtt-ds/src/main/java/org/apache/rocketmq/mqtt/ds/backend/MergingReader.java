@@ -4,13 +4,15 @@ package org.apache.rocketmq.mqtt.ds.backend;
 import com.google.common.util.concurrent.MoreExecutors;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
@@ -43,7 +45,8 @@ final class MergingReader {
 
     private final List<QueueAddress> queues;
     private final List<ConsumeQueue> sources;
-    private final List<AtomicLong> checkpoints;
+    private final List<Checkpoint> checkpoints;
+    private final List<RecreationCheck> recreations;
     private final Broker broker;
     private final long start;
     private final ShardContext context;
@@ -72,6 +75,7 @@ final class MergingReader {
         final long[] againUntil; // messages before these offsets may have been handled
         long[] taken; // by the handler
         long[] resumable; // the checkpoints
+        boolean mustGoBack;
 
         @Nullable
         Throwable fault; // of a batch; its messages and all later ones are read again
@@ -88,10 +92,12 @@ final class MergingReader {
     private static final class Batch {
         final Progress at;
         final List<CompletableFuture<Void>> handled = new ArrayList<>();
+        final Map<Broker, Long> marks = new HashMap<>(2);
         boolean gathers;
         boolean isDue;
 
-        Batch(Progress at) {
+        Batch(Progress at, Collection<Broker> brokers) {
+            brokers.forEach(each -> marks.put(each, each.mark()));
             this.at = at;
         }
     }
@@ -102,7 +108,7 @@ final class MergingReader {
      */
     MergingReader(
             List<QueueAddress> queues,
-            List<AtomicLong> checkpoints,
+            List<Checkpoint> checkpoints,
             long start,
             ShardContext context,
             BackendMessageHandler handler) {
@@ -110,6 +116,9 @@ final class MergingReader {
         this.sources = queues.stream().map(context.sources()).toList();
         this.checkpoints = checkpoints;
         this.broker = queues.get(0).broker();
+        this.recreations = indexes()
+                .mapToObj(i -> new RecreationCheck(sources.get(i), broker, checkpoints.get(i), this::goBack))
+                .toList();
         this.start = start;
         this.context = context;
         this.handler = handler;
@@ -118,7 +127,24 @@ final class MergingReader {
     }
 
     void start() {
+        indexes().forEach(i -> checkpoints.get(i).firstUnsafe = () -> recent.firstWithUnsafeCopy(i));
         inTurn(() -> {});
+    }
+
+    /** For example, if another broker has lost copies. Any thread. */
+    void goBackIfNeeded() {
+        if (recent.firstWithLostCopy(0) != Long.MAX_VALUE
+                || recreations.stream().anyMatch(RecreationCheck::isRecreated)) {
+            goBack();
+        }
+    }
+
+    private void goBack() {
+        inTurn(() -> {
+            if (progress != null) {
+                progress.mustGoBack = true;
+            }
+        });
     }
 
     /** Changes the state, and then does what has become possible. */
@@ -205,7 +231,8 @@ final class MergingReader {
     private MergedQueues open(long[] offsets) {
         return new MergedQueues(
                 indexes()
-                        .mapToObj(i -> new PulledQueue(queues.get(i), sources.get(i), offsets[i], handler, context))
+                        .mapToObj(i -> new PulledQueue(
+                                queues.get(i), sources.get(i), recreations.get(i), offsets[i], handler, context))
                         .toList(),
                 context);
     }
@@ -214,9 +241,9 @@ final class MergingReader {
         return IntStream.range(0, queues.size());
     }
 
-    /** Whether the broker lost part of its commit log since the offsets were found: they may have changed. */
+    /** Whether the offsets must be found again, for example because the broker has lost part of its commit log. */
     private boolean isOutdated(Progress at) {
-        return broker.counted(0) != at.generationBase;
+        return at.mustGoBack || broker.counted(0) != at.generationBase;
     }
 
     private void findOffsets() {
@@ -236,11 +263,11 @@ final class MergingReader {
                     long[] offsets = found.stream()
                             .mapToLong(each -> each.join().offset())
                             .toArray();
-                    recent.forgetFrom(offsets);
                     begin(
                             base,
                             offsets,
                             found.stream().mapToLong(each -> each.join().end()).toArray());
+                    recent.forgetFrom(offsets);
                 }));
     }
 
@@ -253,20 +280,22 @@ final class MergingReader {
 
     /**
      * If the broker lost messages from before the checkpoint, new messages have their offsets, so the reader goes back.
-     * It also goes back if the broker may have lost a copy.
+     * It also goes back if any broker may have lost a copy.
      */
     private CompletionStage<Found> findOffset(int queue) {
         ConsumeQueue source = sources.get(queue);
-        long saved = checkpoints.get(queue).get();
+        long saved = checkpoints.get(queue).next;
         if (saved == ShardCheckpoints.NONE) {
             return source.firstAtOrAfter(start);
         }
+        if (recreations.get(queue).isRecreated()) {
+            return source.end().thenApply(end -> new Found(0, end));
+        }
         long changed = broker.firstChangeSince(saved);
-        long at = Broker.uncounted(saved);
+        long at = Math.min(Broker.uncounted(saved), recent.firstWithLostCopy(queue));
         if (changed != Broker.NOWHERE) {
-            long copied = Math.min(at, recent.firstWithLostCopy(queue, broker::isOfEarlierGeneration));
             return source.firstAtOrAfter(changed)
-                    .thenApply(first -> new Found(Math.min(copied, first.offset()), first.end()));
+                    .thenApply(first -> new Found(Math.min(at, first.offset()), first.end()));
         }
         return source.end()
                 .thenCompose(end -> at <= end
@@ -303,7 +332,7 @@ final class MergingReader {
             throw new GatewayException(Category.RETRY, "other nodes may have declared this one dead");
         }
         if (open == null) {
-            open = new Batch(at);
+            open = new Batch(at, context.brokers().get());
         }
         at.taken = behind;
         for (Pulled each : batch) {
@@ -327,21 +356,38 @@ final class MergingReader {
                             return Stages.all(batch.handled);
                         },
                         Runnable::run)
-                .whenComplete((all, fault) -> inTurn(() -> finish(batch.at, behind, fault)));
+                .whenComplete((all, fault) -> inTurn(() -> finish(batch, behind, fault)));
     }
 
-    private void finish(Progress at, long[] behind, @Nullable Throwable fault) {
+    /** The copies of a batch are before these marks. If a broker got a new log generation meanwhile, its mark counts as lost. */
+    private Map<Broker, Long> marksAfter(Batch batch) {
+        Map<Broker, Long> marks = new HashMap<>(2);
+        for (Broker each : context.brokers().get()) {
+            long before = batch.marks.getOrDefault(each, each.mark());
+            if (before >= 0 && before < each.counted(0)) {
+                marks.put(each, each.counted(0) - 1);
+            } else if (each.answers() || each.mark() != before) {
+                marks.put(each, each.mark());
+            }
+        }
+        return Map.copyOf(marks);
+    }
+
+    private void finish(Batch batch, long[] behind, @Nullable Throwable fault) {
+        Progress at = batch.at;
         isFinishing = false;
         at.fault = at.fault == null ? fault : at.fault;
         if (at.fault == null
                 && !isOutdated(at)) { // otherwise the messages are read again, since their copies may be lost
-            recent.add(at.resumable, broker.mark(), broker.host().nanos());
+            recent.add(at.resumable, marksAfter(batch), broker.host().nanos());
             moveTo(at, behind);
         } else if (at.fault != null && open == null && !closed) {
             long[] againUntil = indexes()
                     .mapToLong(i -> Math.max(at.againUntil[i], behind[i]))
                     .toArray();
-            begin(at.generationBase, at.resumable, againUntil);
+            if (!at.mustGoBack) {
+                begin(at.generationBase, at.resumable, againUntil);
+            }
             throwIfFailed(at.fault);
         }
     }

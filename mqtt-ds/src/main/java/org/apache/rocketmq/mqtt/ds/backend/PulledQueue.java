@@ -40,6 +40,7 @@ final class PulledQueue {
     final QueueAddress address;
 
     private final ConsumeQueue source;
+    private final RecreationCheck recreation;
     private final BackendMessageHandler handler;
     private final ShardContext context;
     private final PullPauses.Reader pauses;
@@ -60,11 +61,13 @@ final class PulledQueue {
     PulledQueue(
             QueueAddress address,
             ConsumeQueue source,
+            RecreationCheck recreation,
             long offset,
             BackendMessageHandler handler,
             ShardContext context) {
         this.address = address;
         this.source = source;
+        this.recreation = recreation;
         this.next = offset;
         this.handler = handler;
         this.context = context;
@@ -161,6 +164,7 @@ final class PulledQueue {
                     context.pullTerms().pulls().increment();
                     return source.pull(handler.filter(), from, max);
                 })
+                .thenCompose(response -> recreation.after(from, response))
                 .thenApply(response -> () -> {
                     isHolding = false;
                     add(from, response);
@@ -175,13 +179,15 @@ final class PulledQueue {
         isFetching = true;
         isEndUnknown = false;
         context.pullTerms().pulls().increment();
-        return source.pullNow(handler.filter(), from, nextSize(), end).thenApply(response -> () -> {
-            isFetching = false;
-            add(from, response);
-            isAnswered = true;
-            end = response.outcome() == PullResponse.Outcome.NOTHING_NEW ? from : response.max();
-            endsAt(end, seen);
-        });
+        return source.pullNow(handler.filter(), from, nextSize(), end)
+                .thenCompose(response -> recreation.after(from, response))
+                .thenApply(response -> () -> {
+                    isFetching = false;
+                    add(from, response);
+                    isAnswered = true;
+                    end = response.outcome() == PullResponse.Outcome.NOTHING_NEW ? from : response.max();
+                    endsAt(end, seen);
+                });
     }
 
     /** Pulls of a backlog that end with a block need fewer references. */

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.backend;
 
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -9,7 +8,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
@@ -215,7 +213,7 @@ final class QueueDispatcher implements QueueHandler {
                 .exceptionallyCompose(this::unlessSkipped)
                 .thenCompose(before -> needed(all))
                 .thenCompose(this::withoutRepeats)
-                .thenCompose(needed -> inTurn(DispatchStep.plan(needed, broker, store.references()), this::run))
+                .thenCompose(needed -> Stages.inTurn(DispatchStep.plan(needed, broker, store.references()), this::run))
                 .thenRun(() -> earlier.pass(all))
                 .whenComplete((done, fault) -> {
                     finish(ended.done, fault);
@@ -299,7 +297,7 @@ final class QueueDispatcher implements QueueHandler {
     }
 
     private CompletionStage<Void> copyAll(List<Dispatch> messages) {
-        return inTurn(messages, each -> copy(each).thenCompose(stored -> whenKnownToPeers(List.of(each))));
+        return Stages.inTurn(messages, each -> copy(each).thenCompose(stored -> whenKnownToPeers(List.of(each))));
     }
 
     /** A fault that concerns only this message does not stop the others: the reader skips and counts it. */
@@ -347,13 +345,5 @@ final class QueueDispatcher implements QueueHandler {
         } else {
             done.completeExceptionally(fault);
         }
-    }
-
-    private static <T> CompletionStage<Void> inTurn(Collection<T> all, Function<T, CompletionStage<Void>> action) {
-        CompletionStage<Void> done = CompletableFuture.completedStage(null);
-        for (T each : all) {
-            done = done.thenCompose(before -> action.apply(each));
-        }
-        return done;
     }
 }

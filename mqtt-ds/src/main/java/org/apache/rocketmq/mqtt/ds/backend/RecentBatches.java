@@ -3,12 +3,14 @@ package org.apache.rocketmq.mqtt.ds.backend;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.function.LongPredicate;
+import java.util.Map;
+import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
 
 /**
- * The batches of messages that were handled last. Their copies for light queues come later in the commit log,
- * so a broker can lose a copy and keep its message. Owned by a {@link MergingReader}.
+ * The batches of messages that were handled last. Their copies for light queues come later in the commit log, or are at
+ * another broker, so a failover can lose a copy and keep its message. Thread-safe.
  */
 final class RecentBatches {
 
@@ -20,30 +22,58 @@ final class RecentBatches {
     private final Deque<Batch> batches = new ArrayDeque<>(1);
 
     @SuppressWarnings("ArrayRecordComponent") // never changed or compared
-    private record Batch(long[] offsets, long beganNanos, long copiesBefore) {}
+    private record Batch(long[] offsets, long beganNanos, Map<Broker, Long> marks) {
+        boolean has(BiPredicate<Broker, Long> test) {
+            for (Map.Entry<Broker, Long> mark : marks.entrySet()) {
+                if (test.test(mark.getKey(), mark.getValue())) {
+                    return true;
+                }
+            }
+            return false;
+        }
+    }
 
-    /** Messages from these queue offsets on were handled. Their copies at the same broker are before the mark. */
-    void add(long[] offsets, long mark, long nowNanos) {
+    /** Messages from these queue offsets on were handled. Their copies are before the marks. */
+    synchronized void add(long[] offsets, Map<Broker, Long> marks, long nowNanos) {
         if (batches.size() < MAX_BATCHES) {
-            batches.add(new Batch(offsets, nowNanos, mark));
+            batches.add(new Batch(offsets, nowNanos, marks));
+        } else if (batches.getLast().has(RecentBatches::isLost)
+                || batches.getFirst().has(RecentBatches::isLost)) {
+            return; // the reader goes back before this batch
         } else if (nowNanos - batches.getLast().beganNanos() < BATCH_NANOS) {
             Batch last = batches.removeLast();
-            batches.add(new Batch(last.offsets(), last.beganNanos(), mark));
+            batches.add(new Batch(last.offsets(), last.beganNanos(), marks));
         } else {
             batches.removeFirst();
-            batches.add(new Batch(offsets, nowNanos, mark));
+            batches.add(new Batch(offsets, nowNanos, marks));
         }
     }
 
     /** The messages from these queue offsets on are read again. */
-    void forgetFrom(long[] offsets) {
+    synchronized void forgetFrom(long[] offsets) {
         batches.removeIf(batch -> IntStream.range(0, offsets.length).allMatch(i -> batch.offsets()[i] >= offsets[i]));
     }
 
     /** Where a queue must be read again because copies may be lost; {@link Long#MAX_VALUE} if none are. */
-    long firstWithLostCopy(int queue, LongPredicate isLost) {
+    long firstWithLostCopy(int queue) {
+        return first(queue, RecentBatches::isLost);
+    }
+
+    /** The same for copies that a failover can still lose. The next reader would not know of them. */
+    long firstWithUnsafeCopy(int queue) {
+        return first(queue, (broker, mark) -> broker.mayLoseBefore(mark) || isLost(broker, mark));
+    }
+
+    private static boolean isLost(
+            Broker broker,
+            long mark) { // A mark can be at the very start of its generation, with no message of that generation
+        // before it.
+        return broker.isOfEarlierGeneration(mark) && broker.isOfEarlierGeneration(mark - 1);
+    }
+
+    private synchronized long first(int queue, BiPredicate<Broker, Long> test) {
         return batches.stream()
-                .filter(batch -> isLost.test(batch.copiesBefore() - 1))
+                .filter(batch -> batch.has(test))
                 .mapToLong(batch -> batch.offsets()[queue])
                 .min()
                 .orElse(Long.MAX_VALUE);

@@ -6,9 +6,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 
 /** The next offset of each queue of a shard. Owned by the scheduler's thread; readers only call {@link #move}. */
@@ -19,31 +19,43 @@ final class ShardCheckpoints {
     /** The checkpoint of a queue that was not read yet. In the metadata, it removes the checkpoint. */
     static final long NONE = -1;
 
-    private final Map<String, AtomicLong> current = new LinkedHashMap<>();
+    private static final String FIRST_ENTRY = "/first";
+
+    private final Map<String, Checkpoint> current = new LinkedHashMap<>();
     private final Map<String, Long> saved = new LinkedHashMap<>();
 
     /** Takes over the checkpoints of the previous assignment: those among {@code found} of the shard's topics. */
     void load(Map<String, Long> found, String handler, Predicate<String> topics) {
         found.forEach((name, offset) -> {
             if (isOf(handler, topics, name)) {
-                current.put(name, new AtomicLong(offset));
+                boolean isFirstEntry = name.endsWith(FIRST_ENTRY);
+                Checkpoint checkpoint = current.computeIfAbsent(
+                        isFirstEntry ? name.substring(0, name.lastIndexOf('/')) : name, first -> new Checkpoint());
+                if (isFirstEntry) {
+                    checkpoint.firstEntry = offset;
+                } else {
+                    checkpoint.next = offset;
+                }
                 saved.put(name, offset);
             }
         });
     }
 
-    /** The next offset of a queue, as {@code Broker.counted}. From now on, an earlier reader of it has no effect. */
-    AtomicLong open(String handler, QueueAddress queue) {
+    /** From now on, an earlier reader of the queue has no effect. */
+    Checkpoint open(String handler, QueueAddress queue) {
         String name = nameOf(handler, queue);
-        AtomicLong before = current.get(name);
-        AtomicLong opened = new AtomicLong(before == null ? NONE : before.get());
-        current.put(name, opened);
+        Checkpoint opened = new Checkpoint();
+        Checkpoint before = current.put(name, opened);
+        if (before != null) {
+            opened.next = before.toSave();
+            opened.firstEntry = before.firstEntry;
+        }
         return opened;
     }
 
     boolean has(String handler, QueueAddress queue) {
-        AtomicLong checkpoint = current.get(nameOf(handler, queue));
-        return checkpoint != null && checkpoint.get() != NONE;
+        Checkpoint checkpoint = current.get(nameOf(handler, queue));
+        return checkpoint != null && checkpoint.next != NONE;
     }
 
     private static String nameOf(String handler, QueueAddress queue) {
@@ -51,9 +63,9 @@ final class ShardCheckpoints {
     }
 
     /** A save has all these changes or none, because a reference can name messages of several queues. Any thread. */
-    synchronized void move(List<AtomicLong> opened, long generationBase, long[] offsets) {
+    synchronized void move(List<Checkpoint> opened, long generationBase, long[] offsets) {
         for (int i = 0; i < offsets.length; i++) {
-            opened.get(i).set(generationBase + offsets[i]);
+            opened.get(i).next = generationBase + offsets[i];
         }
     }
 
@@ -70,16 +82,27 @@ final class ShardCheckpoints {
     }
 
     /** Removes the checkpoints of a topic without readers. The next save neither writes nor deletes them. */
-    Map<String, AtomicLong> take(String handler, String topic) {
-        Map<String, AtomicLong> taken = new LinkedHashMap<>(current);
+    Map<String, Checkpoint> take(String handler, String topic) {
+        Map<String, Checkpoint> taken = new LinkedHashMap<>(current);
         taken.keySet().removeIf(name -> !isOf(handler, topic::equals, name));
         current.keySet().removeAll(taken.keySet());
-        saved.keySet().removeAll(taken.keySet());
+        saved.keySet().removeAll(bookmarksOf(taken));
         return taken;
     }
 
+    static Set<String> bookmarksOf(Map<String, Checkpoint> taken) {
+        return taken.keySet().stream()
+                .flatMap(name -> Stream.of(name, name + FIRST_ENTRY))
+                .collect(Collectors.toSet());
+    }
+
+    /** Whether the next save would stay behind a reader. */
+    boolean awaitSlaves() {
+        return current.values().stream().anyMatch(each -> each.firstUnsafe.getAsLong() != Long.MAX_VALUE);
+    }
+
     /** Adds checkpoints from {@link #take} again; the next save writes them. */
-    void restore(Map<String, AtomicLong> taken) {
+    void restore(Map<String, Checkpoint> taken) {
         current.putAll(taken);
     }
 
@@ -100,7 +123,10 @@ final class ShardCheckpoints {
     synchronized Map<String, Long> unsaved() {
         Map<String, Long> changes = new HashMap<>();
         saved.keySet().forEach(name -> changes.put(name, NONE));
-        current.forEach((name, offset) -> changes.put(name, offset.get()));
+        current.forEach((name, each) -> {
+            changes.put(name, each.toSave());
+            changes.put(name + FIRST_ENTRY, each.firstEntry);
+        });
         changes.entrySet().removeIf(entry -> entry.getValue().equals(saved.getOrDefault(entry.getKey(), NONE)));
         return changes;
     }
@@ -108,6 +134,6 @@ final class ShardCheckpoints {
     /** @param changes result of {@link #unsaved} that the metadata has stored */
     void saved(Map<String, Long> changes) {
         saved.putAll(changes);
-        saved.keySet().retainAll(current.keySet());
+        saved.keySet().retainAll(bookmarksOf(current));
     }
 }

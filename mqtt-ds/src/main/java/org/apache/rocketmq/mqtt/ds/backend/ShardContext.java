@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.backend;
 
+import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
@@ -20,6 +22,7 @@ import org.apache.rocketmq.mqtt.ds.broker.pull.ConsumeQueue;
 record ShardContext(
         Function<QueueAddress, ConsumeQueue> sources,
         BiFunction<Broker, String, CompletionStage<Map<Integer, Long>>> ends,
+        Supplier<Collection<Broker>> brokers,
         ShardCheckpoints checkpoints,
         ShardAssignment assignment,
         Scheduler scheduler,

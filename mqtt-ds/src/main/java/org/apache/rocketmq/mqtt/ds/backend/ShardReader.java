@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
@@ -67,12 +66,14 @@ final class ShardReader implements ShardAssignment {
                 this,
                 duty,
                 context.bookmarks(),
+                context.cluster()::refreshSlaves,
                 context.owner(),
                 context.pullTerms().warnings());
         ShardContext shard = new ShardContext(
                 OwnMessageSkipper.at(
                         context.cluster().calls(), context.pullTerms().holdMillis(), context.scheduler()),
                 context.cluster().calls()::latestEnds,
+                context.cluster()::allBrokers,
                 checkpoints,
                 this,
                 context.scheduler(),
@@ -269,8 +270,8 @@ final class ShardReader implements ShardAssignment {
         return routed.close(topic)
                 .thenComposeAsync(
                         idle -> {
-                            Map<String, AtomicLong> taken = checkpoints.take(handler, topic);
-                            return CompletableFuture.completedFuture(taken.keySet())
+                            Map<String, Checkpoint> taken = checkpoints.take(handler, topic);
+                            return CompletableFuture.completedFuture(ShardCheckpoints.bookmarksOf(taken))
                                     .thenCompose(names -> context.starts().delete(handler, topic, entries, names))
                                     .whenCompleteAsync(
                                             (deleted, fault) -> {

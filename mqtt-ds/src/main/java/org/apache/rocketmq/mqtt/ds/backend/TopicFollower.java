@@ -112,8 +112,8 @@ public final class TopicFollower implements Duty {
 
         private final BooleanSupplier sure;
         private final ShardCheckpoints checkpoints = new ShardCheckpoints();
-        private final CheckpointSaver saver =
-                new CheckpointSaver(checkpoints, this, duty(), bookmarks, owner, pullTerms.warnings());
+        private final CheckpointSaver saver = new CheckpointSaver(
+                checkpoints, this, duty(), bookmarks, cluster::refreshSlaves, owner, pullTerms.warnings());
         private final TopicReaders readers;
         private List<RepeatingTask> tasks = List.of();
         private volatile boolean over;
@@ -123,6 +123,7 @@ public final class TopicFollower implements Duty {
             ShardContext context = new ShardContext(
                     ConsumeQueue.at(cluster.calls(), PULL_HOLD_MILLIS),
                     cluster.calls()::latestEnds,
+                    cluster::allBrokers,
                     checkpoints,
                     this,
                     scheduler,

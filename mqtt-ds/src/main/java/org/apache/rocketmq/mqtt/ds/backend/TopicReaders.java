@@ -13,7 +13,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
@@ -83,6 +82,7 @@ final class TopicReaders {
     }
 
     void refresh() {
+        readers.values().forEach(reader -> reader.groups.values().forEach(MergingReader::goBackIfNeeded));
         readers.values().stream()
                 .filter(reader -> cluster.routes().mayExist(reader.topic))
                 .forEach(TopicReader::refresh);
@@ -177,7 +177,7 @@ final class TopicReaders {
         }
 
         private void open(List<QueueAddress> group) {
-            List<AtomicLong> checkpoints = group.stream()
+            List<Checkpoint> checkpoints = group.stream()
                     .map(queue -> context.checkpoints().open(handler.name(), queue))
                     .toList();
             MergingReader reader =

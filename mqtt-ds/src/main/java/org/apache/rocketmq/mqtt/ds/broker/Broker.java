@@ -74,6 +74,8 @@ public final class Broker {
     volatile @Nullable Long unansweredSendNanos; // when the latest send failed that the master may still store
     volatile boolean rebuildsQueues; // as the last QueueRebuildCheck found
 
+    volatile long copiedTo; // a log position: see SlaveProgress
+
     private final Host host;
     private final String name;
     private final long lastRunMark;
@@ -88,6 +90,7 @@ public final class Broker {
     private final AtomicValue<CommitLogState> commitLog;
     private final AtomicValue<BrokerServers> servers;
     private volatile boolean changesOrder;
+    private volatile boolean hadSlave;
     private volatile boolean isForgotten;
     private volatile long listedGeneration;
     private volatile @Nullable BrokerProgress progress;
@@ -140,6 +143,7 @@ public final class Broker {
         }
         servers.update(now -> now.listed(addresses, masterAnswers, host.nanos()));
         listedGeneration = logGeneration();
+        hadSlave |= hasSlave();
     }
 
     void listFailed() {
@@ -181,6 +185,11 @@ public final class Broker {
     /** Whether the name server lists a slave. */
     public boolean hasSlave() {
         return !slaves().isEmpty();
+    }
+
+    /** Whether a failover could still lose messages before a mark, as far as {@link SlaveProgress} knows. */
+    public boolean mayLoseBefore(long mark) {
+        return hadSlave && mark > copiedTo;
     }
 
     List<Replica> slaves() {
@@ -600,6 +609,17 @@ public final class Broker {
     /** Number of the log generation. After a change, offsets in the consume queues have to be found again. */
     public long logGeneration() {
         return commitLog.get().generation();
+    }
+
+    /** The log positions at which the later generations have begun, as far as they are known. */
+    public List<Long> startsOfGenerationsAfter(long generation) {
+        CommitLogState now = commitLog.get();
+        return now.starts().stream()
+                .limit(now.generation() - generation)
+                .map(now::positionOf)
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     /** Whether the present log generation began because known messages were gone. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
+import java.net.SocketAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -9,11 +10,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.Tenants;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.health.BrokerFactsCalls;
@@ -35,6 +38,7 @@ import org.apache.rocketmq.remoting.protocol.body.QueryConsumeQueueResponseBody;
 import org.apache.rocketmq.remoting.protocol.header.GetMaxOffsetResponseHeader;
 import org.apache.rocketmq.remoting.protocol.header.PullMessageResponseHeader;
 import org.apache.rocketmq.remoting.protocol.header.SearchOffsetResponseHeader;
+import org.jspecify.annotations.Nullable;
 
 /** Requests to brokers for messages and offsets. They do not block, and failed ones are not repeated. */
 public final class BrokerCalls {
@@ -45,6 +49,7 @@ public final class BrokerCalls {
     final BrokerConnections connections;
     private final BrokerAdmin admin;
     private final KeyIndex keys;
+    final SlaveProgress slaves;
     private final ReplyCalls replies;
     private final SendCalls sends;
     private final Markers markers;
@@ -58,6 +63,8 @@ public final class BrokerCalls {
 
     private volatile Repair repair = (queue, offset, pulled) -> CompletableFuture.completedStage(pulled);
 
+    private volatile BiPredicate<String, TopicName> routed = (parent, topic) -> false;
+
     /** Corrects the answer to a pull from a light queue, before any reader sees it. */
     @FunctionalInterface
     public interface Repair {
@@ -68,6 +75,7 @@ public final class BrokerCalls {
         this.connections = connections;
         this.blocks = new PulledBlocks(connections.host);
         this.admin = new BrokerAdmin(connections);
+        this.slaves = new SlaveProgress(admin);
         this.keys = new KeyIndex(connections);
         this.replies = new ReplyCalls(connections);
         this.sends = new SendCalls(connections);
@@ -85,6 +93,16 @@ public final class BrokerCalls {
     /** To be called before the first request. */
     public void repairWith(Repair wanted) {
         repair = wanted;
+    }
+
+    /** To be called before the first request. */
+    public void routeIf(BiPredicate<String, TopicName> test) {
+        routed = test;
+    }
+
+    /** Whether a message of a service in this RocketMQ topic is sure to reach all filters that match its MQTT topic. */
+    public boolean isRouted(String storedIn, TopicName topic) {
+        return routed.test(storedIn, topic);
     }
 
     public NamespaceOwners owners() {
@@ -137,6 +155,11 @@ public final class BrokerCalls {
 
     public BrokerAdmin admin() {
         return admin;
+    }
+
+    /** Null without a connection. */
+    public @Nullable SocketAddress resolvedMaster(Broker broker) {
+        return connections.pulls.resolved(broker.address());
     }
 
     public KeyIndex keys() {

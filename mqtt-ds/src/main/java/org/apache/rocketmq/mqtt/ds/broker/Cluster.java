@@ -377,6 +377,11 @@ public final class Cluster implements AutoCloseable {
                 .thenApply(done -> answering);
     }
 
+    /** See {@link SlaveProgress}. */
+    public CompletionStage<Void> refreshSlaves(boolean awaitsCopying) {
+        return awaitsCopying ? calls.slaves.awaitCopying(allBrokers()) : calls.slaves.refresh(allBrokers());
+    }
+
     public BrokerCalls calls() {
         return calls;
     }

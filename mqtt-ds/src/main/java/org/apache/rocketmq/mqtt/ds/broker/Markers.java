@@ -19,6 +19,7 @@ import org.apache.rocketmq.mqtt.ds.broker.remoting.EncodedMessages;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.RequestHeaders;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
+import org.apache.rocketmq.remoting.protocol.ResponseCode;
 
 /**
  * Finds out how far a master has indexed its log where no request tells that. It stores one byte, a marker, in a light
@@ -30,6 +31,7 @@ public final class Markers {
     static final String QUEUE = "%LMQ%mqtt-gateway-rebuild";
 
     private static final byte[] BODY = {0};
+    private static final String REFUSAL = " refuses a marker: ";
 
     /** The pull is not held, because a broker can miss the message that it indexes while it begins to hold one. */
     private static final Backoff PAUSES = new Backoff(2, 100);
@@ -49,6 +51,11 @@ public final class Markers {
      */
     public CompletionStage<Long> storeAndRead(Broker broker) {
         return Stages.start(() -> brokers.computeIfAbsent(broker, OfBroker::new).next(), connections.owner);
+    }
+
+    /** Whether the master has refused to store a marker, for example with a full disk. */
+    public static boolean isRefusal(Throwable fault) {
+        return GatewayException.plainText(fault).contains(REFUSAL);
     }
 
     CompletionStage<RemotingCommand> store(String master) {
@@ -77,7 +84,13 @@ public final class Markers {
     private CompletionStage<Long> storeAndReadAt(String master) {
         return store(master).thenCompose(stored -> {
             if (!isStored(stored)) {
-                throw new GatewayException(Category.RETRY, master + " refuses a marker: " + stored.getRemark());
+                throw new GatewayException(
+                        Category.RETRY,
+                        master
+                                + (stored.getCode() == ResponseCode.SYSTEM_BUSY
+                                        ? " is too busy for a marker: "
+                                        : REFUSAL)
+                                + stored.getRemark());
             }
             long deadline =
                     connections.host.nanos() + TimeUnit.MILLISECONDS.toNanos(AsyncRemotingClient.TIMEOUT_MILLIS);

@@ -78,7 +78,8 @@ public final class OpenTopics {
                 : Optional.empty();
     }
 
-    private boolean isOpen(String topic) {
+    /** False also while that is not known. */
+    public boolean isOpen(String topic) {
         return !closesOthers || Namespaces.isOfTenant(topic) || own.contains(topic) || access.lists(topic);
     }
 

@@ -313,7 +313,8 @@ public record QueueReader(
             return StoredMessage.undeliverable(offset, position, stored.getStoreTimestamp());
         }
         int attempts = MessageCodec.attempts(stored, queue.name());
-        return new StoredMessage(message, offset, position, stored.getStoreTimestamp(), attempts);
+        boolean isRouted = MessageCodec.isFromGateway(stored) || calls.isRouted(stored.getTopic(), message.topic());
+        return new StoredMessage(message, offset, position, stored.getStoreTimestamp(), attempts, List.of(), isRouted);
     }
 
     /** The offset of the first message at or after a log position; the end of the queue if there is none. */

@@ -13,6 +13,7 @@ import org.apache.rocketmq.mqtt.common.internal.ReplayPosition;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.Markers;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.ReadSource;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +28,7 @@ final class MergedScan {
     /** Messages in a queue that one step reads. */
     private static final int NEAR = 256;
 
-    /** Far longer than a broker takes to show one group of messages: see {@link Broker#fillsQueuesInOrder}. */
+    /** For a server that stores no marker. Far longer than it takes to show one group of messages: see {@link Broker#fillsQueuesInOrder}. */
     private static final long SETTLE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final ReplayContext context;
@@ -42,10 +43,14 @@ final class MergedScan {
     private long horizon;
     /** All messages before this log position are in their queues. */
     private long settled;
+    /** The log position of the last marker. The next one shows that all queues have the messages before it. */
+    private long lastMarker;
+
     /** Becomes {@link #settled} when it is old enough. */
     private long settling;
 
     private long settlingSinceNanos;
+    private boolean isMarkerRefused;
 
     /** @param from the scan also returns a few messages before it */
     MergedScan(
@@ -96,13 +101,40 @@ final class MergedScan {
         long now = context.cluster.host().nanos();
         if (broker.fillsQueuesInOrder()) {
             settled = horizon;
-        } else if (now - settlingSinceNanos >= SETTLE_NANOS) {
+        } else if (!storesMarkers() && now - settlingSinceNanos >= SETTLE_NANOS) {
             settled = Math.max(settled, settling);
+            isMarkerRefused = false;
         }
         if (settling <= settled) {
             settling = horizon;
             settlingSinceNanos = now;
         }
+    }
+
+    private boolean storesMarkers() {
+        return readsMaster() && broker.takesMessages() && !isMarkerRefused;
+    }
+
+    /** A broker shows one group of messages after another, and a new marker is in a later group than all that were seen. */
+    private CompletionStage<Void> settleWithMarker() {
+        long seen = Math.max(horizon, lastMarker);
+        return context.cluster
+                .calls()
+                .markers()
+                .storeAndRead(broker)
+                .handleAsync(
+                        (offset, fault) -> {
+                            if (fault == null) {
+                                settled = Math.max(settled, seen);
+                                lastMarker = broker.positionOf(offset);
+                            } else if (Markers.isRefusal(fault)) {
+                                isMarkerRefused = true;
+                            } else {
+                                throw GatewayException.of(fault);
+                            }
+                            return null;
+                        },
+                        context.thread);
     }
 
     private long completeTo() {
@@ -167,10 +199,16 @@ final class MergedScan {
      * @return completes on the replay thread when all reads have ended, with the number of messages that were examined
      */
     CompletionStage<Integer> step(boolean looksForNews) {
+        settle();
+        return settled < horizon && storesMarkers()
+                ? settleWithMarker().thenCompose(done -> readQueues(looksForNews))
+                : readQueues(looksForNews);
+    }
+
+    private CompletionStage<Integer> readQueues(boolean looksForNews) {
         addNewQueues();
         long needed = completeTo();
-        settle();
-        long known = settled;
+        long known = Math.min(settled, horizon);
         List<CompletableFuture<Integer>> reads = queues.stream()
                 .filter(queue -> queue.peek() == null)
                 .filter(queue -> !queue.hasLargeMessages || queue.completeTo == needed)

@@ -46,7 +46,7 @@ final class BurstWriter {
 
     private final Senders senders;
     private final RecentBursts recent;
-    private final StoredReferences storedReferences;
+    final StoredReferences storedReferences;
     private final Meters.Counter references;
     private final Meters.Counter copies;
 
@@ -86,9 +86,10 @@ final class BurstWriter {
 
     /** Finishes all publications. Fails if the client will send one of them again. */
     CompletionStage<Void> store(List<Publication> burst) {
-        String id = senders.settings().dispatchTopicFor(burst.get(0).message().topic())
-                + '.'
-                + senders.cluster().calls().newKey();
+        String id = BurstIds.of(
+                senders.settings().dispatchTopicFor(burst.get(0).message().topic()),
+                senders.cluster().calls().newKey(),
+                senders.context().nodes());
         Map<SenderKey, List<Outgoing>> bySender = new LinkedHashMap<>();
         CompletableFuture<?>[] originals = new CompletableFuture<?>[burst.size()];
         for (int i = 0; i < originals.length; i++) {

@@ -45,11 +45,11 @@ record DroppedEntries(BrokerCalls calls) {
 
     /**
      * The key to search for before a message is sent again; null if there is no search. One of QoS 1 does not wait for a
-     * broker, but it is searched for if its broker has it and delivers again: replays would get it twice.
+     * broker that is away. It waits for the index of one that has stored it: subscribers would get it twice.
      */
     static @Nullable String keyToFind(Outgoing message) {
         Broker broker = message.unindexedAt;
-        return message.key == null && broker != null && broker.answers() && broker.delivers()
+        return message.key == null && broker != null && broker.answers()
                 ? message.properties.get(MessageProperties.UNIQUE_KEY)
                 : message.key;
     }

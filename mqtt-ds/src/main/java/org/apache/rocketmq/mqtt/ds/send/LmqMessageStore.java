@@ -11,6 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.internal.HeldSends;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
@@ -28,6 +29,7 @@ import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.TraceStep;
+import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.MessageStore;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
@@ -72,6 +74,7 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
     private final Senders senders;
     private final @Nullable ReplicationWaiter replication;
     private final WillBursts wills;
+    private final Function<Bookmarks, OrphanedBursts> orphans;
     private final ReferenceStore references;
     private final ReplySender replies;
     private final RouteCheck routeCheck;
@@ -137,6 +140,7 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
         SharedBursts shared = new SharedBursts(senders, bursts, meters);
         this.sequences = new Owners<>((key, all) -> new PublisherSequence(key, senders, bursts, shared, all));
         this.wills = new WillBursts(senders, bursts);
+        this.orphans = bookmarks -> new OrphanedBursts(senders, bursts.storedReferences, directories, bookmarks);
         this.references = new ReferenceWriter(senders, directories.bursts(), tracer, meters);
         this.replies = new ReplySender(cluster, settings.sendTimeout().toMillis(), meters);
         this.routeCheck = new RouteCheck(queues.routes());
@@ -166,6 +170,10 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
                 RecentBursts bursts) {
             this(parents, topics, queues, placement, bursts, new SingleNode("alone"));
         }
+    }
+
+    public OrphanedBursts orphanedBursts(Bookmarks bookmarks) {
+        return orphans.apply(bookmarks);
     }
 
     /** For changes of the layout. */

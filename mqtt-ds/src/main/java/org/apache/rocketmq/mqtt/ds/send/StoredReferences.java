@@ -165,6 +165,12 @@ final class StoredReferences implements BrokerListener {
                 .thenAccept(stored -> add(lost, original, stored));
     }
 
+    /** Stores the reference of another gateway, unless the broker has it. Fails with RETRY. */
+    CompletionStage<Void> restoreIfMissing(
+            Broker broker, Reference reference, List<Long> positions, Outgoing.Identity identity) {
+        return restore(broker, new Burst(reference, positions, identity), new AtomicBoolean(true));
+    }
+
     /** Fails only with RETRY: a broker that takes no messages now may do so later. */
     private CompletionStage<Void> restore(Broker broker, Burst lost, AtomicBoolean mayBeStored) {
         long generation = broker.logGeneration();
@@ -183,7 +189,9 @@ final class StoredReferences implements BrokerListener {
                 mayBeStored.set(outgoing.mayBeStored() || outgoing.isUnanswered());
                 throw new GatewayException(Category.RETRY, GatewayException.plainText(fault), fault);
             }
-            LOG.info("broker={} reference={} was lost, and is stored again", broker, reference.id());
+            if (!stored.wasFound()) {
+                LOG.info("broker={} reference={} was lost, and is stored again", broker, reference.id());
+            }
             add(reference, lost.positions(), outgoing, stored);
             List<QueueName> queues =
                     reference.queues().keySet().stream().map(QueueName::new).toList();

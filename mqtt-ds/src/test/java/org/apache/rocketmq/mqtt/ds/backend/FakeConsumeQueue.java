@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -124,6 +125,12 @@ final class FakeConsumeQueue implements ConsumeQueue {
         return offset == messages.size()
                 ? CompletableFuture.completedStage(new PullResponse(Outcome.NOTHING_NEW, List.of(), offset, 0, offset))
                 : pull(filter, offset, max);
+    }
+
+    @Override
+    public CompletionStage<Optional<Long>> firstEntry() {
+        return CompletableFuture.completedStage(
+                messages.stream().findFirst().map(first -> broker.positionOf(first.getCommitLogOffset())));
     }
 
     @Override

@@ -56,6 +56,24 @@ final class MergingReaderTest {
     private CompletionStage<Void> prepared = CompletableFuture.completedStage(null);
 
     @Test
+    void readsATopicFromItsBeginningThatWasCreatedAgainAndHasPassedTheCheckpoint() {
+        MergingReader reader = started();
+        queue.store("old 1");
+        queue.store("old 2");
+        assertThat(reader.close().toCompletableFuture()).isCompleted();
+        checkpoints.load(checkpoints.unsaved(), "h", topic -> true);
+        queue.held.clear();
+        queue.messages.clear();
+        handled.clear();
+        List.of("new 1", "new 2", "new 3").forEach(queue::store);
+
+        started();
+
+        assertThat(handled).map(each -> each.substring(0, 5)).containsExactly("new 1", "new 2", "new 3");
+        assertThat(checkpoint()).isEqualTo(broker.counted(3));
+    }
+
+    @Test
     void countsAndSkipsAMessageThatCannotBeHandled() {
         faults.put("bad", new IllegalStateException("on purpose"));
         MergingReader reader = started();
@@ -176,7 +194,7 @@ final class MergingReaderTest {
     @Test
     void continuesAtTheCheckpointIfLaterMessagesWereLost() {
         store("a", "b", "c", "d");
-        checkpoints.open("h", address).set(broker.counted(2));
+        checkpoints.open("h", address).next = broker.counted(2);
         Brokers.endsAt(broker, queue.commitLogEnd());
         queue.lose(1);
         Brokers.endsAt(broker, queue.commitLogEnd());
@@ -398,6 +416,7 @@ final class MergingReaderTest {
         ShardContext context = new ShardContext(
                 sources,
                 this::askForEnds,
+                () -> List.of(broker),
                 checkpoints,
                 assignment,
                 delayed,

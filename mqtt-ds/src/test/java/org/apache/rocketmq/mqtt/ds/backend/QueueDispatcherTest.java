@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.rocketmq.common.message.MessageExt;
@@ -51,8 +50,8 @@ final class QueueDispatcherTest {
     private final DelayedTasks delayed = new DelayedTasks();
     private final FakeAssignment assignment = new FakeAssignment();
     private final InMemoryRoutes routes = new InMemoryRoutes();
-    private final AtomicLong checkpoint = new AtomicLong(ShardCheckpoints.NONE);
-    private final List<AtomicLong> checkpoints = new ArrayList<>(List.of(checkpoint));
+    private final Checkpoint checkpoint = new Checkpoint();
+    private final List<Checkpoint> checkpoints = new ArrayList<>(List.of(checkpoint));
     private int count;
 
     @Test
@@ -168,7 +167,7 @@ final class QueueDispatcherTest {
         dispatch();
         start(List.of(1));
         dispatch();
-        checkpoints.get(1).set(broker.counted(0));
+        checkpoints.get(1).next = broker.counted(0);
         sources.forEach(each -> each.mostPerPull = 1);
 
         send("t/a", 10);
@@ -206,7 +205,7 @@ final class QueueDispatcherTest {
         send("t/old", "t/new", "t/old");
         dispatch();
         assertThat(received("t/old")).containsExactly("1", "2", "4");
-        assertThat(checkpoint).hasValue(broker.counted(0));
+        assertThat(checkpoint.next).isEqualTo(broker.counted(0));
 
         lightQueues.isRefused = message -> false;
         delayed.run();
@@ -214,7 +213,7 @@ final class QueueDispatcherTest {
         dispatch();
 
         assertThat(received("t/new")).containsExactly("0", "3");
-        assertThat(checkpoint).hasValue(broker.counted(5));
+        assertThat(checkpoint.next).isEqualTo(broker.counted(5));
     }
 
     @Test
@@ -278,7 +277,7 @@ final class QueueDispatcherTest {
         second.setCommitLogOffset(first.getCommitLogOffset());
         first.setCommitLogOffset(START + 1);
 
-        checkpoints.forEach(each -> each.set(broker.counted(0)));
+        checkpoints.forEach(each -> each.next = broker.counted(0));
         start();
         dispatch();
 
@@ -356,7 +355,7 @@ final class QueueDispatcherTest {
         dispatch();
 
         assertThat(lightQueues.stored).containsExactly(isAtHome ? "[0, 1, 2]" : "burst[0, 1, 2]");
-        assertThat(checkpoint).hasValue(broker.counted(3));
+        assertThat(checkpoint.next).isEqualTo(broker.counted(3));
     }
 
     @ParameterizedTest
@@ -370,7 +369,7 @@ final class QueueDispatcherTest {
 
         send("t/a", "t/a", "t/a");
         dispatch();
-        checkpoints.forEach(each -> each.set(broker.counted(0)));
+        checkpoints.forEach(each -> each.next = broker.counted(0));
         start();
         dispatch();
 
@@ -402,7 +401,7 @@ final class QueueDispatcherTest {
         dispatch();
 
         routes.remove(new TopicFilter("t/a"));
-        checkpoints.forEach(each -> each.set(broker.counted(0)));
+        checkpoints.forEach(each -> each.next = broker.counted(0));
         source.mostPerPull = 1;
         start();
         dispatch();
@@ -417,7 +416,7 @@ final class QueueDispatcherTest {
         start();
 
         assertThat(lightQueues.searches).isZero();
-        assertThat(checkpoint).hasValue(broker.counted(3));
+        assertThat(checkpoint.next).isEqualTo(broker.counted(3));
     }
 
     /** Each run pulls in other portions, has other subscribers beside the two that stay, and dies at any point. */
@@ -450,7 +449,7 @@ final class QueueDispatcherTest {
                 saved.add(checkpointsNow());
             }
             List<Long> last = saved.get(random.nextInt(saved.size()));
-            IntStream.range(0, queues).forEach(i -> checkpoints.get(i).set(last.get(i)));
+            IntStream.range(0, queues).forEach(i -> checkpoints.get(i).next = last.get(i));
             if (hasOther) {
                 routes.remove(new TopicFilter("t/b"));
             }
@@ -537,13 +536,13 @@ final class QueueDispatcherTest {
     }
 
     private List<Long> checkpointsNow() {
-        return checkpoints.stream().map(AtomicLong::get).toList();
+        return checkpoints.stream().map(each -> each.next).toList();
     }
 
     private void useQueues(int queues) {
         for (int id = 1; id < queues; id++) {
             sources.add(source.sibling(id));
-            checkpoints.add(new AtomicLong(ShardCheckpoints.NONE));
+            checkpoints.add(new Checkpoint());
         }
     }
 
@@ -575,6 +574,7 @@ final class QueueDispatcherTest {
         ShardContext context = new ShardContext(
                 at -> sources.get(at.queueId()),
                 (at, topic) -> CompletableFuture.completedStage(FakeConsumeQueue.endsOf(sources)),
+                () -> List.of(broker),
                 new ShardCheckpoints(),
                 assignment,
                 delayed,

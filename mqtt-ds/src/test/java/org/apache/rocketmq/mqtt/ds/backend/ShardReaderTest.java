@@ -107,9 +107,17 @@ final class ShardReaderTest {
             for (int shard = 0; shard < 5; shard++) {
                 clock.set(TimeUnit.SECONDS.toNanos(shard * 15L));
                 ShardCheckpoints checkpoints = new ShardCheckpoints();
-                checkpoints.restore(Map.of(CHECKPOINT, new AtomicLong(7)));
+                Checkpoint read = new Checkpoint();
+                read.next = 7;
+                checkpoints.restore(Map.of(CHECKPOINT, read));
                 new CheckpointSaver(
-                                checkpoints, new FakeAssignment(), "away/" + shard, bookmarks, Runnable::run, warnings)
+                                checkpoints,
+                                new FakeAssignment(),
+                                "away/" + shard,
+                                bookmarks,
+                                cluster::refreshSlaves,
+                                Runnable::run,
+                                warnings)
                         .save();
                 assertThat(checkpoints.unsaved()).containsEntry(CHECKPOINT, 7L);
             }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker.pull;
 
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
@@ -27,6 +28,9 @@ public interface ConsumeQueue {
 
     CompletionStage<Found> firstAtOrAfter(long position);
 
+    /** The log position of the entry at offset 0; empty if the master does not tell it. */
+    CompletionStage<Optional<Long>> firstEntry();
+
     /** Queues at brokers, which may hold a pull for the given time. */
     static Function<QueueAddress, ConsumeQueue> at(BrokerCalls calls, long holdMillis) {
         return queue -> new ConsumeQueue() {
@@ -50,6 +54,12 @@ public interface ConsumeQueue {
             @Override
             public CompletionStage<Found> firstAtOrAfter(long position) {
                 return new QueueOffsetSearch(calls, queue, position).run();
+            }
+
+            @Override
+            public CompletionStage<Optional<Long>> firstEntry() {
+                return calls.logPositions(queue, 0, 1)
+                        .thenApply(found -> found.positions().stream().findFirst());
             }
         };
     }

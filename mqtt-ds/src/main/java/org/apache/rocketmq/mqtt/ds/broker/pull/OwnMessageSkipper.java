@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.ds.broker.pull;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -118,7 +119,7 @@ public final class OwnMessageSkipper implements ConsumeQueue {
             }
             unknownAt = next < end ? next : -1;
             return CompletableFuture.completedStage(
-                    new PullResponse(PullResponse.Outcome.NOTHING_MATCHED, List.of(), next, 0, end));
+                    new PullResponse(PullResponse.Outcome.NOTHING_MATCHED, List.of(), next, -1, end));
         });
     }
 
@@ -138,5 +139,10 @@ public final class OwnMessageSkipper implements ConsumeQueue {
     public CompletionStage<Found> firstAtOrAfter(long position) {
         forgetOffsets();
         return queue.firstAtOrAfter(position);
+    }
+
+    @Override
+    public CompletionStage<Optional<Long>> firstEntry() {
+        return queue.firstEntry();
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -197,6 +198,11 @@ final class OwnMessageSkipperTest implements ConsumeQueue, Scheduler {
         pulled.add(offset);
         return CompletableFuture.completedStage(
                 new PullResponse(PullResponse.Outcome.NOTHING_NEW, List.of(), offset, 0, indexed));
+    }
+
+    @Override
+    public CompletionStage<Optional<Long>> firstEntry() {
+        return CompletableFuture.completedStage(Optional.empty());
     }
 
     @Override

@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.send;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
+import org.apache.rocketmq.mqtt.ds.broker.Cluster;
+import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
+import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch;
+import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
+import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
+import org.apache.rocketmq.mqtt.ds.format.Reference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the bursts that ended gateways have stored at a former master, just before the end of its log. One request runs at a
+ * time and owns the state.
+ */
+final class LastBursts {
+    private static final Logger LOG = LoggerFactory.getLogger(LastBursts.class);
+
+    /** Of each consume queue. Far more than are stored between a message and its reference. */
+    private static final int MOST_MESSAGES = 2_048;
+
+    private static final int MOST_PER_PULL = 32;
+
+    private final Cluster cluster;
+    private final Broker broker;
+    private final long end;
+    private final long longestBurstMillis;
+    private final Set<String> livingWriters;
+    private final List<Part> found = new ArrayList<>();
+    private long latestMillis;
+
+    /** A message of QoS 1 or 2 in a burst. */
+    record Part(
+            String burst, String uniqueKey, TopicName topic, Qos qos, Reference.Target target, long storedAtMillis) {}
+
+    /** @param end the log position at which the next generation begins */
+    LastBursts(Cluster cluster, Broker broker, long end, Duration longestBurst, Set<String> livingWriters) {
+        this.cluster = cluster;
+        this.broker = broker;
+        this.end = end;
+        this.longestBurstMillis = longestBurst.toMillis();
+        this.livingWriters = livingWriters;
+    }
+
+    /** The bursts by their ids, in the order of the log. */
+    CompletionStage<Map<String, List<Part>>> find(ParentTopics parents) {
+        return cluster.routes()
+                .topics()
+                .thenCompose(topics -> Stages.inTurn(
+                        topics.stream().filter(parents::isOpen).sorted().toList(), this::searchTopic))
+                .thenApply(done -> found.stream()
+                        .filter(each -> isRecent(each.storedAtMillis))
+                        .sorted(Comparator.comparingLong(each -> each.target.logOffset()))
+                        .collect(Collectors.groupingBy(Part::burst, LinkedHashMap::new, Collectors.toList())));
+    }
+
+    private boolean isRecent(long storedAtMillis) {
+        return storedAtMillis >= latestMillis - longestBurstMillis;
+    }
+
+    private CompletionStage<Void> searchTopic(String topic) {
+        return cluster.openTopics()
+                .queues(topic)
+                .thenCompose(route -> Stages.inTurn(
+                        route.stream()
+                                .flatMap(queues -> queues.readable().stream())
+                                .filter(queue -> queue.broker().equals(broker))
+                                .toList(),
+                        this::searchQueue));
+    }
+
+    private CompletionStage<Void> searchQueue(QueueAddress queue) {
+        return new QueueOffsetSearch(cluster.calls(), queue, end)
+                .run()
+                .thenCompose(cut -> readBack(queue, Math.max(0, cut.offset() - MOST_MESSAGES), cut.offset(), 1))
+                .exceptionally(fault -> {
+                    if (GatewayException.of(fault).category() == GatewayException.Category.RETRY
+                            && !BrokerCalls.isTopicMissing(fault)) {
+                        throw GatewayException.of(fault);
+                    }
+                    LOG.debug("queue={} is not the gateway's to read: {}", queue, fault.toString());
+                    return null;
+                });
+    }
+
+    private CompletionStage<Void> readBack(QueueAddress queue, long lowest, long to, int count) {
+        long from = Math.max(lowest, to - count);
+        return from == to
+                ? CompletableFuture.completedStage(null)
+                : read(queue, from, to)
+                        .thenCompose(goesOn -> readBack(queue, goesOn ? lowest : from, from, MOST_PER_PULL));
+    }
+
+    /** Returns whether earlier messages may belong to such bursts, too. */
+    private CompletionStage<Boolean> read(QueueAddress queue, long from, long to) {
+        return cluster.calls()
+                .pullFromMaster(queue, PullFilter.ALL, from, (int) (to - from))
+                .thenCompose(pulled -> {
+                    List<MessageExt> messages = List.copyOf(pulled.messages());
+                    messages.forEach(this::note);
+                    boolean goesOn = !messages.isEmpty()
+                            && isRecent(messages.get(0).getStoreTimestamp())
+                            && isOfFormerMaster(messages.get(0));
+                    return pulled.next() > from && pulled.next() < to
+                            ? read(queue, pulled.next(), to).thenApply(rest -> goesOn)
+                            : CompletableFuture.completedStage(goesOn);
+                });
+    }
+
+    /** After a mere restart, a burst without a reference was not acknowledged, and its publishers send it again. */
+    private boolean isOfFormerMaster(MessageExt stored) {
+        return broker.hasController()
+                || !stored.getStoreHost().equals(cluster.calls().resolvedMaster(broker));
+    }
+
+    private void note(MessageExt stored) {
+        latestMillis = Math.max(latestMillis, stored.getStoreTimestamp());
+        String burst = Reference.idIn(stored);
+        if (burst == null
+                || MessageCodec.isCopy(stored)
+                || BurstIds.isOfAny(burst, livingWriters)
+                || !isOfFormerMaster(stored)) {
+            return;
+        }
+        Message message = MessageCodec.decode(stored);
+        String key = MessageCodec.uniqueKey(stored);
+        if (message != null && key != null && message.qos() != Qos.AT_MOST_ONCE) { // [MQTT-4.3.1-1]
+            Reference.Target target = new Reference.Target(
+                    stored.getTopic(),
+                    stored.getQueueId(),
+                    stored.getQueueOffset(),
+                    stored.getCommitLogOffset(),
+                    message.weight());
+            found.add(new Part(burst, key, message.topic(), message.qos(), target, stored.getStoreTimestamp()));
+        }
+    }
+}

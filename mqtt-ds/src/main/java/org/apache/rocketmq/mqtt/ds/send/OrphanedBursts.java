@@ -1,0 +1,180 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.send;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.port.Bookmarks;
+import org.apache.rocketmq.mqtt.common.port.Duties;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.format.Reference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Restores the references that a failover has lost, if their gateway has ended; a running one has {@link StoredReferences}. For each
+ * broker, a bookmark has the log generation up to which that is done. One gateway holds this duty.
+ */
+public final class OrphanedBursts implements Duties.Duty {
+    public static final String DUTY = "orphaned-bursts";
+
+    private static final Logger LOG = LoggerFactory.getLogger(OrphanedBursts.class);
+    private static final String PREFIX = "feed/restored/";
+    private static final long INTERVAL_MILLIS = 1_000;
+    /** A gateway that is still listed so long after a failover has restored its own references. */
+    private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final Senders senders;
+    private final StoredReferences references;
+    private final LmqMessageStore.Directories directories;
+    private final Bookmarks bookmarks;
+    private volatile @Nullable Run run;
+
+    /** A finished search, which has left out the bursts of some gateways. */
+    private record Search(long generation, Set<String> livingWriters, long sinceNanos) {}
+
+    OrphanedBursts(
+            Senders senders,
+            StoredReferences references,
+            LmqMessageStore.Directories directories,
+            Bookmarks bookmarks) {
+        this.senders = senders;
+        this.references = references;
+        this.directories = directories;
+        this.bookmarks = bookmarks;
+    }
+
+    @Override
+    public void begin(BooleanSupplier sure) {
+        Run begun = new Run();
+        run = begun;
+        begun.round();
+    }
+
+    /** Two holders do no harm: readers skip a second reference. */
+    @Override
+    public CompletionStage<Void> end() {
+        run = null;
+        return CompletableFuture.completedStage(null);
+    }
+
+    /** One step runs at a time and owns the state. */
+    private final class Run {
+        private final Map<String, Long> restored = new HashMap<>();
+        private final Map<Broker, Search> searches = new HashMap<>();
+
+        void round() {
+            if (run != this) {
+                return;
+            }
+            List<Broker> brokers = directories.nodes().allSupport(Feature.FORMAT_5)
+                    ? List.copyOf(senders.cluster().masters())
+                    : List.of();
+            CompletionStage<Void> unused = Stages.inTurn(
+                            brokers,
+                            broker -> Stages.start(() -> check(broker), Runnable::run)
+                                    .exceptionally(fault -> {
+                                        LOG.debug(
+                                                "broker={} is searched for bursts without a reference again: {}",
+                                                broker,
+                                                fault.toString());
+                                        return null;
+                                    }))
+                    .thenRun(() -> senders.context().scheduler().after(INTERVAL_MILLIS, this::round));
+        }
+
+        private CompletionStage<Void> check(Broker broker) {
+            String name = PREFIX + broker.name();
+            long generation = broker.logGeneration();
+            Long done = restored.get(name);
+            if (!broker.takesMessages() || broker.mayHaveOtherLog() || (done != null && done >= generation)) {
+                return CompletableFuture.completedStage(null);
+            }
+            if (done == null) {
+                return bookmarks
+                        .saveIf(Map.of(name, -1L), Map.of(name, generation))
+                        .thenCompose(isFirst -> bookmarks.load(PREFIX))
+                        .thenAccept(restored::putAll);
+            }
+            boolean acknowledgesAtSlave =
+                    senders.settings().awaitSlave() || broker.capabilities().waitsForSlave();
+            Set<String> living = BurstIds.livingWriters(directories.nodes());
+            Search last = searches.get(broker);
+            long now = broker.host().nanos();
+            long since = last != null && last.generation == generation ? last.sinceNanos : now;
+            if (!acknowledgesAtSlave
+                    && (last == null || last.generation != generation || !living.containsAll(last.livingWriters))) {
+                return Stages.inTurn(
+                                broker.startsOfGenerationsAfter(done), start -> restoreBefore(start, broker, living))
+                        .thenRun(() -> searches.put(broker, new Search(generation, living, since)));
+            }
+            return acknowledgesAtSlave || now - since > PATIENCE_NANOS
+                    ? bookmarks.save(DUTY, Map.of(name, generation)).thenRun(() -> restored.put(name, generation))
+                    : CompletableFuture.completedStage(null);
+        }
+    }
+
+    private CompletionStage<Void> restoreBefore(long position, Broker broker, Set<String> living) {
+        return new LastBursts(
+                        senders.cluster(), broker, position, senders.settings().storeTimeout(), living)
+                .find(directories.parents())
+                .thenCompose(bursts -> Stages.inTurn(
+                        bursts.values(),
+                        parts -> whenRoutesAreKnown(parts).thenCompose(known -> restore(broker, parts))));
+    }
+
+    private CompletionStage<Void> whenRoutesAreKnown(List<LastBursts.Part> parts) {
+        long unknown = parts.stream()
+                .filter(each -> !directories.queues().knows(each.topic(), List.of()))
+                .count();
+        return unknown == 0
+                ? CompletableFuture.completedStage(null)
+                : directories.queues().learnClients();
+    }
+
+    private CompletionStage<Void> restore(Broker broker, List<LastBursts.Part> found) {
+        Set<String> seen = new HashSet<>(); // a batch without an answer was sent again
+        List<LastBursts.Part> parts = found.stream()
+                .filter(each -> seen.add(each.uniqueKey()))
+                .limit(Reference.MOST)
+                .toList();
+        Map<String, Long> bits = new LinkedHashMap<>();
+        for (int number = 0; number < parts.size(); number++) {
+            for (QueueName queue :
+                    directories.queues().queuesFor(parts.get(number).topic())) {
+                bits.merge(queue.value(), 1L << number, (one, other) -> one | other);
+            }
+        }
+        Reference reference = new Reference(
+                parts.get(0).burst(),
+                parts.stream().map(LastBursts.Part::target).toList(),
+                bits);
+        List<Long> positions = reference.targets().stream()
+                .map(each -> broker.positionOf(each.logOffset()))
+                .toList();
+        List<String> keys = IntStream.range(0, parts.size())
+                .mapToObj(number -> parts.get(number).qos() == Qos.EXACTLY_ONCE
+                        ? parts.get(number).uniqueKey()
+                        : reference.keyOfMessage(number, broker.name()))
+                .toList();
+        return references.restoreIfMissing(
+                broker,
+                reference,
+                positions,
+                new Outgoing.Identity(() -> keys, StartPoint.EARLIEST.with(broker.name(), positions.get(0))));
+    }
+}
