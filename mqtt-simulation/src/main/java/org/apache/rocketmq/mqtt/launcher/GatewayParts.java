@@ -7,7 +7,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalInt;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.apache.rocketmq.mqtt.api.ApiPorts;
@@ -56,18 +56,19 @@ public final class GatewayParts {
      * What a gateway otherwise takes from its machine.
      *
      * @param metrics the value of a metric, added up over its labels
-     * @param mostRoutes see {@link Metadata#limitRoutes}
+     * @param groups the addresses of the members, which the settings of a single gateway lack
      */
     public record Surroundings(
             Host host,
             Network network,
             BrokerNetwork brokers,
             MemberNetwork members,
+            List<List<String>> groups,
             Meters meters,
             ToLongFunction<String> metrics,
             Function<Forward, ForwardTarget> forwards,
             RemoteClient bridges,
-            OptionalInt mostRoutes) {}
+            Consumer<Metadata> beforeStart) {}
 
     /** Returns when clients can connect. After a {@link StartException} the process must end. */
     public GatewayParts(Settings settings, Surroundings around) throws InterruptedException {
@@ -175,14 +176,14 @@ public final class GatewayParts {
             throws InterruptedException {
         Metadata opened = own(Metadata.remote(
                 () -> around.members,
-                choice.groups(),
+                around.groups,
                 choice.nodeName(),
                 peering.bind(choice.nodeName()),
                 choice.own().timing(),
                 around.meters,
                 scheduler,
                 around.host));
-        around.mostRoutes.ifPresent(opened::limitRoutes);
+        around.beforeStart.accept(opened);
         try {
             DurableState.start(opened, choice);
         } catch (GatewayException | IOException e) {

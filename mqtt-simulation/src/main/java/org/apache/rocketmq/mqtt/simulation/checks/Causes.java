@@ -22,7 +22,6 @@ import org.apache.rocketmq.mqtt.simulation.cluster.Cluster;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.Delivery;
 import org.apache.rocketmq.mqtt.simulation.history.History;
-import org.apache.rocketmq.mqtt.simulation.history.LeaseEnd;
 import org.apache.rocketmq.mqtt.simulation.history.Message;
 import org.apache.rocketmq.mqtt.simulation.history.Subscription;
 
@@ -61,7 +60,7 @@ record Causes(History history, Limits limits, Disturbances faults) {
 
     /** Whether the publisher's gateway has been without metadata since before the subscription was granted. */
     boolean mayLackRoute(Message message, Subscription subscription) {
-        return hitPublisher(message, message.due(), storedBy(message), META_CUT)
+        return message.hasRouteRequest
                 && hitPublisher(
                         message,
                         Math.min(subscription.requested, message.due()),
@@ -127,41 +126,37 @@ record Causes(History history, Limits limits, Disturbances faults) {
     private boolean mayAwaitWill(Connection connection, long to) {
         return history.connections.stream()
                 .filter(last -> last.next == connection && last.will != null)
-                .flatMap(last ->
-                        faults.during(last.gateway, to, to, BROKER_FAILED, GATEWAY_CRASHED, GATEWAY_PAUSED, META_CUT))
+                .flatMap(last -> faults.during(last, to, to, BROKER_FAILED, GATEWAY_CRASHED, GATEWAY_PAUSED, META_CUT))
                 .anyMatch(fault -> fault.from() <= connection.accepted);
     }
 
     Optional<Excuse> unreachable(Connection connection, long from, long to) {
         return Excuse.PATH_BROKEN
                 .when(faults.hitPath(connection, from, to))
-                .or(() -> Excuse.PLANNED_STOP.when(faults.hit(connection.gateway, from, to, GATEWAY_STOPPED)))
+                .or(() -> Excuse.PLANNED_STOP.when(faults.hit(connection, from, to, GATEWAY_STOPPED)))
                 .or(() -> Excuse.CLIENT_STALLED.when(!connection.reads(from, to)));
     }
 
     Optional<Disturbance> crashOf(Connection connection, long until) {
-        return faults.during(connection.gateway, connection.heard, until, GATEWAY_CRASHED)
+        return faults.during(connection, connection.heard, until, GATEWAY_CRASHED)
                 .filter(crash -> crash.from() > connection.heard)
                 .findFirst();
     }
 
-    /** A failure of the metadata itself ends no lease: the next leader starts all leases again. */
-    boolean mayLoseLease(int gateway, long from, long to) {
-        long without = faults.during(gateway, from - lease(), to, META_CUT, GATEWAY_PAUSED)
-                .mapToLong(fault -> fault.to() - fault.from())
-                .sum();
-        // An entry that ends a lease can wait for the next leader.
-        long renewed = history.leaseEnds.stream()
-                .filter(end -> (gateway == ANY || end.node().equals("gateway-" + gateway))
-                        && end.ended() >= from
-                        && end.ended() <= to)
-                .mapToLong(LeaseEnd::renewed)
-                .reduce(from - lease(), Math::min);
-        // The last renewal was before the fault, and the next one may have to find the leader.
-        return without > lease() / 3
-                && faults.hit(gateway, from, to, META_CUT, GATEWAY_PAUSED)
-                && faults.during(gateway, renewed, to, META_CUT, GATEWAY_PAUSED)
-                        .anyMatch(fault -> fault.gateway() != ANY);
+    /** Whether the metadata has ended the lease of a connection's gateway, which had not joined again before a time. */
+    boolean hasLostLease(Connection connection, long from, long to) {
+        return history.leaseEnds.stream()
+                .filter(end -> end.ended() <= to && history.joinedAfter(end) + SECOND >= from)
+                .map(end -> History.indexOf(end.node()))
+                .anyMatch(gateway -> gateway == connection.gateway
+                        || (connection.gateway == ANY
+                                && (!connection.hasKnownGateways(from, to) || connection.servedBy.contains(gateway))));
+    }
+
+    /** A gateway that was suspended for much of its lease delivers nothing until it has renewed it. */
+    boolean awaitsRenewal(Connection connection, long from, long to) {
+        return faults.during(connection, from, to, META_CUT)
+                .anyMatch(cut -> faults.hit(connection, cut.from(), to, GATEWAY_PAUSED));
     }
 
     /** Whether a gateway may have reached neither the metadata nor any gateway that has it. */
@@ -190,8 +185,7 @@ record Causes(History history, Limits limits, Disturbances faults) {
 
     boolean hitPublisher(Message message, long from, long to, Disturbance.Kind... kinds) {
         return message.isDirect()
-                ? message.attempts.stream()
-                        .anyMatch(attempt -> faults.hit(attempt.connection().gateway, from, to, kinds))
+                ? message.attempts.stream().anyMatch(attempt -> faults.hit(attempt.connection(), from, to, kinds))
                 : faults.hit(ANY, from, to, kinds);
     }
 

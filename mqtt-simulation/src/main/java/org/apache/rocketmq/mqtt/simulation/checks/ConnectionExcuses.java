@@ -56,8 +56,8 @@ record ConnectionExcuses(History history, Limits limits, Disturbances faults, Ca
         boolean needsCluster =
                 sent < connection.accepted || withMetadata.stream().anyMatch(each -> !each.packet.startsWith("PUB"));
         return causes.noService(connection, needsCluster, sent, to)
-                .or(() -> Excuse.NO_METADATA.when(
-                        !withMetadata.isEmpty() && faults.hit(connection.gateway, sent, to, META_CUT)))
+                .or(() ->
+                        Excuse.NO_METADATA.when(!withMetadata.isEmpty() && faults.hit(connection, sent, to, META_CUT)))
                 .or(() -> causes.boundaryUnknown(sent, to))
                 .or(() -> earlierAttemptOpen(connection, sent, to))
                 .or(() -> newGroupWaits(connection, sent, to))
@@ -114,10 +114,10 @@ record ConnectionExcuses(History history, Limits limits, Disturbances faults, Ca
         }
         return Excuse.PATH_BROKEN
                 .when(faults.hitPath(connection, from, to))
-                .or(() -> Excuse.PLANNED_STOP.when(faults.hit(connection.gateway, from, to, GATEWAY_STOPPED)
+                .or(() -> Excuse.PLANNED_STOP.when(faults.hit(connection, from, to, GATEWAY_STOPPED)
                         && (connection.gateway != ANY || cannotMove(from, to))))
                 .or(() -> Excuse.CLIENT_STALLED.when(!connection.reads(from, to)))
-                .or(() -> Excuse.LEASE_LOST.when(causes.mayLoseLease(connection.gateway, from, to)))
+                .or(() -> Excuse.LEASE_LOST.when(causes.hasLostLease(connection, from, to)))
                 .or(() -> openRequest(connection, to))
                 .or(() -> lateConnect(connection));
     }
@@ -149,8 +149,8 @@ record ConnectionExcuses(History history, Limits limits, Disturbances faults, Ca
     /** For an older connection that answered a packet which was sent after the takeover. */
     Optional<Excuse> secondConnection(Connection older) {
         return Excuse.GATEWAY_SUSPENDED
-                .when(faults.hit(older.gateway, older.heard, older.heard, GATEWAY_PAUSED))
-                .or(() -> Excuse.ISOLATED.when(faults.hit(older.gateway, older.heard, older.heard, META_CUT)
+                .when(faults.hit(older, older.heard, older.heard, GATEWAY_PAUSED))
+                .or(() -> Excuse.ISOLATED.when(faults.hit(older, older.heard, older.heard, META_CUT)
                         && causes.mayBeIsolated(older.gateway, older.ended, older.heard)))
                 .or(() -> Excuse.PATH_BROKEN.when(
                         older.gateway == ANY && faults.hit(ANY, older.ended, older.heard, GATEWAY_STOPPED, LINK_CUT)));
@@ -161,9 +161,10 @@ record ConnectionExcuses(History history, Limits limits, Disturbances faults, Ca
         long to = connection.ended + SECOND;
         return Excuse.PATH_BROKEN
                 .when(faults.hitPath(connection, connection.heard, to))
-                .or(() -> Excuse.NO_METADATA.when(faults.hit(connection.gateway, connection.heard, to, META_CUT)))
-                .or(() ->
-                        Excuse.PLANNED_STOP.when(faults.hit(connection.gateway, connection.heard, to, GATEWAY_STOPPED)))
+                .or(() -> Excuse.NO_METADATA.when(faults.hit(connection, connection.heard, to, META_CUT)))
+                .or(() -> Excuse.PLANNED_STOP.when(connection.end != Connection.End.DISCONNECTED
+                        && !(connection.isToldOfStop && !limits.drainWillDelay().isZero())
+                        && faults.hit(connection, connection.heard, to, GATEWAY_STOPPED)))
                 .or(() -> Excuse.CLIENT_STALLED.when(!connection.reads(connection.heard, to)))
                 .or(() -> mayBeGivenUp(connection) ? notRead(connection, connection.ended, to) : Optional.empty());
     }

@@ -24,7 +24,7 @@ record DelayExcuses(Disturbances faults, Causes causes) {
         return Excuse.PATH_BROKEN
                 .when(faults.hitPath(receiver, from, to)
                         || causes.crashOf(receiver, to).isPresent())
-                .or(() -> Excuse.PLANNED_STOP.when(faults.hit(receiver.gateway, from, to, GATEWAY_STOPPED)))
+                .or(() -> Excuse.PLANNED_STOP.when(faults.hit(receiver, from, to, GATEWAY_STOPPED)))
                 .or(() -> causes.brokerAway(ANY, from, to))
                 .or(() -> message.origin == Message.Origin.SERVICE || subscription.type == Subscription.Type.REPLAY
                         ? causes.topicReadLate(from, to)
@@ -34,7 +34,7 @@ record DelayExcuses(Disturbances faults, Causes causes) {
                 .or(() -> message.isDirect() ? Optional.empty() : Excuse.GATEWAY_AWAY.when(faults.hitCluster(from, to)))
                 .or(() -> Excuse.GATEWAY_AWAY.when(
                         causes.hitPublisher(message, message.due(), from + SECOND, GATEWAY_CRASHED, GATEWAY_PAUSED)))
-                .or(() -> Excuse.PEERS_APART.when(faults.hit(receiver.gateway, from, to, PEER_CUT)))
+                .or(() -> Excuse.PEERS_APART.when(faults.hit(receiver, from, to, PEER_CUT)))
                 .or(() -> Excuse.NO_METADATA.when(mayWaitForMetadata(subscription.session, receiver, from, to)))
                 .or(() -> message.expirySeconds > 0 ? causes.clocks(message.sent, to) : Optional.empty());
     }
@@ -45,8 +45,9 @@ record DelayExcuses(Disturbances faults, Causes causes) {
                 && session.subscriptions.stream()
                         .anyMatch(each -> each.type != Subscription.Type.PRIVATE
                                 && (each.qos == 2 || each.changes.stream().anyMatch(change -> change.qos == 2)));
-        return (getsQos2 && faults.hit(receiver.gateway, from, to, META_CUT))
-                || causes.mayLoseLease(receiver.gateway, from, to)
+        return (getsQos2 && faults.hit(receiver, from, to, META_CUT))
+                || causes.hasLostLease(receiver, from, to)
+                || causes.awaitsRenewal(receiver, from, to)
                 || (receiver.sessionPresent
                         && faults.during(ANY, from, to, META_CUT)
                                 .anyMatch(fault -> fault.from() < receiver.accepted + SECOND));

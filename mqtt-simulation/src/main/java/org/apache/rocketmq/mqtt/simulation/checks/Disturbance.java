@@ -24,12 +24,16 @@ public record Disturbance(Kind kind, int gateway, int other, long from, long to)
         META_CUT,
         PEER_CUT,
         BROKER_FAILED,
+        /** Comes with {@link #BROKER_FAILED}. */
+        BROKER_LOST_POWER,
         /** A broker is added or drained, or the gateways get another {@code brokerBy}. Alone, it excuses nothing. */
         LAYOUT_CHANGED,
         /** The gateways agree on the boundary of a broker. Alone, it excuses nothing. */
         BOUNDARY_CHOSEN,
         /** Clients change their group of the metadata from now on. */
         GROUPS_ADDED,
+        /** A session has counted that it no longer waits for a queue which it cannot read. */
+        ORDER_GIVEN_UP,
         INDEX_LAG,
         /** A broker answers held pulls late. Readers of light queues replace these. */
         MISSED_WAKE_UPS,
@@ -43,6 +47,10 @@ public record Disturbance(Kind kind, int gateway, int other, long from, long to)
 
     public Disturbance {
         to = Math.min(to, NEVER);
+    }
+
+    boolean involves(int index) {
+        return gateway == ANY || gateway == index || affects(index);
     }
 
     boolean affects(int index) {

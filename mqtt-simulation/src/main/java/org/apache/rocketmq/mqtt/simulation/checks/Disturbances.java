@@ -36,9 +36,21 @@ record Disturbances(List<Disturbance> all) {
     boolean hit(int gateway, long from, long to, Disturbance.Kind... kinds) {
         return during(gateway, from, to, kinds).findAny().isPresent();
     }
+    /** Behind the front, only the faults of the gateways that have served the connection count. */
+    Stream<Disturbance> during(Connection connection, long from, long to, Disturbance.Kind... kinds) {
+        return during(connection.gateway, from, to, kinds)
+                .filter(fault -> connection.gateway != Disturbance.ANY
+                        || !connection.hasKnownGateways(from, to)
+                        || connection.servedBy.stream().anyMatch(fault::involves));
+    }
+
+    boolean hit(Connection connection, long from, long to, Disturbance.Kind... kinds) {
+        return during(connection, from, to, kinds).findAny().isPresent();
+    }
+
     /** Whether packets between a client and its gateway may have been lost or held up. */
     boolean hitPath(Connection connection, long from, long to) {
-        return hit(connection.gateway, from, to, GATEWAY_CRASHED, GATEWAY_PAUSED, CLIENTS_CUT, FRONT_FAILED, LINK_CUT);
+        return hit(connection, from, to, GATEWAY_CRASHED, GATEWAY_PAUSED, CLIENTS_CUT, FRONT_FAILED, LINK_CUT);
     }
 
     boolean hitRocketMq(int gateway, long from, long to) {

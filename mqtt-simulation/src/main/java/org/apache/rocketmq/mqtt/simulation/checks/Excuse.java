@@ -33,6 +33,8 @@ enum Excuse {
     /** The assumption that a send reaches its broker before a gateway searches for it. */
     LATE_SEND,
 
+    /** A new subscription can get the messages of a service that a gateway reads again. */
+    READ_AGAIN,
     /** A gateway crashes or is cut off. */
     GATEWAY_AWAY,
     /** A gateway process is suspended. */

@@ -16,6 +16,7 @@ public record Limits(
         Duration lease,
         Duration commitInterval,
         Duration retryInterval,
+        Duration drainWillDelay,
         int brokers,
         Set<String> brokerBy,
         int maxInflight,

@@ -11,6 +11,7 @@ import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.Delivery;
 import org.apache.rocketmq.mqtt.simulation.history.Message;
@@ -26,14 +27,7 @@ record LossExcuses(Limits limits, Disturbances faults, Causes causes) {
         long to = storedBy(message);
         return causes.destroyed(message)
                 .or(() -> Excuse.BROKER_LOST_ENTRY.when(message.entryDestroyed != NEVER
-                        && ((message.qos == 0 && message.isDirect())
-                                || message.entryWasElsewhere
-                                || causes.hitPublisher(
-                                        message,
-                                        from,
-                                        message.lastEntryDestroyed + RESTORE_TIME,
-                                        GATEWAY_CRASHED,
-                                        GATEWAY_STOPPED))))
+                        && ((message.qos == 0 && message.isDirect()) || lacksRestorer(message))))
                 .or(() -> unfinished(message))
                 .or(() -> Excuse.WILL_REPLACED.when(causes.mayBeReplaced(message)
                         && causes.noWorker(message.firstStored(), to).isPresent()))
@@ -41,8 +35,17 @@ record LossExcuses(Limits limits, Disturbances faults, Causes causes) {
                 .or(() -> Excuse.ISOLATED.when(!subscription.connection.isPersistent()
                         && subscription.type != Subscription.Type.SHARED
                         && subscription.session.ended != NEVER
-                        && causes.mayLoseLease(subscription.connection.gateway, from, to)
+                        && causes.hasLostLease(subscription.connection, from, to)
                         && causes.mayBeIsolated(subscription.connection.gateway, from, to)));
+    }
+
+    /** After a power loss, and for bursts in earlier formats, only the gateway that has stored an entry restores it. */
+    private boolean lacksRestorer(Message message) {
+        long to = message.lastEntryDestroyed;
+        return (faults.hit(Disturbance.ANY, message.due(), to, Disturbance.Kind.BROKER_LOST_POWER)
+                        || (message.origin != Message.Origin.SERVICE
+                                && !limits.features().contains(Feature.FORMAT_5)))
+                && causes.hitPublisher(message, message.due(), to + RESTORE_TIME, GATEWAY_CRASHED, GATEWAY_STOPPED);
     }
 
     /** Without an acknowledgement, only a delivery from a light queue shows that a message was stored completely. */
@@ -59,8 +62,8 @@ record LossExcuses(Limits limits, Disturbances faults, Causes causes) {
     /** A will is due at the end of its gateway's lease, even if the client still gets answers there. */
     private boolean mayBeEarlierWill(Message message, Subscription subscription) {
         return message.origin == Message.Origin.WILL
-                && causes.mayLoseLease(
-                        message.attempts.get(0).connection().gateway, subscription.granted, subscription.granted);
+                && causes.hasLostLease(
+                        message.attempts.get(0).connection(), subscription.granted, subscription.granted);
     }
 
     /** For an unacknowledged message that reached its gateway. After a takeover, only the next connection may store some. */

@@ -52,6 +52,11 @@ record OrderCheck(History history, Excuses excuses, Verdict verdict) {
                         message.qos,
                         delivery.qos,
                         replay ? message.topic : scope(message, excuses.limits()));
+                Delivery before = newest.get(flow);
+                if (before != null && precedes(before.message, message)) {
+                    verdict.countIfExcusable(
+                            "out-of-order", () -> excuses.order().disorder(before, delivery));
+                }
                 Delivery later = newest.merge(
                         flow, delivery, (one, other) -> one.message.sent > other.message.sent ? one : other);
                 verdict.check(

@@ -11,8 +11,10 @@ import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.NAME_S
 import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 
+import java.util.Collections;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.Delivery;
 import org.apache.rocketmq.mqtt.simulation.history.Message;
@@ -21,6 +23,7 @@ import org.apache.rocketmq.mqtt.simulation.history.Subscription;
 
 /** When messages and packets may overtake each other, and a subscription may get an older message. */
 record OrderExcuses(Limits limits, Disturbances faults, Causes causes) {
+
     /** For a message that arrived after a later one of its publisher. */
     Optional<Excuse> disorder(Delivery overtaken, Delivery later) {
         Message message = overtaken.message;
@@ -30,21 +33,40 @@ record OrderExcuses(Limits limits, Disturbances faults, Causes causes) {
         // Unless a topic has moved, the messages behind one that has failed must wait for it [MQTT-4.6.0-5].
         boolean hasOneLog = message.brokers.size() <= 1 && message.brokers.equals(later.message.brokers);
         boolean mustWait = hasOneLog && message.lostCopies == 0 && !message.destroyed;
+        boolean areBacklog = areBacklog(message, later);
         // Topics return to a broker that has failed only when their gateway has the metadata.
         long since = faults.during(ANY, message.sent, to, META_CUT)
                 .filter(cut -> limits.brokers() > 1)
                 .mapToLong(Disturbance::from)
                 .reduce(message.sent, Math::min);
         return Excuse.BROKER_AWAY
-                .when(!mustWait && faults.hit(ANY, since, to, BROKER_FAILED))
+                .when(!mustWait && !areBacklog && faults.hit(ANY, since, to, BROKER_FAILED))
                 // Sessions merge their queues when they read, so the broker can also fail then.
                 .or(() -> Excuse.BROKER_UNREADABLE.when(!message.topic.equals(later.message.topic)
-                        && faults.hit(later.connection.gateway, later.at, later.at, BROKER_FAILED)))
+                        && faults.hit(later.connection, later.at, later.at, BROKER_FAILED)
+                        && (!hasOneLog
+                                || faults.hit(ANY, later.at, later.at + SECOND / 10, Disturbance.Kind.ORDER_GIVEN_UP))))
                 .or(() -> Excuse.LAYOUT_UNKNOWN.when(!hasOneLog && mayMissLayout(message.sent, later.at)))
-                .or(() -> Excuse.INDEX_STALLED.when(!hasOneLog && causes.hasStalledIndex(message.sent, to)))
+                .or(() -> Excuse.INDEX_STALLED.when(
+                        !hasOneLog && !areBacklog && causes.hasStalledIndex(message.sent, to)))
                 .or(() -> Excuse.BROKER_LOST_ENTRY.when(message.entryDestroyed < overtaken.at))
                 .or(() -> Excuse.ROUTE_COPY.when(causes.mayBeCopy(overtaken)))
                 .or(() -> Excuse.GATEWAY_SUSPENDED.when(moved && message.qos == 0 && mayBeUnchecked(message, to)));
+    }
+
+    /** Whether both were stored once and in their order, have waited for the client, and could be read. */
+    private boolean areBacklog(Message first, Delivery later) {
+        Message second = later.message;
+        long since = later.connection.opened;
+        return Stream.of(first, second)
+                        .allMatch(each -> !each.writes.isEmpty()
+                                && each.attempts.size() <= 1
+                                && !each.destroyed
+                                && Collections.max(each.writes) < since - SECOND)
+                && Collections.max(first.writes) + SECOND / 500 < Collections.max(second.writes)
+                && second.stored.size() == 1
+                && !faults.hitRocketMq(ANY, since, later.at)
+                && causes.clocks(first.sent, later.at).isEmpty();
     }
 
     /** A gateway holds messages for six seconds without the metadata, and no change passes it by within its lease. */
@@ -58,7 +80,7 @@ record OrderExcuses(Limits limits, Disturbances faults, Causes causes) {
     /** A gateway checks a message that it reads after a suspension, if it has the metadata. */
     private boolean mayBeUnchecked(Message message, long to) {
         boolean lacksMetadata = causes.hitPublisher(message, message.sent, to, META_CUT);
-        return faults.during(message.attempts.get(0).connection().gateway, message.sent, to, GATEWAY_PAUSED)
+        return faults.during(message.attempts.get(0).connection(), message.sent, to, GATEWAY_PAUSED)
                 .anyMatch(pause -> lacksMetadata || pause.from() > message.sent);
     }
 
@@ -73,6 +95,12 @@ record OrderExcuses(Limits limits, Disturbances faults, Causes causes) {
                                 || mayHaveExpired(message, later.at)
                                 || session.subscriptions.stream()
                                         .noneMatch(subscription -> isOwedFirstCopy(subscription, overtaken))))
+                .or(() -> Excuse.READ_AGAIN.when(message.origin == Message.Origin.SERVICE
+                        && session.subscriptions.stream()
+                                .filter(each -> each.explains(overtaken))
+                                .allMatch(each -> each.granted > message.sent)
+                        && (faults.hitLease(ANY, message.sent, overtaken.at)
+                                || faults.hit(ANY, message.sent, overtaken.at, BROKER_FAILED))))
                 .or(() -> Excuse.QOS_CHANGED.when(
                         !message.topic.equals(later.message.topic) && hasWaitedWithAnotherQos(session, overtaken)));
     }
@@ -123,7 +151,7 @@ record OrderExcuses(Limits limits, Disturbances faults, Causes causes) {
     Optional<Excuse> notAwaited(Connection connection, long from, long to) {
         return noRoom(connection, from, to)
                 .or(() -> Excuse.BROKER_AWAY.when(
-                        faults.hit(connection.gateway, from, to, BROKER_FAILED) || causes.hasStalledIndex(from, to)));
+                        faults.hit(connection, from, to, BROKER_FAILED) || causes.hasStalledIndex(from, to)));
     }
 
     /** The gateway may have found the client's window or socket full. */

@@ -44,14 +44,14 @@ record RepeatExcuses(Limits limits, Disturbances faults, Causes causes) {
     /** For a message that may be in a queue twice. */
     Optional<Excuse> secondCopy(Delivery second) {
         Message message = second.message;
+        if (exceedsCopies(second)) {
+            return Optional.empty();
+        }
         boolean atLeastOnce = message.qos == 1 && message.origin == Message.Origin.CLIENT;
         boolean mayPrecedeSlave = message.qos < 2 || !limits.keepsAcknowledged();
         return Excuse.BROKER_LOST_ENTRY
                 .when(mayPrecedeSlave && message.entryDestroyed < second.at)
                 .or(() -> Excuse.BROKER_LOST_MESSAGE.when(mayPrecedeSlave && message.destroyed))
-                .or(() -> Excuse.INDEX_STALLED.when(atLeastOnce
-                        && message.stored.size() > 1
-                        && causes.hasStalledIndex(message.due(), storedBy(message))))
                 .or(() -> Excuse.PUBLISHED_TWICE.when(atLeastOnce && message.attempts.size() > 1))
                 .or(() -> Excuse.SEND_REPEATED.when(
                         atLeastOnce && causes.hitPublisher(message, message.due(), storedBy(message), BROKER_FAILED)))
@@ -61,6 +61,19 @@ record RepeatExcuses(Limits limits, Disturbances faults, Causes causes) {
                         ? storedTwice(message)
                         : Optional.empty())
                 .or(() -> Excuse.ROUTE_COPY.when(!second.connection.client.isMqtt5() && causes.mayBeCopy(second)));
+    }
+
+    /** Each write and each restored entry explains one arrival, and so does each attempt that was delivered before it was stored. */
+    private static boolean exceedsCopies(Delivery last) {
+        Message message = last.message;
+        long arrivals = message.deliveries.stream()
+                .filter(each -> each.connection == last.connection
+                        && each.subscriptionId == last.subscriptionId
+                        && each.at <= last.at
+                        && !each.dup
+                        && !each.retained)
+                .count();
+        return arrivals > message.writes.size() + message.lostEntries + message.attempts.size();
     }
 
     private Optional<Excuse> progressLost(Delivery first, Delivery second, boolean shared) {
@@ -109,7 +122,7 @@ record RepeatExcuses(Limits limits, Disturbances faults, Causes causes) {
         return causes.history().leaseEnds.stream()
                 .filter(end -> end.node().equals("gateway-" + former) && end.ended() >= since)
                 .anyMatch(end -> faults.during(
-                                second.connection.gateway, end.ended(), second.at, GATEWAY_CRASHED, GATEWAY_STOPPED)
+                                second.connection, end.ended(), second.at, GATEWAY_CRASHED, GATEWAY_STOPPED)
                         .anyMatch(restart -> end.ended() <= second.at
                                 && (end.ended() <= restart.to()
                                         || faults.hit(

@@ -15,6 +15,7 @@ public final class Verdict {
     private final List<Finding> findings = new ArrayList<>();
     private final SortedMap<String, Long> counts = new TreeMap<>();
     private final Map<String, Long> judged = new HashMap<>();
+    private final List<Runnable> tallies = new ArrayList<>();
     private boolean waiting;
 
     Verdict() {}
@@ -24,6 +25,8 @@ public final class Verdict {
     }
     /** {@code KIND judged} counts all cases; {@code KIND excused: REASON} those of them that broke the rule with an excuse. */
     public SortedMap<String, Long> counts() {
+        tallies.forEach(Runnable::run);
+        tallies.clear();
         SortedMap<String, Long> all = new TreeMap<>(counts);
         judged.forEach((kind, count) -> all.put(kind + " judged", count));
         return all;
@@ -47,6 +50,12 @@ public final class Verdict {
         int before = findings.size();
         check(kind, holds, excuse, sentence);
         waiting |= findings.size() > before;
+    }
+
+    /** For a case that keeps its rule: {@code KIND excusable} shows how many faults the excuses could hide. */
+    void countIfExcusable(String kind, Supplier<Optional<Excuse>> excuse) {
+        tallies.add(
+                () -> excuse.get().ifPresent(reason -> counts.merge(kind + " excusable: " + reason, 1L, Long::sum)));
     }
 
     void pass(String kind) {

@@ -73,7 +73,17 @@ record WillCheck(History history, Excuses excuses, Verdict verdict) {
         verdict.check("will-early", stored > earliest, early, published);
         long noticed = noticed(connection, returned);
         long due = Math.min(noticed + delay, isSessionEnded ? Math.max(noticed, returned) : NEVER) + MARGIN;
-        if (delay > 0 && returned < earliest) {
+        if (mayBeDrained(connection, due)) {
+            long held = excuses.limits().drainWillDelay().toNanos();
+            verdict.await(
+                    "will-missing",
+                    stored != NEVER || returned < due + held,
+                    () -> excuses.wills().lateWill(connection, due + held),
+                    published);
+            if (connection.isToldOfStop && returned < ended + held) {
+                verdict.check("false-will", stored == NEVER, early, published);
+            }
+        } else if (delay > 0 && returned < earliest) {
             verdict.check(
                     "false-will", stored == NEVER, early, () -> published.get() + ", and was back within the delay");
         } else if (delay == 0 || isSessionEnded || connection.next == null || connection.next.opened > due) {
@@ -98,6 +108,20 @@ record WillCheck(History history, Excuses excuses, Verdict verdict) {
             }
         }
     }
+    /** Whether its will may wait for {@code drainWillDelaySeconds}. */
+    private boolean mayBeDrained(Connection connection, long until) {
+        return !excuses.limits().drainWillDelay().isZero()
+                && excuses.causes()
+                        .faults()
+                        .during(
+                                connection,
+                                connection.heard,
+                                until,
+                                Disturbance.Kind.GATEWAY_STOPPED,
+                                Disturbance.Kind.FRONT_FAILED)
+                        .anyMatch(stop -> stop.to() >= connection.opened);
+    }
+
     /** The latest time at which the cluster knows that the connection has ended. */
     private long noticed(Connection connection, long returned) {
         long seen = switch (Objects.requireNonNull(connection.end)) {

@@ -44,8 +44,8 @@ record WillExcuses(Disturbances faults, Causes causes, ConnectionExcuses connect
                         .anyMatch(fault -> !crash.equals(Optional.of(fault)))))
                 .or(() -> Excuse.PLANNED_STOP.when(
                         connection.gateway == ANY && faults.hit(ANY, from, due, GATEWAY_STOPPED)))
-                .or(() -> Excuse.PATH_BROKEN.when(
-                        faults.hit(connection.gateway, from, due, CLIENTS_CUT, FRONT_FAILED, LINK_CUT)))
+                .or(() ->
+                        Excuse.PATH_BROKEN.when(faults.hit(connection, from, due, CLIENTS_CUT, FRONT_FAILED, LINK_CUT)))
                 .or(() -> connection.client.willDelaySeconds() > 0 ? causes.clocks(from, due) : Optional.empty());
     }
 
@@ -69,8 +69,8 @@ record WillExcuses(Disturbances faults, Causes causes, ConnectionExcuses connect
                 && (connection.gateway == ANY || connection.gateway != next.gateway)
                 && stored <= Math.min(next.accepted + SECOND / 10, next.opened + TAKEOVER_SILENCE)
                 && causes.crashOf(connection, due).isEmpty() // then the time limit holds
-                && faults.hit(connection.gateway, next.opened, due, PEER_CUT)
-                && faults.hit(next.gateway, next.opened, due, PEER_CUT));
+                && faults.hit(connection, next.opened, due, PEER_CUT)
+                && faults.hit(next, next.opened, due, PEER_CUT));
     }
 
     /** A fault only postpones the time limit. After it, the cluster must notice the end and wait for the delay. */

@@ -6,6 +6,7 @@ import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttMessageType;
+import io.netty.handler.codec.mqtt.MqttReasonCodes;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.function.BiConsumer;
@@ -81,6 +82,9 @@ final class MqttLink extends Link<MqttMessage> {
         } else if (type == MqttMessageType.DISCONNECT
                 || (type == MqttMessageType.CONNACK && Packets.reasonCode(packet) != 0)) {
             connection.gotDisconnect = type == MqttMessageType.DISCONNECT;
+            connection.isToldOfStop = connection.gotDisconnect
+                    && connection.end == null
+                    && (byte) Packets.reasonCode(packet) == MqttReasonCodes.Disconnect.SERVER_SHUTTING_DOWN.byteValue();
             lose(Packets.describe(packet));
         } else if (connection.end == null) {
             environment.note(connection.client, "gets " + Packets.describe(packet));

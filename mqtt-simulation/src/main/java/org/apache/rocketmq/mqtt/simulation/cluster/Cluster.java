@@ -37,7 +37,7 @@ import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerSetup;
 import org.apache.rocketmq.mqtt.simulation.rocketmq.RocketMq;
 import org.jspecify.annotations.Nullable;
 
-/** The machines and servers of one run: three gateways, a front, three metadata members and RocketMQ. */
+/** The machines and servers of one run: gateways, a front, metadata members and RocketMQ. */
 public final class Cluster {
     public static final int GATEWAYS = 3;
     public static final int MEMBERS = 3;
@@ -68,7 +68,7 @@ public final class Cluster {
     private @Nullable Function<SimProcess, RemoteClient> remote;
 
     public Cluster(World world, Variant variant) {
-        this(world, variant, GATEWAYS);
+        this(world, variant, variant.topology().size);
     }
 
     /** Faults and checks know only {@link #GATEWAYS} gateways. */
@@ -88,20 +88,37 @@ public final class Cluster {
         }
         rocketMq.createTopic("a", TOPIC_QUEUES);
         rocketMq.createTopic("b", TOPIC_QUEUES);
-        members = machines("member", 2, MEMBERS);
+        members = hasNodes() ? machines("gateway", 1, gatewayCount) : machines("member", 2, MEMBERS);
         metadata = new MetaGroup(world, network, members, keys.ofMembers());
         groups.add(metadata);
         addGroups(variant.furtherGroups());
-        List<Machine> machines = machines("gateway", 1, gatewayCount);
+        List<Machine> machines = hasNodes() ? members : machines("gateway", 1, gatewayCount);
         for (Machine machine : machines) {
             int index = settings.size();
             settings.add(keys.ofGateway(machine, rocketMq.address(), groups));
             gateways.add(new Service<>(
                     world, machine, process -> startGateway(process, settings.get(index)), GatewayParts::close));
+            if (hasNodes()) {
+                gateways.get(index)
+                        .shareProcess(
+                                () -> groups.forEach(group -> group.restart(index)),
+                                () -> groups.stream()
+                                        .map(group -> group.process(index))
+                                        .toList());
+            }
         }
         FrontSettings ofFront = keys.ofFront(machines);
         front = new Service<>(
                 world, world.newMachine("front", "10.0.0.3"), process -> startFront(process, ofFront), Front::close);
+    }
+
+    /** Whether each gateway has a member in its process. */
+    public boolean hasNodes() {
+        return variant.topology() != Topology.SEPARATE;
+    }
+
+    public int gatewayCount() {
+        return gateways.size();
     }
 
     public static String brokerName(int index) {
@@ -170,7 +187,8 @@ public final class Cluster {
 
     private GatewayParts startGateway(SimProcess process, Settings own) throws InterruptedException {
         Sockets sockets = network.of(process);
-        List<MetaGroup> joined = groups().subList(0, own.metadata().groups().size());
+        List<MetaGroup> joined =
+                groups().subList(0, Math.max(1, own.metadata().groups().size()));
         groupsOfProcess.put(process.machine(), joined.size());
         GatewayParts gateway = new GatewayParts(
                 own,
@@ -179,12 +197,18 @@ public final class Cluster {
                         sockets,
                         new BrokerNetwork(new BrokerSockets(sockets)),
                         metadata.networkOf(process),
+                        joined.stream().map(MetaGroup::addresses).toList(),
                         counts,
                         counts::sum,
                         forward -> Objects.requireNonNull(receiver).apply(process),
                         (url, bridge, purpose, listener) ->
                                 Objects.requireNonNull(remote).apply(process).connect(url, bridge, purpose, listener),
-                        mostRoutes));
+                        opened -> {
+                            mostRoutes.ifPresent(opened::limitRoutes);
+                            if (members.size() == 1) {
+                                metadata.keepLeaseOf(opened);
+                            }
+                        }));
         joined.forEach(group -> group.watch(process, gateway.metadata()));
         return gateway;
     }

@@ -18,6 +18,25 @@ import org.apache.rocketmq.mqtt.simulation.meta.MetaGroup;
 final class ClusterKeys {
     static final int MQTT_PORT = 1883;
     static final int AMQP_PORT = 5672;
+    /** A test compares them with the files. */
+    static final Map<String, String> SHIPPED = Map.of(
+            "dropDeniedMessages",
+            "true",
+            "aclCoversReading",
+            "true",
+            "privateP2pMessages",
+            "true",
+            "otherTopics",
+            "closedIfNew",
+            "maxNumberedTopics",
+            "20",
+            "maxRocksDbLightQueues",
+            "1000000",
+            "refuseExampleSecrets",
+            "true",
+            "drainWillDelaySeconds",
+            "60");
+
     private static final int LINK_PORT = 7002;
     private static final Path NO_FILES = Path.of("no-such-folder");
     private static final String SECRET = "only-for-the-simulation";
@@ -26,6 +45,10 @@ final class ClusterKeys {
     private final Map<String, String> shared = new TreeMap<>();
 
     ClusterKeys(Variant variant) {
+        if (variant.keys().containsKey(Variant.SHIPPED)) {
+            SHIPPED.forEach((key, value) -> set(shared, key, value));
+            set(shared, "openTopics", "a,b");
+        }
         set(shared, "auth", "anonymous");
         set(shared, "privateP2pMessages", true);
         set(shared, "frontSecret", SECRET);
@@ -39,7 +62,7 @@ final class ClusterKeys {
         set(shared, "pendingMemoryBytes", 2 * MEMORY_BYTES);
         set(shared, "maxUnansweredBytesOfNode", MEMORY_BYTES);
         variant.keys().forEach((key, value) -> {
-            if (!key.equals(Variant.MOST_ROUTES) && !key.equals(Variant.FURTHER_GROUPS)) {
+            if (!Variant.OWN_KEYS.contains(key)) {
                 set(shared, key, value);
             }
         });
@@ -51,11 +74,13 @@ final class ClusterKeys {
         List<String> members = groups.stream()
                 .map(group -> String.join(",", group.addresses()))
                 .toList();
-        set(own, "metaAddr", members.get(0));
-        set(own, "metaGroups", String.join(";", members.subList(1, members.size())));
-        set(own, "clusterSecret", SECRET);
+        if (groups.get(0).addresses().size() > 1) {
+            set(own, "metaAddr", members.get(0));
+            set(own, "metaGroups", String.join(";", members.subList(1, members.size())));
+            set(own, "clusterSecret", SECRET);
+            set(own, "peerAddress", machine.ip().getHostAddress());
+        }
         set(own, "nodeName", machine.name());
-        set(own, "peerAddress", machine.ip().getHostAddress());
         set(own, "frontLinkPort", LINK_PORT);
         set(own, "amqpPort", AMQP_PORT);
         return Settings.load(NO_FILES, NO_FILES, own);

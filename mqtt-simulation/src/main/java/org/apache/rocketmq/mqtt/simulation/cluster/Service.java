@@ -2,9 +2,11 @@
 package org.apache.rocketmq.mqtt.simulation.cluster;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.launcher.StartException;
 import org.apache.rocketmq.mqtt.simulation.kernel.Machine;
 import org.apache.rocketmq.mqtt.simulation.kernel.SimProcess;
@@ -23,6 +25,8 @@ public final class Service<T> {
     private final Machine machine;
     private final Start<T> start;
     private final Consumer<T> stop;
+    private Runnable startOthers = () -> {};
+    private Supplier<List<SimProcess>> others = List::of;
     private @Nullable SimProcess process;
     private @Nullable T server; // null unless the process has started and is not stopping
 
@@ -52,7 +56,22 @@ public final class Service<T> {
         return Optional.ofNullable(server);
     }
 
+    /** Other parts of the model start and end with this server, as if they were in its process. */
+    void shareProcess(Runnable startParts, Supplier<List<SimProcess>> parts) {
+        startOthers = startParts;
+        others = parts;
+    }
+
+    /** Has no effect between two processes. */
+    public void forEachPart(Consumer<SimProcess> action) {
+        if (process != null) {
+            others.get().forEach(action);
+            action.accept(process);
+        }
+    }
+
     void start() {
+        startOthers.run();
         SimProcess starting = machine.newProcess(machine.name());
         process = starting;
         afterwards(starting, starting.runBlocking("main", () -> start.in(starting)), started -> {
@@ -96,7 +115,7 @@ public final class Service<T> {
 
     private void end(Consumer<SimProcess> how, Duration down) {
         if (process != null) {
-            how.accept(process);
+            forEachPart(how);
             process = null;
             server = null;
             world.after(down, this::start);

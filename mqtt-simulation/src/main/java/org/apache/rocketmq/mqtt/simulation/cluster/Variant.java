@@ -28,6 +28,14 @@ public record Variant(List<BrokerSetup> brokers, SortedMap<String, String> keys)
     /** Not a key of the product: the number of further groups of the metadata at the start. */
     public static final String FURTHER_GROUPS = "furtherGroups";
 
+    /** Not a key of the product: a {@link Topology}. */
+    public static final String TOPOLOGY = "topology";
+
+    /** Not a key of the product: the other keys are those of the shipped {@code conf/}. */
+    public static final String SHIPPED = "shippedConf";
+
+    static final Set<String> OWN_KEYS = Set.of(MOST_ROUTES, FURTHER_GROUPS, TOPOLOGY, SHIPPED);
+
     public static final String MOST_NAMES = "maxRocksDbLightQueues";
 
     private static final BrokerSetup PLAIN_BROKER = BrokerSetup.plain(Flavour.V5);
@@ -69,6 +77,10 @@ public record Variant(List<BrokerSetup> brokers, SortedMap<String, String> keys)
             sometimes(random, 80, keys, MOST_NAMES, "20", "1000000", "1000000", "1000000"); // see UseUpNames
         }
         return new Variant(brokers, keys);
+    }
+
+    public Topology topology() {
+        return Topology.valueOf(keys.getOrDefault(TOPOLOGY, Topology.SEPARATE.name()));
     }
 
     public OptionalInt mostRoutes() {

@@ -25,7 +25,7 @@ public record AddGroups(Duration at, Duration lasts) implements Fault {
     }
 
     private void restartNext(Cluster cluster, FaultLog log) {
-        IntStream.range(0, Cluster.GATEWAYS)
+        IntStream.range(0, cluster.gatewayCount())
                 .filter(gateway -> !cluster.hasAllGroups(gateway))
                 .findFirst()
                 .ifPresent(gateway -> {

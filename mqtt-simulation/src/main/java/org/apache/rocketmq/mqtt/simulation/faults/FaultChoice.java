@@ -88,9 +88,9 @@ public final class FaultChoice {
     }
 
     private List<Fault> of(Family family, Duration at, Duration lasts) {
-        Target gateway = Target.gateway(random.nextInt(Cluster.GATEWAYS));
-        Target peer = Target.gateway(gateway.index() + 1);
-        Target otherPeer = Target.gateway(gateway.index() + 2);
+        Target gateway = gateway(random.nextInt(Cluster.GATEWAYS));
+        Target peer = gateway(gateway.index() + 1);
+        Target otherPeer = gateway(gateway.index() + 2);
         Target master = Target.master(random.nextInt(variant.brokers().size()));
         Target follower = new Target(Target.Role.FOLLOWER, random.nextInt(Cluster.MEMBERS - 1));
         return switch (family) {
@@ -162,6 +162,10 @@ public final class FaultChoice {
         };
     }
 
+    private Target gateway(int index) {
+        return Target.gateway(index % variant.topology().size);
+    }
+
     private List<Fault> cut(Duration at, Target from, List<Target> to, Duration lasts) {
         return List.of(new NetworkFault(
                 at,
@@ -188,7 +192,7 @@ public final class FaultChoice {
         List<Fault> faults = new ArrayList<>();
         Duration begin = at;
         if (lease.compareTo(SHORT_LEASE) <= 0 || random.nextInt(8) == 0) {
-            faults.add(new ServerFault(at, Target.gateway(gateway.index() + 1), ServerFault.How.CRASH, lasts));
+            faults.add(new ServerFault(at, gateway(gateway.index() + 1), ServerFault.How.CRASH, lasts));
             begin = at.plus(lease).plusMillis(random.nextInt(300));
         }
         Duration lead = Duration.ofMillis(random.nextInt(500, FIRST_MILLIS));
@@ -214,9 +218,9 @@ public final class FaultChoice {
         }
         List<Fault> steps = new ArrayList<>();
         steps.add(new LayoutChange(at, LayoutChange.How.SWITCH_BROKER_BY, Duration.ofSeconds(15)));
-        for (int i = 0; i < Cluster.GATEWAYS; i++) {
+        for (int i = 0; i < variant.topology().size; i++) {
             steps.add(new ServerFault(
-                    at.plusSeconds(1 + 4L * i), Target.gateway(i), ServerFault.How.STOP, Duration.ofMillis(200)));
+                    at.plusSeconds(1 + 4L * i), gateway(i), ServerFault.How.STOP, Duration.ofMillis(200)));
         }
         return steps;
     }

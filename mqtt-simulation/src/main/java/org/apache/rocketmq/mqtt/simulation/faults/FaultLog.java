@@ -3,11 +3,11 @@ package org.apache.rocketmq.mqtt.simulation.faults;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.simulation.checks.Disturbance;
@@ -27,6 +27,7 @@ public final class FaultLog {
     private final List<Integer> open = new ArrayList<>();
     private final long[] memberFailsUntil = new long[Cluster.MEMBERS];
     private boolean lacksMetadata;
+    private long ordersGivenUp;
     private final Set<String> announcedBoundaries = new HashSet<>();
 
     public FaultLog(Cluster cluster) {
@@ -80,9 +81,17 @@ public final class FaultLog {
         checkMetadata();
     }
 
+    /** The link between two nodes carries their gateways' requests and their members' log. */
+    void addCutOfNodes(int node, int other, Duration lasts) {
+        add(Kind.PEER_CUT, node, other, lasts);
+        add(Kind.META_CUT, node, Disturbance.ANY, lasts);
+        addMember(node, lasts.plus(CHECK));
+    }
+
     private void watchMetadata() {
         checkMetadata();
         checkBoundaries();
+        checkOrder();
         world.after(CHECK, this::watchMetadata);
     }
 
@@ -93,6 +102,19 @@ public final class FaultLog {
                 lacksMetadata = !hasMetadata();
                 return !lacksMetadata;
             });
+        }
+    }
+
+    private void checkOrder() {
+        long count = cluster.counts().sum("mqtt_order_given_up");
+        if (count > ordersGivenUp) {
+            ordersGivenUp = count;
+            add(
+                    Kind.ORDER_GIVEN_UP,
+                    Disturbance.ANY,
+                    Disturbance.ANY,
+                    CHECK,
+                    () -> open.stream().noneMatch(each -> all.get(each).kind() == Kind.BROKER_FAILED));
         }
     }
 
@@ -117,12 +139,14 @@ public final class FaultLog {
         return cluster.groups().stream()
                         .map(MetaGroup::leader)
                         .allMatch(leader -> leader.isPresent() && memberFailsUntil[leader.getAsInt()] <= world.nanos())
-                && failingMembers() <= Cluster.MEMBERS / 2;
+                && failingMembers() <= cluster.members().size() / 2;
     }
 
     private long failingMembers() {
-        return Arrays.stream(memberFailsUntil)
-                .filter(until -> until > world.nanos())
+        return IntStream.range(0, cluster.members().size())
+                .filter(member -> memberFailsUntil[member] > world.nanos()
+                        || (cluster.hasNodes()
+                                && !cluster.metadata().process(member).isAlive()))
                 .count();
     }
 }

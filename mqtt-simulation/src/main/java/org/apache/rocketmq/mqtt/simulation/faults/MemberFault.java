@@ -31,6 +31,10 @@ public record MemberFault(Duration at, Target members, How how, Duration lasts) 
         List<MetaGroup> groups = chosen == all.size() ? all : List.of(all.get(chosen));
         for (Machine machine : members.machines(cluster)) {
             int member = cluster.members().indexOf(machine);
+            if (cluster.hasNodes() && how != How.SLOW_DISK) {
+                ofNode(Target.gateway(member)).inject(cluster, log);
+                continue;
+            }
             switch (how) {
                 case CRASH -> {
                     groups.forEach(group -> group.crash(member));
@@ -52,6 +56,14 @@ public record MemberFault(Duration at, Target members, How how, Duration lasts) 
             }
             log.addMember(member, lasts);
         }
+    }
+
+    private Fault ofNode(Target node) {
+        return switch (how) {
+            case CRASH -> new ServerFault(at, node, ServerFault.How.CRASH, lasts);
+            case PAUSE -> new ServerFault(at, node, ServerFault.How.PAUSE, lasts);
+            default -> new NetworkFault(at, node, List.of(Target.MEMBERS), NetworkFault.How.PARTITION, lasts);
+        };
     }
 
     @Override

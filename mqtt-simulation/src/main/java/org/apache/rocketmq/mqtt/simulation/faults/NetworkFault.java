@@ -32,14 +32,24 @@ public record NetworkFault(Duration at, Target from, List<Target> to, How how, D
     @Override
     public void inject(Cluster cluster, FaultLog log) {
         Machine own = from.machines(cluster).get(0);
+        Duration disturbed = how == How.RESET ? Duration.ZERO : lasts.plus(SimNetwork.MAX_RETRANSMISSION);
         for (Target other : to) {
+            if (cluster.hasNodes() && cluster.members().containsAll(other.machines(cluster))) {
+                other.machines(cluster).stream()
+                        .filter(node -> !node.equals(own))
+                        .forEach(node -> {
+                            disturb(cluster.network(), own, node);
+                            log.addCutOfNodes(from.index(), cluster.members().indexOf(node), disturbed);
+                        });
+                continue;
+            }
             other.machines(cluster).forEach(machine -> disturb(cluster.network(), own, machine));
             boolean hitsMaster = from.role() == Target.Role.MASTER;
             log.add(
                     hitsMaster ? Kind.BROKER_FAILED : kindOf(other),
                     from.gatewayOrAny(),
                     other.gatewayOrAny(),
-                    how == How.RESET ? Duration.ZERO : lasts.plus(SimNetwork.MAX_RETRANSMISSION),
+                    disturbed,
                     () -> !hitsMaster || cluster.rocketMq().isHealthy());
         }
     }

@@ -39,10 +39,13 @@ public record ServerFault(Duration at, Target server, How how, Duration lasts) i
         switch (how) {
             case CRASH -> service.crash(lasts);
             case POWER_OFF -> service.powerOff(lasts);
-            case PAUSE -> service.process().ifPresent(process -> process.pause(lasts));
-            case STARVE -> service.process().ifPresent(process -> process.slowDown(LAG, lasts));
+            case PAUSE -> service.forEachPart(process -> process.pause(lasts));
+            case STARVE -> service.forEachPart(process -> process.slowDown(LAG, lasts));
             case STOP -> service.stop(lasts);
             case DRAIN -> drain(cluster.gateway(server.index()), cluster.world());
+        }
+        if (!isFront && cluster.hasNodes() && how.ofGateway == Kind.GATEWAY_PAUSED) {
+            log.addMember(server.index(), lasts);
         }
         log.add(
                 isFront ? Kind.FRONT_FAILED : how.ofGateway,

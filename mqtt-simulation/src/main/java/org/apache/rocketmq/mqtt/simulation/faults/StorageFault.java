@@ -19,6 +19,9 @@ public record StorageFault(Duration at, Target master, BrokerFault how, Duration
             default -> Kind.BROKER_FAILED;
         };
         master.broker(cluster).inject(how, lasts);
+        if (how == BrokerFault.POWER_LOSS) {
+            log.add(Kind.BROKER_LOST_POWER, Disturbance.ANY, Disturbance.ANY, lasts);
+        }
         log.add(kind, Disturbance.ANY, Disturbance.ANY, lasts, cluster.rocketMq()::isHealthy);
     }
 

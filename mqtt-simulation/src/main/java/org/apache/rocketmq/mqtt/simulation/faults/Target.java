@@ -42,7 +42,9 @@ public record Target(Role role, int index) {
             case CLIENTS -> List.of(cluster.clients());
             case MEMBERS -> cluster.members();
             case LEADER -> List.of(cluster.members().get(leader));
-            case FOLLOWER -> List.of(cluster.members().get((leader + 1 + index) % Cluster.MEMBERS));
+            case FOLLOWER ->
+                List.of(cluster.members()
+                        .get((leader + 1 + index) % cluster.members().size()));
             case MASTER -> List.of(broker(cluster).master());
             case NAME_SERVER -> List.of(cluster.nameServer());
         };

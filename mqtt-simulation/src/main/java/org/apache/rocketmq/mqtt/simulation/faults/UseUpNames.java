@@ -21,7 +21,7 @@ public record UseUpNames(Duration at, int broker, int buckets, Duration lasts) i
     @Override
     public void inject(Cluster cluster, FaultLog log) {
         String bookmark = bookmarkOf(broker);
-        for (int i = 0; i < Cluster.GATEWAYS; i++) {
+        for (int i = 0; i < cluster.gatewayCount(); i++) {
             cluster.gateway(i).tell(gateway -> {
                 CompletionStage<Boolean> unused = gateway.metadata()
                         .bookmarks()

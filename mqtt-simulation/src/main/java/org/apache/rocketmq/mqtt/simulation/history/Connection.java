@@ -6,6 +6,8 @@ import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** One attempt of a client to connect, and the connection that resulted. */
@@ -36,6 +38,9 @@ public final class Connection {
     /** When a PUBLISH or PUBREL arrived that takes a place in the client's window. */
     public final List<Long> windowUses = new ArrayList<>();
 
+    /** Behind the front: the gateways that have claimed its client. */
+    public final Set<Integer> servedBy = new TreeSet<>();
+
     public boolean cleanStart;
     /** Whether its DISCONNECT set the Session Expiry Interval to 0. */
     public boolean endsSession;
@@ -54,6 +59,11 @@ public final class Connection {
     /** When the front last moved it to another gateway, where the keep-alive starts anew; 0 if never. */
     public long moved;
 
+    /** When it first left a gateway, for any other. */
+    public long parked = NEVER;
+
+    public boolean isParked;
+
     /** When the client stopped using it. */
     public long ended = NEVER;
 
@@ -61,6 +71,8 @@ public final class Connection {
     public String reason = "no reason";
     /** The server sends a DISCONNECT of MQTT 5.0 at a takeover [MQTT5-3.1.4-3], unless it has read that of the client. */
     public boolean gotDisconnect;
+
+    public boolean isToldOfStop;
 
     Connection(Profile client, int gateway, long opened) {
         this.client = client;
@@ -91,6 +103,13 @@ public final class Connection {
             end = how;
             ended = now;
         }
+    }
+
+    /** Whether the front had no gateway to look for in a time. */
+    public boolean hasKnownGateways(long from, long to) {
+        return !servedBy.isEmpty()
+                && from >= accepted
+                && (parked > to || (moved > parked && moved < from && !isParked));
     }
 
     public boolean isStalled(long from, long to) {

@@ -9,7 +9,10 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -34,6 +37,7 @@ public final class History {
     public long calm = NEVER;
 
     private final List<QueueClaim> queueClaims = new ArrayList<>();
+    private final Map<String, NavigableSet<Long>> joins = new LinkedHashMap<>();
     private final LongSupplier clock;
     private final int firstNumber;
     private long last;
@@ -123,6 +127,9 @@ public final class History {
 
     public void stored(String topic, Map<String, String> properties, byte[] body) {
         original(topic, body).ifPresent(message -> message.stored.add(now()));
+        if (properties.containsKey("mqttRoutedBy")) {
+            find(body).ifPresent(message -> message.hasRouteRequest = true);
+        }
         if (properties.containsKey("deadReason")) {
             find(body).ifPresent(message -> message.hasDeadLetter = true);
             findJob(body).ifPresent(job -> job.buried = true);
@@ -148,7 +155,10 @@ public final class History {
     }
 
     public void storedAt(String broker, byte[] body) {
-        find(body).ifPresent(message -> message.brokers.add(broker));
+        find(body).ifPresent(message -> {
+            message.brokers.add(broker);
+            message.writes.add(now());
+        });
     }
 
     public void lost(String topic, byte[] body, boolean isLost) {
@@ -168,18 +178,18 @@ public final class History {
         });
     }
 
-    public void entryDestroyed(byte[] body, boolean isElsewhere) {
+    public void entryDestroyed(byte[] body) {
         findJob(body).ifPresent(job -> job.destroyed = true);
         findParcel(body).ifPresent(parcel -> parcel.destroyed = true);
         find(body).ifPresent(message -> {
             message.entryDestroyed = Math.min(message.entryDestroyed, now());
             message.lastEntryDestroyed = now();
-            message.entryWasElsewhere |= isElsewhere;
+            message.lostEntries++;
         });
     }
 
     public void queueClaimed(String queue, String node) {
-        queueClaims.add(new QueueClaim(queue, Integer.parseInt(node.substring("gateway-".length())), now()));
+        queueClaims.add(new QueueClaim(queue, indexOf(node), now()));
     }
 
     /** The gateways that have held an AMQP queue in a time. */
@@ -196,11 +206,46 @@ public final class History {
         return holders;
     }
 
-    /** A gateway has taken the latest connection of a client over from another one. */
-    public void moved(String client) {
+    /** The claim can be that of any attempt without a CONNACK. */
+    public void claimed(String client, String node) {
         connections.stream()
-                .filter(each -> each.client.name().equals(client) && each.accepted != Times.NEVER)
-                .reduce((earlier, later) -> later)
-                .ifPresent(latest -> latest.moved = now());
+                .filter(each -> each.client.name().equals(client) && each.accepted == NEVER)
+                .forEach(each -> each.servedBy.add(indexOf(node)));
+    }
+
+    public void parked(String client) {
+        latestOf(client).ifPresent(latest -> {
+            latest.parked = Math.min(latest.parked, now());
+            latest.isParked = true;
+        });
+    }
+
+    /** A gateway has taken the latest connection of a client over from another one. */
+    public void moved(String client, String node) {
+        latestOf(client).ifPresent(latest -> {
+            latest.moved = now();
+            latest.isParked = false;
+            latest.servedBy.add(indexOf(node));
+        });
+    }
+
+    private Optional<Connection> latestOf(String client) {
+        return connections.stream()
+                .filter(each -> each.client.name().equals(client) && each.accepted != NEVER)
+                .reduce((earlier, later) -> later);
+    }
+
+    public void joined(String node) {
+        joins.computeIfAbsent(node, first -> new TreeSet<>()).add(now());
+    }
+
+    /** When the gateway asked for its next lease, and so knew of this end. */
+    public long joinedAfter(LeaseEnd end) {
+        return Objects.requireNonNullElse(
+                joins.getOrDefault(end.node(), new TreeSet<>()).higher(end.ended()), NEVER);
+    }
+
+    public static int indexOf(String node) {
+        return Integer.parseInt(node.substring("gateway-".length()));
     }
 }

@@ -40,6 +40,9 @@ public final class Message {
     /** Those that have stored it, or a copy for light queues. */
     public final Set<String> brokers = new TreeSet<>();
 
+    /** When they did. */
+    public final List<Long> writes = new ArrayList<>();
+
     /** The consume queue of its first copy, if that has a message group. */
     public @Nullable Queue queueOfGroup;
 
@@ -59,6 +62,9 @@ public final class Message {
     /** The receiver of a forward got it in a request of its own, and will never accept it. */
     public boolean isRefusedByForward;
 
+    /** Its gateway has asked the others to copy it for subscriptions that it may not know. */
+    public boolean hasRouteRequest;
+
     public boolean hasDeadLetter;
     public int expirySeconds;
     public int delaySeconds;
@@ -74,8 +80,7 @@ public final class Message {
 
     public long lastEntryDestroyed = NEVER;
 
-    /** Whether such an entry was on another broker than the message. */
-    public boolean entryWasElsewhere;
+    public int lostEntries;
 
     /** How often it had been stored when it was destroyed. */
     public int storedUntilLoss;

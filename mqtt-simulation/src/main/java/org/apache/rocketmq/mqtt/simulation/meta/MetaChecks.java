@@ -58,7 +58,7 @@ final class MetaChecks {
     }
 
     void onLeaseEnd(Consumer<LeaseEnd> listener) {
-        leaseEnds = listener;
+        leaseEnds = leaseEnds.andThen(listener);
     }
 
     /** The state of the member that has applied most. */

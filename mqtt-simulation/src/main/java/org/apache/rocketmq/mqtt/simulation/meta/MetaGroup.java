@@ -49,7 +49,7 @@ public final class MetaGroup {
         }
     }
 
-    /** Starts a member on each of at least two machines. */
+    /** Starts a member on each machine. */
     public MetaGroup(World world, SimNetwork network, List<Machine> machines, MetaSettings.Timing timing) {
         this(world, network, machines, timing, Homes.ROOT);
     }
@@ -142,6 +142,11 @@ public final class MetaGroup {
                         members.get(one).leadingTerm() > members.get(other).leadingTerm() ? one : other);
     }
 
+    /** For a group of one. */
+    public void keepLeaseOf(Metadata gateway) {
+        gateway.keepLeaseBy(members.get(0).expiry::keepLease);
+    }
+
     /** Causes an election. */
     public void stepDown() {
         leader().ifPresent(member -> process(member).loop().execute(members.get(member).raft::stepDown));
@@ -169,15 +174,6 @@ public final class MetaGroup {
 
     public void onLeaseEnd(Consumer<LeaseEnd> listener) {
         checks.onLeaseEnd(listener);
-    }
-
-    /** Reports the client of each connection that arrives at its next gateway. */
-    public void onMove(Consumer<String> listener) {
-        checks.onCommit((entry, reply) -> entry.commands().forEach(command -> {
-            if (command instanceof Command.UnparkSession unpark) {
-                listener.accept(unpark.parked().client().value());
-            }
-        }));
     }
 
     /** Reports the name of each AMQP queue that a gateway claims, and that gateway. */

@@ -89,7 +89,7 @@ final class RaftLeader {
         long idle = followers.values().stream()
                 .mapToLong(follower -> server.millisSince(follower.sentAt))
                 .max()
-                .orElseThrow();
+                .orElse(0);
         if (idle >= HEARTBEAT_MILLIS) {
             followers.forEach(this::send);
             idle = 0;

@@ -138,7 +138,7 @@ final class RaftServer {
         }
         Ballot ballot = new Ballot(self, disk.term, isPreVote, disk.last(), disk.termAt(disk.last()));
         int number = ++election;
-        votes = 1;
+        votes = 0;
         IntStream.range(0, peers.size())
                 .filter(other -> other != self)
                 .forEach(other -> send(other, voter -> {
@@ -151,6 +151,7 @@ final class RaftServer {
                         }
                     });
                 }));
+        count(ballot);
     }
 
     private boolean grants(Ballot ballot) {

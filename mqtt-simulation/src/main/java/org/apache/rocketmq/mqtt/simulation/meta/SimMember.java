@@ -30,6 +30,7 @@ final class SimMember implements Replica.Owner, RaftServer.StateMachine {
 
     final SimProcess process;
     final RaftServer raft;
+    final LeaderExpiry expiry;
 
     private final Sockets sockets;
     private final MetaState state;
@@ -52,7 +53,8 @@ final class SimMember implements Replica.Owner, RaftServer.StateMachine {
         this.replica = new Replica(this, scheduler, host);
         this.raft = new RaftServer(self, disk, (int) state.appliedIndex(), host, peers, this);
         state.onRouteChange(replica::routesChanged);
-        new LeaderExpiry(replica, this::write, timing, scheduler, host).start();
+        this.expiry = new LeaderExpiry(replica, this::write, timing, scheduler, host);
+        expiry.start();
     }
 
     void listen(int port) {

@@ -41,7 +41,7 @@ public final class RocketMq {
     private Consumer<StoredMessage> onStored = message -> {};
     private BiConsumer<StoredMessage, Boolean> onLost = (message, isLost) -> {};
     private Consumer<byte[]> onDestroyed = body -> {};
-    private BiConsumer<byte[], Boolean> onEntryDestroyed = (body, isElsewhere) -> {};
+    private Consumer<byte[]> onEntryDestroyed = body -> {};
     private long sent;
 
     public RocketMq(World world, SimNetwork network, Machine nameServer) {
@@ -143,7 +143,7 @@ public final class RocketMq {
      * @param entry gets the body of a message that a master has, if a copy of it or a reference to it is lost; and
      *     whether another broker has it
      */
-    public void onDestroyed(Consumer<byte[]> message, BiConsumer<byte[], Boolean> entry) {
+    public void onDestroyed(Consumer<byte[]> message, Consumer<byte[]> entry) {
         onDestroyed = onDestroyed.andThen(message);
         onEntryDestroyed = onEntryDestroyed.andThen(entry);
     }
@@ -178,14 +178,14 @@ public final class RocketMq {
             if (copies.isEmpty()) {
                 onDestroyed.accept(lost.body());
             } else {
-                onEntryDestroyed.accept(lost.body(), !copies.stream().allMatch(remaining::contains));
+                onEntryDestroyed.accept(lost.body());
             }
             return;
         }
         for (Reference.Target target : reference.targets()) {
             StoredMessage kept = remaining.at(target.logOffset());
             if (kept != null) {
-                onEntryDestroyed.accept(kept.body(), false);
+                onEntryDestroyed.accept(kept.body());
             }
         }
     }

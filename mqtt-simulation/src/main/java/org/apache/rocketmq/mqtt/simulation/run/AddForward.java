@@ -67,7 +67,7 @@ record AddForward(Duration at, int batchSize, int maxRequests, ForwardReceiver.H
         if (receiver.isGranted()) {
             return;
         }
-        for (int i = 0; i < Cluster.GATEWAYS; i++) {
+        for (int i = 0; i < cluster.gatewayCount(); i++) {
             cluster.gateway(i).tell(gateway -> {
                 Forwarding forwarding = gateway.devices().forwarding().get();
                 CompletionStage<Void> unused = forwarding

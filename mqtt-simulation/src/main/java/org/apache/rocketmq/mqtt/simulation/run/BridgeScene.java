@@ -107,7 +107,7 @@ final class BridgeScene {
         if (subscription.granted != Times.NEVER) {
             return;
         }
-        for (int i = 0; i < Cluster.GATEWAYS; i++) {
+        for (int i = 0; i < cluster.gatewayCount(); i++) {
             cluster.gateway(i).tell(gateway -> {
                 Forwarding forwarding = gateway.devices().forwarding().get();
                 CompletionStage<Void> unused = forwarding

@@ -13,6 +13,7 @@ import org.apache.rocketmq.mqtt.simulation.clients.JobLoad;
 import org.apache.rocketmq.mqtt.simulation.clients.ParcelLoad;
 import org.apache.rocketmq.mqtt.simulation.clients.Scenes;
 import org.apache.rocketmq.mqtt.simulation.clients.Workload;
+import org.apache.rocketmq.mqtt.simulation.cluster.Topology;
 import org.apache.rocketmq.mqtt.simulation.cluster.Variant;
 import org.apache.rocketmq.mqtt.simulation.faults.AddGroups;
 import org.apache.rocketmq.mqtt.simulation.faults.Family;
@@ -56,12 +57,17 @@ public final class Plans {
     /** The seed chooses further groups only together with the variant, and adds some only together with the faults. */
     public static Plan<Variant> of(
             long seed, @Nullable Variant wanted, @Nullable List<Family> families, @Nullable Groups wantedGroups) {
-        Variant variant = wanted == null ? Variant.random(new SeededRandom(seed, "variant")) : wanted;
+        Variant variant = wanted == null
+                ? installed(
+                        Variant.random(new SeededRandom(seed, "variant")),
+                        new SeededRandom(seed, "installation"),
+                        wantedGroups == null)
+                : wanted;
         RandomGenerator division = new SeededRandom(seed, "groups");
         Groups drawn = division.nextInt(4) == 0 && wanted == null
                 ? Groups.values()[families == null ? division.nextInt(1, 4) : 1]
                 : Groups.NONE;
-        Groups groups = variant.features().contains(Feature.FLEETS)
+        Groups groups = variant.features().contains(Feature.FLEETS) && variant.topology() == Topology.SEPARATE
                 ? Objects.requireNonNullElse(wantedGroups, drawn)
                 : Groups.NONE;
         if (groups == Groups.FROM_START || groups == Groups.BOTH) {
@@ -117,6 +123,19 @@ public final class Plans {
                     operator, BEGIN.plusMillis(operator.nextLong(millis / 3)), millis * 2 / 3, !faults.isEmpty()));
         }
         return new Plan<>(seed, variant, steps);
+    }
+
+    /** As users install it. */
+    private static Variant installed(Variant drawn, RandomGenerator random, boolean mayHaveNodes) {
+        Variant variant = drawn;
+        int topology = random.nextInt(20);
+        if (topology < 9 && mayHaveNodes) {
+            variant = variant.with(Variant.TOPOLOGY, (topology < 6 ? Topology.EQUAL_NODES : Topology.SINGLE).name());
+        }
+        if (random.nextInt(5) < 2) {
+            variant = variant.with(Variant.SHIPPED, "true");
+        }
+        return random.nextInt(12) == 0 && variant.features().contains(Feature.FLEETS) ? Twins.addTo(variant) : variant;
     }
 
     /** A shorter plan that still has a finding of this kind. */

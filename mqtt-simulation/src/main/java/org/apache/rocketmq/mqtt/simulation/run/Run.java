@@ -10,11 +10,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.ds.format.Namespaces;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
+import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.simulation.checks.Checks;
 import org.apache.rocketmq.mqtt.simulation.checks.Finding;
 import org.apache.rocketmq.mqtt.simulation.checks.Limits;
@@ -45,6 +49,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Starts a cluster, performs a plan, lets the faults heal, and judges what the clients have seen. Used once. */
 public final class Run {
+    static final String LOST_ENTRIES = "messages whose entry was lost";
+
     /** For the recovery of the servers, and again for the delivery of all that is due. */
     private static final int PROGRESS_SECONDS = 180;
 
@@ -134,6 +140,11 @@ public final class Run {
             findings.addAll(verdict.findings());
             verdict.counts().forEach((name, count) -> counts.merge(name, count, Long::sum));
         }
+        counts.put(
+                LOST_ENTRIES,
+                clients.history().messages.stream()
+                        .filter(each -> each.lostEntries > 0)
+                        .count());
         if (twins != null) {
             counts.put(
                     Twins.DELIVERIES,
@@ -188,6 +199,9 @@ public final class Run {
                 settings.metadata().own().timing().nodeLease(),
                 settings.connect().commitInterval(),
                 settings.connect().retryAfter(),
+                plan.variant().features().contains(Feature.PLANNED_RESTARTS)
+                        ? settings.connect().restarts().willDelay()
+                        : Duration.ZERO,
                 plan.variant().brokers().size()
                         + (int) changes().filter(How.ADD_BROKER::equals).count(),
                 changes().anyMatch(How.SWITCH_BROKER_BY::equals)
@@ -221,14 +235,27 @@ public final class Run {
         rocketMq.onLost((message, isLost) -> history.lost(Namespaces.local(message.topic()), message.body(), isLost));
         cluster.forEachGroup(group -> {
             group.onLeaseEnd(history.leaseEnds::add);
-            group.onMove(client -> {
-                if (Tenant.of(client).equals(tenant)) {
-                    history.moved(Tenant.local(client));
-                }
-            });
+            group.onCommit((entry, reply) -> entry.commands().forEach(command -> record(command, tenant, history)));
         });
         cluster.metadata().onQueueClaim(history::queueClaimed);
         return clients;
+    }
+
+    private static void record(Command command, Tenant tenant, History history) {
+        Function<ClientId, String> name = id -> Tenant.of(id).equals(tenant) ? Tenant.local(id.value()) : "";
+        if (command instanceof Command.ClaimSession claim) {
+            history.claimed(name.apply(claim.client()), claim.node());
+        } else if (command instanceof Command.OvertakeSession overtake) {
+            record(overtake.claim(), tenant, history);
+        } else if (command instanceof Command.ParkSession park) {
+            history.parked(name.apply(park.claim().client()));
+        } else if (command instanceof Command.UnparkSession unpark) {
+            history.moved(name.apply(unpark.parked().client()), unpark.node());
+        } else if (command instanceof Command.JoinNode join) {
+            history.joined(join.node());
+        } else if (command instanceof Command.JoinGroup join) {
+            history.joined(join.join().node());
+        }
     }
 
     private static void stored(StoredMessage message, History history) {

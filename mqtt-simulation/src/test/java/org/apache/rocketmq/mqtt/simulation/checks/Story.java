@@ -30,6 +30,7 @@ final class Story {
                     Duration.ofSeconds(10),
                     Duration.ofSeconds(1),
                     Duration.ofSeconds(30),
+                    Duration.ZERO,
                     1,
                     Set.of("firstLevel"),
                     32,

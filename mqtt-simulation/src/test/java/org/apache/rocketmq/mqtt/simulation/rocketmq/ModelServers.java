@@ -68,6 +68,19 @@ final class ModelServers implements Servers {
     }
 
     @Override
+    public void stopReplication() {
+        broker.inject(BrokerFault.REPLICATION_LAG, Duration.ofSeconds(2));
+    }
+
+    @Override
+    public void failOver(BooleanSupplier isElected) {
+        Duration down = Duration.ofSeconds(15);
+        broker.inject(BrokerFault.RESTART, down);
+        awaitUntil(isElected);
+        world.runFor(down);
+    }
+
+    @Override
     public void close() {
         try (world) {
             assertThat(world.failures()).isEmpty();

@@ -13,6 +13,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,6 +41,8 @@ final class RealServers implements Servers {
     private final Path folder;
     private final String classPath;
     private final Map<String, Process> processes = new LinkedHashMap<>();
+    private final BrokerSetup setup;
+    private final int controllerPort = FreePorts.one();
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final int nameServerPort = FreePorts.one();
     private final int masterPort = FreePorts.last(4) - 1; // a broker also uses the ports at -2 and +1
@@ -47,6 +50,7 @@ final class RealServers implements Servers {
 
     RealServers(BrokerSetup setup, Path folder) throws IOException {
         this.folder = folder;
+        this.setup = setup;
         this.classPath = setup.isV5() ? librariesOfThisJvm() : "../mqtt-embedded/rocketmq-4.9/target/lib/*";
         Path conf = Files.createDirectories(folder.resolve("conf"));
         for (String part : List.of("namesrv", "broker")) {
@@ -54,7 +58,7 @@ final class RealServers implements Servers {
                     conf.resolve("logback_" + part + ".xml"), "<configuration><root level=\"OFF\"/></configuration>");
         }
         try {
-            launch("names", "namesrv.NamesrvStartup", "listenPort=" + nameServerPort);
+            launch("names", "namesrv.NamesrvStartup", "listenPort=" + nameServerPort + controllerSettings());
             launch("master", "broker.BrokerStartup", brokerSettings(setup, 0, masterPort));
             launch("slave", "broker.BrokerStartup", brokerSettings(setup, 1, slavePort));
         } catch (IOException | RuntimeException | AssertionError e) {
@@ -69,6 +73,19 @@ final class RealServers implements Servers {
                 .filter(entry ->
                         entry.endsWith(".jar") && !new File(entry).getName().startsWith("mqtt-"))
                 .collect(Collectors.joining(File.pathSeparator));
+    }
+
+    private String controllerSettings() {
+        return !setup.replication().hasController()
+                ? ""
+                : String.join(
+                        "\n",
+                        "",
+                        "enableControllerInNamesrv=true",
+                        "controllerDLegerGroup=controllers",
+                        "controllerDLegerPeers=n0-" + LOOPBACK + ":" + controllerPort,
+                        "controllerDLegerSelfId=n0",
+                        "mappedFileSize=1048576");
     }
 
     private String brokerSettings(BrokerSetup setup, int id, int port) {
@@ -87,7 +104,11 @@ final class RealServers implements Servers {
                         "timerWheelEnable=" + (id == 0),
                         "waitTimeMillsInSendQueue=30000",
                         "osPageCacheBusyTimeOutMills=30000",
-                        "diskMaxUsedSpaceRatio=95");
+                        "diskMaxUsedSpaceRatio=95",
+                        setup.replication().hasController()
+                                ? "brokerId=-1\nbrokerRole=SLAVE\ntimerWheelEnable=false\ncontrollerAddr=" + LOOPBACK
+                                        + ":" + controllerPort
+                                : "");
     }
 
     private void launch(String name, String main, String settings) throws IOException {
@@ -97,6 +118,7 @@ final class RealServers implements Servers {
         command.add(0, Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of(
                 "-Xmx256m",
+                "--add-opens=java.base/java.lang=ALL-UNNAMED",
                 "--add-opens=java.base/java.nio=ALL-UNNAMED",
                 "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
                 "--add-opens=java.base/jdk.internal.ref=ALL-UNNAMED",
@@ -161,6 +183,37 @@ final class RealServers implements Servers {
     @Override
     public void awaitUntil(BooleanSupplier condition) {
         Awaitility.await().atMost(PATIENCE).pollInterval(Duration.ofMillis(20)).until(condition::getAsBoolean);
+    }
+
+    @Override
+    public void stopReplication() {
+        try {
+            assertThat(new ProcessBuilder(
+                                    "sh",
+                                    "-c",
+                                    "kill -STOP " + processes.get("slave").pid())
+                            .start()
+                            .onExit()
+                            .join()
+                            .exitValue())
+                    .isZero();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** The slave is killed too, or it would read the last messages from its socket. */
+    @Override
+    public void failOver(BooleanSupplier isElected) {
+        Stream.of("master", "slave")
+                .forEach(name -> processes.get(name).destroyForcibly().onExit().join());
+        try {
+            launch("slave", "broker.BrokerStartup", brokerSettings(setup, 1, slavePort));
+            awaitUntil(isElected);
+            launch("master", "broker.BrokerStartup", brokerSettings(setup, 0, masterPort));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Override

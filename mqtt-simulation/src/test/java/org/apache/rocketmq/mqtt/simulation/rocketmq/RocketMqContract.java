@@ -52,8 +52,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What RocketMQ and its model answer to each request of the gateway, with a master and an asynchronous slave. It does
- * not cover controllers, synchronous slaves or any {@link BrokerFault}: there the model follows RocketMQ's source.
+ * What RocketMQ and its model answer to each request of the gateway, with a master and an asynchronous slave. {@link FailoverContract}
+ * covers a controller. For synchronous slaves and other faults, the model follows RocketMQ's source.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class RocketMqContract {

@@ -41,6 +41,12 @@ interface Servers extends AutoCloseable {
 
     void awaitUntil(BooleanSupplier condition);
 
+    /** Until the next failover. */
+    void stopReplication();
+
+    /** Kills the master, and starts it again when the controller has elected the slave. */
+    void failOver(BooleanSupplier isElected);
+
     @Override
     void close();
 

@@ -266,6 +266,81 @@ final class BrokerFailuresTest {
         assertThat(outcome.counts().get("mqtt_store_reference_copies")).isPositive();
     }
 
+    @Test
+    void aBurstArrivesIfItsReferenceIsLostWithItsGateway() {
+        at(6_500, new Action.Leave(READER, Connection.End.DISCONNECTED, 20_000, 1));
+        at(
+                7_000,
+                new Action.Publish(
+                        WRITER, new Content(List.of("a/x/0", "a/x/1", "a/x/0", "a/x/1"), 1, Content.Option.NONE, 0)));
+        crash(8_000, 0);
+        fault(8_000, BrokerFault.FAILOVER, 5_000);
+
+        assertOnlyEntriesAreLost(Duration.ofMillis(7_000));
+    }
+
+    @Test
+    void aCommandArrivesIfItsCopyIsLostWithAllGateways() {
+        at(6_500, new Action.Leave(READER, Connection.End.DISCONNECTED, 20_000, 1));
+        at(7_000, new Action.Send(Content.of("a/x/0", 1)));
+        IntStream.range(0, 3).forEach(gateway -> crash(9_500, gateway));
+        fault(9_500, BrokerFault.FAILOVER, 5_000);
+
+        assertOnlyEntriesAreLost(Duration.ofMillis(7_000));
+    }
+
+    /** Stops the replication later and later, until the slave has the messages. It then lacks their entry. */
+    private void assertOnlyEntriesAreLost(Duration sent) {
+        for (Duration cut = sent; cut.compareTo(sent.plusMillis(20)) < 0; cut = cut.plusNanos(400_000)) {
+            Step lag = new StorageFault(cut, Target.master(0), BrokerFault.REPLICATION_LAG, Duration.ofSeconds(3));
+            steps.add(lag);
+            Map<String, Long> counts = assertNoFindings(Replication.ASYNC_SLAVE).counts();
+            steps.remove(lag);
+            assertThat(counts.keySet()).noneMatch(key -> key.contains("excused: BROKER_LOST_ENTRY"));
+            if (counts.get(Run.LOST_ENTRIES) > 0) {
+                return;
+            }
+        }
+        throw new AssertionError("no cut lies between a message and its entry");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aBacklogKeepsItsOrderAfterItsTopicHasMovedAndReturned(int broker) {
+        at(6_500, new Action.Leave(READER, Connection.End.DISCONNECTED, 20_000, 1));
+        steps.add(new StorageFault(
+                Duration.ofSeconds(8), Target.master(broker), BrokerFault.DISK_FULL, Duration.ofMillis(2_500)));
+        for (long millis = 7_000; millis < 20_000; millis += 300) {
+            at(millis, new Action.Publish(WRITER, Content.of("a/x/0", 1)));
+            at(millis, new Action.Send(Content.of("a/x/1", 1)));
+        }
+
+        assertNothingExcused(run(Replication.NONE, 2), "out-of-order");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void noOtherBrokerStoresAMessageThatWaitsInAStalledIndex(int broker) {
+        at(6_500, new Action.Subscribe(READER, "a/y/0", 1, List.of()));
+        steps.add(new StorageFault(
+                Duration.ofSeconds(7), Target.master(broker), BrokerFault.INDEX_LAG, Duration.ofSeconds(9)));
+        at(7_100, new Action.Publish(WRITER, Content.of("a/y/0", 1)));
+
+        assertNothingExcused(run(Replication.NONE, 2), "repeated");
+    }
+
+    private static void assertNothingExcused(Outcome outcome, String kind) {
+        assertThat(outcome.findings()).isEmpty();
+        assertThat(outcome.counts().keySet())
+                .contains(kind + " judged")
+                .noneMatch(key -> key.startsWith(kind + " excused"));
+    }
+
+    private void crash(long millis, int gateway) {
+        steps.add(new ServerFault(
+                Duration.ofMillis(millis), Target.gateway(gateway), ServerFault.How.CRASH, Duration.ofSeconds(2)));
+    }
+
     /** The writer leaves between the two steps of its burst, and repeats the messages at another gateway. */
     private void burstWithoutReference() {
         fault(7_000, BrokerFault.SLOW_SENDS, 500);

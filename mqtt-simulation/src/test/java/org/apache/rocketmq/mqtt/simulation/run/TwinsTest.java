@@ -8,9 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.simulation.clients.Action;
 import org.apache.rocketmq.mqtt.simulation.clients.ClientStep;
 import org.apache.rocketmq.mqtt.simulation.clients.Content;
@@ -26,27 +24,11 @@ import org.apache.rocketmq.mqtt.simulation.rocketmq.Flavour;
 import org.apache.rocketmq.mqtt.simulation.rocketmq.Replication;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The first seeds whose clusters can have tenants, with twins of their clients. */
+/** Stories in which each client has a twin in a tenant. */
 @Tag("slow")
 final class TwinsTest {
-    static LongStream seeds() {
-        return LongStream.iterate(1, seed -> seed + 1)
-                .filter(seed -> Plans.of(seed).variant().features().contains(Feature.FLEETS))
-                .limit(Integer.getInteger("seeds", 4));
-    }
-
-    @ParameterizedTest
-    @MethodSource("seeds")
-    void bothTenantsKeepAllGuarantees(long seed) {
-        Plan<Variant> plan = Plans.of(seed);
-        Outcome outcome = Run.of(new Plan<>(seed, Twins.addTo(plan.variant()), plan.steps()));
-
-        assertThat(outcome.findings()).isEmpty();
-        assertThat(outcome.counts().get(Twins.DELIVERIES)).isPositive();
-    }
 
     /** @param brokers for each, whether it has RocksDB and gets its boundary, or has files and too few light queues */
     @ParameterizedTest
