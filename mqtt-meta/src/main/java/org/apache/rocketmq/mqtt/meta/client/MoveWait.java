@@ -28,7 +28,7 @@ final class MoveWait {
     /** The pauses grow, because all clients of a failed front may wait together. */
     CompletionStage<Void> pause() {
         long passed = passedMillis();
-        return pause(Math.max(SHORTEST_PAUSE_MILLIS, Math.min(passed / 2, LONGEST_MILLIS - passed)));
+        return pause(Math.max(SHORTEST_PAUSE_MILLIS, Math.min(passed / 2, Math.abs(LONGEST_MILLIS - passed))));
     }
 
     CompletionStage<Void> pause(long millis) {

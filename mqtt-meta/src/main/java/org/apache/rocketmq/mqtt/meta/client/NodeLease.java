@@ -354,7 +354,7 @@ final class NodeLease implements AutoCloseable {
     private void renew(InGroup group) {
         long run;
         synchronized (this) {
-            isUnsureSinceSuspension |= wasSuspended();
+            isUnsureSinceSuspension |= wasSuspended() && !isSure();
             ranAt = host.nanos();
             if (!joined || isJoining || group.isSending || hasLeft) {
                 return;

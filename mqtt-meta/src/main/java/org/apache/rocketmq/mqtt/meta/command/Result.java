@@ -79,7 +79,7 @@ public sealed interface Result {
     /** Rows of dead nodes, deleted sessions or a summary are left for later entries. A node with such rows has not joined. */
     record StillEnding() implements Result {}
 
-    /** Nothing changed, because the session is parked, or was unparked a moment ago. */
+    /** Nothing changed, because the session is parked, was unparked a moment ago, or awaits its will to change its group. */
     record Moving() implements Result {
         /** An unparked session has this time for the packets that came with its ticket, such as a DISCONNECT. */
         public static final long ARRIVAL_MILLIS = 150;

@@ -94,7 +94,8 @@ record HomeRows(StateTransaction transaction, ClaimRows claims, SessionRows sess
 
         ClaimRow row = claims.latest(client);
         if (row == null) {
-            return transaction.head.elsewhere(null);
+            // Its home would not know of these wills, which must precede the messages of its next connection.
+            return sessions.wills().of(client).isEmpty() ? transaction.head.elsewhere(null) : new Result.Moving();
         }
         long absentMillis = transaction.nowMillis - row.endedAt();
         if (row.isConnected()

@@ -23,7 +23,7 @@ record LeavingQueries(TableStore store, StateHeader head) {
     private static final int PAGE_ROWS = 200;
     private static final int PAGE_BYTES = 256 << 10;
 
-    /** Includes clients that have only a waiting will, because their return must cancel it. */
+    /** Includes clients that have only a will, because their return must cancel it or wait for it. */
     Answer list(Query.ListLeaving query) {
         List<Answer.Client> found = new ArrayList<>();
         String next = page(
@@ -32,7 +32,16 @@ record LeavingQueries(TableStore store, StateHeader head) {
                 query.after(),
                 id -> !head.division.isHomeOf(new ClientId(id)),
                 (id, row) -> found.add(ClientQueries.client(id, row)));
-        return new Answer.ClientPage(found, next);
+
+        List<Answer.Client> due = new ArrayList<>();
+        String nextDue = page(
+                Table.REMOVED,
+                Keys.OF_DUE_WILLS,
+                query.after(),
+                id -> !head.division.isHomeOf(new ClientId(id)),
+                (id, epochs) -> due.add(new Answer.Client(new ClientId(id), 0, false, 0, null, 0)));
+        return Answer.ClientPage.merge(
+                List.of(new Answer.ClientPage(due, nextDue), new Answer.ClientPage(found, next)), PAGE_ROWS);
     }
 
     Answer list(Query.ListLeavingRetained query) {
