@@ -656,7 +656,7 @@ public final class DataServer implements AutoCloseable {
     public List<String> brokers() {
         return cluster.brokers().stream()
                 .map(broker -> broker + " " + broker.capabilities().version()
-                        + (broker.hasMaster() ? "" : ", its master is away, slaves are read"))
+                        + (broker.hasMaster() ? "" : ", its master is away, slaves are read") + broker.describeFiles())
                 .sorted()
                 .toList();
     }

@@ -329,6 +329,14 @@ public final class Broker {
         return budget != null && budget.isInFiles() && isRocketMq;
     }
 
+    /** For operators; empty unless its light queues are files. */
+    public String describeFiles() {
+        LightQueueBudget budget = lightQueues.budget();
+        return budget == null || budget.fileSetting().isEmpty()
+                ? ""
+                : ", each light queue is a sparse file of " + budget.fileSetting() + " bytes";
+    }
+
     public LogStart logStart() {
         return logStart;
     }

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.Retry;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
@@ -100,7 +102,17 @@ public final class Markers {
         });
     }
 
-    CompletionStage<RemotingCommand> pull(String master, long queueOffset, int most, long holdMillis) {
+    /** A broker can forget a pull that it holds, so it is asked again at the end of the time. */
+    CompletionStage<RemotingCommand> await(String master, long queueOffset, int most, long holdMillis) {
+        return connections
+                .host
+                .within(Duration.ofMillis(holdMillis), pull(master, queueOffset, most, holdMillis))
+                .exceptionallyCompose(fault -> Stages.causeOf(fault) instanceof TimeoutException
+                        ? pull(master, queueOffset, most, 0)
+                        : CompletableFuture.failedStage(fault));
+    }
+
+    private CompletionStage<RemotingCommand> pull(String master, long queueOffset, int most, long holdMillis) {
         return connections.pulls.call(
                 master,
                 RequestCode.PULL_MESSAGE,

@@ -90,7 +90,7 @@ final class QueueRebuildCheck {
     }
 
     private CompletionStage<Boolean> readMarkers(Broker broker, Run run, long latestOffset) {
-        return markers.pull(broker.address(), run.readFrom, MOST_READ, HOLD_MILLIS)
+        return markers.await(broker.address(), run.readFrom, MOST_READ, HOLD_MILLIS)
                 .thenApply(response -> switch (response.getCode()) {
                     case ResponseCode.SUCCESS -> {
                         List<MessageExt> read = EncodedMessages.in(response.getBody());

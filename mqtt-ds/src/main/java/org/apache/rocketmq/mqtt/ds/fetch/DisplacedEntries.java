@@ -311,20 +311,28 @@ public final class DisplacedEntries implements BrokerCalls.Repair {
             MessageExt copy = copyAt(offset);
             Map.Entry<Long, MessageExt> later = others.higherEntry(offset);
             if (later == null) {
+                if (!isInFile && (isCutShort || !withoutOriginal.contains(offset))) { // readers pass it
+                    count(offset);
+                }
                 return;
             }
             // Readers rely on rising positions.
             boolean isInOrder =
                     positionOf(copy) > positionBefore(offset) && positionOf(copy) < positionOf(later.getValue());
             resolve(offset, isInOrder ? positionOf(copy) : Math.max(0, positionBefore(offset)), false);
-            if ((isCutShort || !withoutOriginal.contains(offset)) && hasItsOffset(later.getValue(), later.getKey())) {
-                fillers.displaced().increment();
-                LOG.warn(
-                        "queue={} offset={} a message was not found: a consumer has copied another one to topic {}, as a dead letter or in a batch, and RocketMQ has put the copy in its place",
-                        queue,
-                        offset,
-                        copy.getTopic());
+            if ((isCutShort || !isInOrder || !withoutOriginal.contains(offset))
+                    && hasItsOffset(later.getValue(), later.getKey())) {
+                count(offset);
             }
+        }
+
+        private void count(long offset) {
+            fillers.displaced().increment();
+            LOG.warn(
+                    "queue={} offset={} a message was not found: a consumer has copied another one to topic {}, as a dead letter or in a batch, and RocketMQ has put the copy in its place",
+                    queue,
+                    offset,
+                    copyAt(offset).getTopic());
         }
 
         private CompletionStage<Void> restore(long offset) {

@@ -14,9 +14,16 @@ import org.apache.rocketmq.mqtt.ds.capability.LightQueuePull;
  * @param isExceeded it has stopped to read them
  * @param tellsCount the broker can be asked how many it has
  * @param keepsNames its heap keeps each name that a message or a request has had, until it restarts
+ * @param fileSetting the key and value for the length of each file; empty without files
  */
 public record LightQueueBudget(
-        boolean isInFiles, long quota, boolean stopsReads, boolean isExceeded, boolean tellsCount, boolean keepsNames) {
+        boolean isInFiles,
+        long quota,
+        boolean stopsReads,
+        boolean isExceeded,
+        boolean tellsCount,
+        boolean keepsNames,
+        String fileSetting) {
 
     public static final long UNLIMITED = Integer.MAX_VALUE;
 
@@ -29,6 +36,8 @@ public record LightQueueBudget(
     /** The embedded broker reports this setting: its own index needs no heap. */
     private static final String OWN_INDEX = "mqttLightQueueIndex";
 
+    private static final String FILE_BYTES = "mappedFileSizeConsumeQueue";
+
     public static LightQueueBudget of(BrokerFacts facts) {
         return new LightQueueBudget(
                 facts.keepsLightQueuesInFiles(),
@@ -38,7 +47,11 @@ public record LightQueueBudget(
                 facts.setting("enableLmqQuota").isPresent(), // the request came with this setting
                 !facts.keepsLightQueuesInFiles()
                         && !facts.isOn(OWN_INDEX)
-                        && facts.release().isPresent());
+                        && facts.release().isPresent(),
+                facts.setting(FILE_BYTES)
+                        .filter(any -> facts.keepsLightQueuesInFiles())
+                        .map(bytes -> FILE_BYTES + "=" + bytes)
+                        .orElse(""));
     }
 
     /** The most light queues that gateways plan with. A tenth of the quota is left for errors of the count. */

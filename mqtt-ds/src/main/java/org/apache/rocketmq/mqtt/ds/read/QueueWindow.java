@@ -208,6 +208,7 @@ final class QueueWindow {
         if (start != null
                 && (start.logGeneration() != next.logGeneration() || start.hasBoundary() == next.hasBoundary())) {
             unread.clear(); // the broker may have lost them
+            catchingUp = true; // or it has them, and other queues must not overtake them [MQTT-4.6.0-5]
         }
         completeFrom = next.position();
         // A cursor from before the first start is at offset 0, which is far from those with a boundary.

@@ -25,7 +25,7 @@ final class TopicHistory {
     private static final Logger LOG = LoggerFactory.getLogger(TopicHistory.class);
     private static final long REFRESH_MILLIS = 10_000;
 
-    /** The first message creates the topic. */
+    /** The first message creates the topic, and a broker that returns brings its queues. */
     private static final long WHILE_MISSING_MILLIS = 1_000;
 
     private final ReplayContext context;
@@ -74,6 +74,8 @@ final class TopicHistory {
                                 LOG.debug("topic={} its queues are not known: {}", parent, fault.toString());
                             }
                             boolean isKnown = fault == null
+                                    && context.cluster.expected().stream().allMatch(Broker::isListed)
+                                    && context.cluster.away().isEmpty()
                                     && found.stream()
                                             .anyMatch(each -> each.topic().equals(parent));
                             context.after(isKnown ? REFRESH_MILLIS : WHILE_MISSING_MILLIS, () -> {
