@@ -77,7 +77,9 @@ final class BrokerPluginTest {
             rocketMq.stop();
             String log = Files.readString(home.resolve("logs/gateway.log"));
             assertThat(log).contains("ready: ", "stopping").doesNotContain("together with the broker");
-            assertThat(log.substring(log.lastIndexOf("stopping"))).contains("stopped").doesNotContain("is left out");
+            assertThat(log.substring(log.lastIndexOf("stopping")))
+                    .contains("stopped")
+                    .doesNotContain("is left out");
         }
     }
 

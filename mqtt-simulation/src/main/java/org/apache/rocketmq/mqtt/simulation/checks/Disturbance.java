@@ -20,18 +20,21 @@ public record Disturbance(Kind kind, int gateway, int other, long from, long to)
         GATEWAY_PAUSED,
         /** A planned stop or a drain. */
         GATEWAY_STOPPED,
+        /** Comes with a stop, but not with a drain. */
+        GATEWAY_ENDED,
         /** A gateway gets no timely answers from the metadata. Without a majority or a leader, none does. */
         META_CUT,
         PEER_CUT,
         BROKER_FAILED,
         /** Comes with {@link #BROKER_FAILED}. */
         BROKER_LOST_POWER,
+        /** A server of a broker with a slave is down or not listed. */
+        SLAVE_AWAY,
         /** A broker is added or drained, or the gateways get another {@code brokerBy}. Alone, it excuses nothing. */
         LAYOUT_CHANGED,
         /** The gateways agree on the boundary of a broker. Alone, it excuses nothing. */
         BOUNDARY_CHOSEN,
-        /** Clients change their group of the metadata from now on. */
-        GROUPS_ADDED,
+
         /** A session has counted that it no longer waits for a queue which it cannot read. */
         ORDER_GIVEN_UP,
         INDEX_LAG,

@@ -78,8 +78,7 @@ enum Excuse {
     LATE_CONNECT,
     /** The messages of a client wait for the will of its last connection. */
     AWAITS_WILL,
-    /** A client without a stored session has moved to another metadata group while its will was due. */
-    GROUP_CHANGED,
+
     /** A late will with RETAIN is dropped if its client has retained another message since (adr/008). */
     WILL_REPLACED,
     /** No other member gets a message of QoS 2 whose member's session has ended [MQTT5-4.8.2-5]. */

@@ -4,7 +4,7 @@ package org.apache.rocketmq.mqtt.simulation.checks;
 import static org.apache.rocketmq.mqtt.simulation.checks.Causes.silence;
 import static org.apache.rocketmq.mqtt.simulation.checks.Causes.storedBy;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_CRASHED;
-import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_STOPPED;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_ENDED;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 
@@ -45,7 +45,7 @@ record LossExcuses(Limits limits, Disturbances faults, Causes causes) {
         return (faults.hit(Disturbance.ANY, message.due(), to, Disturbance.Kind.BROKER_LOST_POWER)
                         || (message.origin != Message.Origin.SERVICE
                                 && !limits.features().contains(Feature.FORMAT_5)))
-                && causes.hitPublisher(message, message.due(), to + RESTORE_TIME, GATEWAY_CRASHED, GATEWAY_STOPPED);
+                && causes.hitPublisher(message, message.due(), to + RESTORE_TIME, GATEWAY_CRASHED, GATEWAY_ENDED);
     }
 
     /** Without an acknowledgement, only a delivery from a light queue shows that a message was stored completely. */

@@ -32,6 +32,7 @@ record RepeatExcuses(Limits limits, Disturbances faults, Causes causes) {
                 .count();
         return Excuse.GATEWAY_SUSPENDED
                 .when(causes.hitPublisher(message, message.due(), storedBy(message), GATEWAY_PAUSED))
+                .or(() -> Excuse.BROKER_LOST_MESSAGE.when(message.hasReturned))
                 .or(() -> Excuse.LATE_SEND.when(held > 0 && message.copies() - held <= 1));
     }
 
@@ -48,7 +49,12 @@ record RepeatExcuses(Limits limits, Disturbances faults, Causes causes) {
             return Optional.empty();
         }
         boolean atLeastOnce = message.qos == 1 && message.origin == Message.Origin.CLIENT;
-        boolean mayPrecedeSlave = message.qos < 2 || !limits.keepsAcknowledged();
+        boolean mayPrecedeSlave = message.qos < 2
+                || !limits.keepsAcknowledged()
+                || message.deliveries.stream()
+                        .anyMatch(first -> first.at < second.at
+                                && first.connection.session == second.connection.session
+                                && faults.hit(ANY, first.at, first.at, Disturbance.Kind.SLAVE_AWAY));
         return Excuse.BROKER_LOST_ENTRY
                 .when(mayPrecedeSlave && message.entryDestroyed < second.at)
                 .or(() -> Excuse.BROKER_LOST_MESSAGE.when(mayPrecedeSlave && message.destroyed))
@@ -73,7 +79,8 @@ record RepeatExcuses(Limits limits, Disturbances faults, Causes causes) {
                         && !each.dup
                         && !each.retained)
                 .count();
-        return arrivals > message.writes.size() + message.lostEntries + message.attempts.size();
+        return arrivals
+                > message.writes.size() + message.lostEntries + (message.hasReturned ? 1 : 0) + message.attempts.size();
     }
 
     private Optional<Excuse> progressLost(Delivery first, Delivery second, boolean shared) {

@@ -90,16 +90,13 @@ record WillExcuses(Disturbances faults, Causes causes, ConnectionExcuses connect
     }
 
     /**
-     * Only a stored session keeps a client in the group of the metadata that knows its will. And a broker still takes the send
-     * of a gateway that has lost its lease.
+     * A broker still takes the send of a gateway that has lost its lease.
      */
     Optional<Excuse> afterReturn(Connection earlier, Connection later) {
-        return Excuse.GROUP_CHANGED
-                .when(!earlier.isPersistent() && faults.hit(ANY, 0, later.accepted, Disturbance.Kind.GROUPS_ADDED))
-                .or(() -> Excuse.LATE_SEND.when(faults.during(
-                                ANY, earlier.heard, later.accepted, Disturbance.Kind.BROKER_FAILED, GATEWAY_PAUSED)
+        return Excuse.LATE_SEND.when(
+                faults.during(ANY, earlier.heard, later.accepted, Disturbance.Kind.BROKER_FAILED, GATEWAY_PAUSED)
                         .anyMatch(fault ->
-                                fault.gateway() != ANY && faults.hitLease(fault.gateway(), fault.from(), fault.to()))));
+                                fault.gateway() != ANY && faults.hitLease(fault.gateway(), fault.from(), fault.to())));
     }
 
     /** A new leader starts all leases again. */

@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.simulation.faults;
 
 import java.time.Duration;
 import java.util.stream.IntStream;
-import org.apache.rocketmq.mqtt.simulation.checks.Disturbance;
 import org.apache.rocketmq.mqtt.simulation.cluster.Cluster;
 
 /**
@@ -20,7 +19,7 @@ public record AddGroups(Duration at, Duration lasts) implements Fault {
     @Override
     public void inject(Cluster cluster, FaultLog log) {
         cluster.addGroups(GROUPS);
-        log.add(Disturbance.Kind.GROUPS_ADDED, Disturbance.ANY, Disturbance.ANY, Duration.ZERO);
+
         restartNext(cluster, log);
     }
 

@@ -27,6 +27,7 @@ public final class FaultLog {
     private final List<Integer> open = new ArrayList<>();
     private final long[] memberFailsUntil = new long[Cluster.MEMBERS];
     private boolean lacksMetadata;
+    private boolean lacksSlave;
     private long ordersGivenUp;
     private final Set<String> announcedBoundaries = new HashSet<>();
 
@@ -92,6 +93,7 @@ public final class FaultLog {
         checkMetadata();
         checkBoundaries();
         checkOrder();
+        checkSlaves();
         world.after(CHECK, this::watchMetadata);
     }
 
@@ -101,6 +103,17 @@ public final class FaultLog {
             add(Kind.META_CUT, Disturbance.ANY, Disturbance.ANY, CHECK, () -> {
                 lacksMetadata = !hasMetadata();
                 return !lacksMetadata;
+            });
+        }
+    }
+
+    private void checkSlaves() {
+        BooleanSupplier areListed = () -> cluster.rocketMq().brokers().stream().noneMatch(BrokerGroup::lacksSlave);
+        if (!lacksSlave && !areListed.getAsBoolean()) {
+            lacksSlave = true;
+            add(Kind.SLAVE_AWAY, Disturbance.ANY, Disturbance.ANY, CHECK, () -> {
+                lacksSlave = !areListed.getAsBoolean();
+                return !lacksSlave;
             });
         }
     }

@@ -47,6 +47,14 @@ public record ServerFault(Duration at, Target server, How how, Duration lasts) i
         if (!isFront && cluster.hasNodes() && how.ofGateway == Kind.GATEWAY_PAUSED) {
             log.addMember(server.index(), lasts);
         }
+        if (!isFront && how == How.STOP) {
+            log.add(
+                    Kind.GATEWAY_ENDED,
+                    server.index(),
+                    Disturbance.ANY,
+                    lasts,
+                    () -> service.server().isPresent());
+        }
         log.add(
                 isFront ? Kind.FRONT_FAILED : how.ofGateway,
                 server.gatewayOrAny(),

@@ -162,7 +162,10 @@ public final class History {
     }
 
     public void lost(String topic, byte[] body, boolean isLost) {
-        original(topic, body).ifPresent(message -> message.lostCopies += isLost ? 1 : -1);
+        original(topic, body).ifPresent(message -> {
+            message.lostCopies += isLost ? 1 : -1;
+            message.hasReturned |= !isLost;
+        });
     }
     /** The gateway's own topics have further copies, which consumers do not read. */
     private Optional<Message> original(String topic, byte[] body) {

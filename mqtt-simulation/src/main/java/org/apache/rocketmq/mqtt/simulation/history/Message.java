@@ -73,6 +73,9 @@ public final class Message {
     public long acknowledged = NEVER;
     /** How many stored copies a broker has lost. */
     public int lostCopies;
+
+    /** Whether a former master was promoted again with such a copy. */
+    public boolean hasReturned;
     /** Whether a broker lost it after it had confirmed or shown it. */
     public boolean destroyed;
     /** When a broker lost an entry that added it to light queues. */

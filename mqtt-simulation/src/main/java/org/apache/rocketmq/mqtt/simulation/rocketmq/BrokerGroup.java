@@ -138,6 +138,14 @@ public final class BrokerGroup {
                 server -> server.ifRunning(broker -> cluster.nameServer.routes().add(broker.registration())));
     }
 
+    public boolean lacksSlave() {
+        return servers.size() > 1
+                && servers.stream()
+                        .map(Server::running)
+                        .anyMatch(broker ->
+                                broker == null || !cluster.nameServer.routes().has(broker.registration()));
+    }
+
     boolean isHealthy() {
         return faultEnds.keySet().stream().noneMatch(this::suffers)
                 && servers.stream().allMatch(this::isHealthy);

@@ -187,7 +187,7 @@ final class BridgeScene {
     private static boolean isPlanned(Disturbance fault) {
         return fault.kind() == Disturbance.Kind.GATEWAY_STOPPED
                 || fault.kind() == Disturbance.Kind.LAYOUT_CHANGED
-                || fault.kind() == Disturbance.Kind.GROUPS_ADDED;
+                || fault.kind() == Disturbance.Kind.GATEWAY_ENDED;
     }
 
     private void acknowledged(Message inbound) {

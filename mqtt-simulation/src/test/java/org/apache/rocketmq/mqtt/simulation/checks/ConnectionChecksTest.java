@@ -102,7 +102,11 @@ class ConnectionChecksTest {
         story.fault(META_CUT, 1, 30);
         Connection other = story.subscriber("a/+", 1);
         story.pass(20);
+        long ended = story.history.now();
         story.reconnect(other, End.LOST, 0);
+        assertThat(story.checks.judge().counts()).doesNotContainKey("connection-lost excused: LEASE_LOST");
+
+        story.history.leaseEnds.add(new LeaseEnd("gateway-1", ended, ended));
         assertThat(story.checks.judge().counts()).containsEntry("connection-lost excused: LEASE_LOST", 1L);
     }
 

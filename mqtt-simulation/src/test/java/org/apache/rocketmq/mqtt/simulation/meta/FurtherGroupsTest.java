@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
@@ -317,6 +318,25 @@ final class FurtherGroupsTest {
         assertThat(claim(gateway, device(0)).isPresent()).isTrue();
         assertThat(((Answer.StatusCounts) groups.get(1).ask(new Query.Status())).sessions())
                 .isOne();
+    }
+
+    @Test
+    void aClientWithoutASessionChangesItsGroupAfterItsWill() {
+        Will will = new Will(new TopicName("w"), Payload.EMPTY, Qos.AT_LEAST_ONCE, true);
+        Gateway gateway = connectInRoot(will);
+        Claimed clean = call(gateway, metadata -> metadata.sessions().claim(device(0), true, null));
+        call(gateway, metadata -> metadata.sessions().release(clean.claim(), List.of()));
+        world.runFor(Duration.ofSeconds(10));
+
+        CompletableFuture<Claimed> next = call(
+                gateway,
+                metadata -> CompletableFuture.completedStage(
+                        metadata.sessions().claim(device(0), true, null).toCompletableFuture()));
+        world.runFor(Duration.ofSeconds(1));
+
+        assertThat(next).isNotDone();
+        call(gateway, metadata -> metadata.wills().published(clean.overtaken()));
+        assertThat(Homes.ofEpoch(world.await(next, PATIENCE).claim().epoch())).isOne();
     }
 
     @Test

@@ -166,8 +166,7 @@ class BrokerFaultsTest {
     private ModelServers start(Replication replication) {
         ModelServers servers = new ModelServers(new BrokerSetup(Flavour.V5, replication, false, true, false));
         servers.cluster.onDestroyed(
-                body -> destroyed.add(new String(body, StandardCharsets.UTF_8)),
-                (body, isElsewhere) -> destroyed.add("an entry"));
+                body -> destroyed.add(new String(body, StandardCharsets.UTF_8)), body -> destroyed.add("an entry"));
         return servers;
     }
 

@@ -43,7 +43,7 @@ abstract class FailoverContract {
             servers = started;
             InetSocketAddress former = servers.master();
             InetSocketAddress next = servers.slave();
-            servers.awaitUntil(() -> status(former).isMaster());
+            servers.awaitUntil(() -> isListedAsMaster(former));
             store(former, "kept");
             servers.awaitUntil(
                     () -> status(former).getInSyncSlaveNums() == 1 && read(next).size() == 1);

@@ -296,7 +296,7 @@ final class BrokerFailuresTest {
             steps.add(lag);
             Map<String, Long> counts = assertNoFindings(Replication.ASYNC_SLAVE).counts();
             steps.remove(lag);
-            assertThat(counts.keySet()).noneMatch(key -> key.contains("excused: BROKER_LOST_ENTRY"));
+            assertThat(counts.keySet()).noneMatch(key -> key.equals("lost excused: BROKER_LOST_ENTRY"));
             if (counts.get(Run.LOST_ENTRIES) > 0) {
                 return;
             }

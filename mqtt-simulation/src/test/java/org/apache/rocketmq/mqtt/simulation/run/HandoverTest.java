@@ -449,19 +449,19 @@ final class HandoverTest {
         assertThat(outcome.counts().keySet()).noneMatch(key -> key.startsWith("skipped excused"));
     }
 
-    @Test
-    void aGatewayThatWakesUpWithoutMetadataGoesOnDelivering() {
+    @ParameterizedTest
+    @CsvSource({"4, 0", "12, 1"})
+    void aGatewayThatWakesUpWithoutMetadataDeliversUnlessItsLeaseMayHaveEnded(int pauseSeconds, int held) {
         Outcome outcome = run(
                 Profile.of("reader", Profile.Protocol.MQTT5, 0, 0),
                 new MemberFault(FAULT_AT, Target.MEMBERS, MemberFault.How.CRASH, THREE_LEASES.multipliedBy(2)),
-                new ServerFault(FAULT_AT, Target.gateway(0), ServerFault.How.PAUSE, Duration.ofSeconds(8)),
-                new ClientStep(FAULT_AT.plusSeconds(1), new Action.Publish(WRITER, Content.of("a/x", 1))),
+                new ServerFault(FAULT_AT, Target.gateway(0), ServerFault.How.PAUSE, Duration.ofSeconds(pauseSeconds)),
                 new ClientStep(FAULT_AT.plus(THREE_LEASES), new Action.Publish(WRITER, Content.of("a/x", 1))));
 
         assertThat(outcome.findings()).isEmpty();
-        assertThat(count(outcome, "delivery-late excused: PATH_BROKEN"))
-                .as("only the message of the pause")
-                .isOne();
+        assertThat(outcome.counts().keySet())
+                .filteredOn(key -> key.startsWith("delivery-late excused"))
+                .hasSize(held);
     }
 
     private static long count(Outcome outcome, String name) {

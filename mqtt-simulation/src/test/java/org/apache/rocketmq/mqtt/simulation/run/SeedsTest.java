@@ -3,7 +3,10 @@ package org.apache.rocketmq.mqtt.simulation.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.stream.LongStream;
+import org.apache.rocketmq.mqtt.simulation.faults.Family;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -15,6 +18,14 @@ final class SeedsTest {
 
     static LongStream seeds() {
         return LongStream.rangeClosed(1, SEEDS);
+    }
+
+    /** A queue starts again in a new log generation, while another queue of its session has a later message. */
+    @Test
+    void keepsTheOrderAcrossQueuesAfterAFailover() {
+        List<Family> faults = List.of(Family.FAILOVER, Family.FAILOVER, Family.CRASH, Family.PLANNED, Family.BROKER);
+
+        assertThat(Run.of(Plans.of(870169, null, faults)).findings()).isEmpty();
     }
 
     @ParameterizedTest
