@@ -286,6 +286,7 @@ public final class DataServer implements AutoCloseable {
         health = new BrokerHealth(cluster, topics, host::nanos, meters);
         cluster.listen(subscribedQueues);
         cluster.listen(health);
+        cluster.useFeatures(gateways.nodes()::allSupport);
         cluster.commitLogs().shareWith(() -> gateways.nodes().living().size() > 1);
         SendSettings sending = settings.forSending();
         cluster.calls()

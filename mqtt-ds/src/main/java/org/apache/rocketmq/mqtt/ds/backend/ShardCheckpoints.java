@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 
 /** The next offset of each queue of a shard. Owned by the scheduler's thread; readers only call {@link #move}. */
@@ -23,6 +24,12 @@ final class ShardCheckpoints {
 
     private final Map<String, Checkpoint> current = new LinkedHashMap<>();
     private final Map<String, Long> saved = new LinkedHashMap<>();
+
+    private final Predicate<Feature> allSupport;
+
+    ShardCheckpoints(Predicate<Feature> allSupport) {
+        this.allSupport = allSupport;
+    }
 
     /** Takes over the checkpoints of the previous assignment: those among {@code found} of the shard's topics. */
     void load(Map<String, Long> found, String handler, Predicate<String> topics) {
@@ -125,7 +132,7 @@ final class ShardCheckpoints {
         saved.keySet().forEach(name -> changes.put(name, NONE));
         current.forEach((name, each) -> {
             changes.put(name, each.toSave());
-            changes.put(name + FIRST_ENTRY, each.firstEntry);
+            changes.put(name + FIRST_ENTRY, allSupport.test(Feature.FORMAT_5) ? each.firstEntry : NONE);
         });
         changes.entrySet().removeIf(entry -> entry.getValue().equals(saved.getOrDefault(entry.getKey(), NONE)));
         return changes;

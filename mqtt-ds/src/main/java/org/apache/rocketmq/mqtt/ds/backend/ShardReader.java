@@ -37,7 +37,7 @@ final class ShardReader implements ShardAssignment {
     private final SubscribedTopics subscribed;
     private final Predicate<String> inShard;
     private final BooleanSupplier sure;
-    private final ShardCheckpoints checkpoints = new ShardCheckpoints();
+    private final ShardCheckpoints checkpoints;
     private final CheckpointSaver saver;
     final TopicReaders routed;
     private final TopicReaders direct;
@@ -61,6 +61,7 @@ final class ShardReader implements ShardAssignment {
         this.subscribed = context.subscribed();
         this.inShard = inShard;
         this.sure = sure;
+        this.checkpoints = new ShardCheckpoints(context.cluster()::allSupport);
         this.saver = new CheckpointSaver(
                 checkpoints,
                 this,

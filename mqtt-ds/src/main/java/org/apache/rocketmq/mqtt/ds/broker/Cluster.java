@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
@@ -24,6 +25,7 @@ import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
@@ -63,6 +65,7 @@ public final class Cluster implements AutoCloseable {
     private final AsyncRemotingClient names;
     private final NameServerCalls nameServer;
     private final BrokerCalls calls;
+    private volatile Predicate<Feature> features = feature -> false;
     private final UnavailableBrokers unavailable;
     private final CommitLogTracker commitLogs;
     private final CommitLogStateStore store;
@@ -375,6 +378,15 @@ public final class Cluster implements AutoCloseable {
                                 .handle((answer, fault) -> fault == null && answering.add(broker)))
                         .toList())
                 .thenApply(done -> answering);
+    }
+
+    /** To be called before the start. */
+    public void useFeatures(Predicate<Feature> ofAllGateways) {
+        features = ofAllGateways;
+    }
+
+    public boolean allSupport(Feature feature) {
+        return features.test(feature);
     }
 
     /** See {@link SlaveProgress}. */

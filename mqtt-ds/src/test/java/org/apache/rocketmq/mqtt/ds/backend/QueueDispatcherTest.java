@@ -575,7 +575,7 @@ final class QueueDispatcherTest {
                 at -> sources.get(at.queueId()),
                 (at, topic) -> CompletableFuture.completedStage(FakeConsumeQueue.endsOf(sources)),
                 () -> List.of(broker),
-                new ShardCheckpoints(),
+                new ShardCheckpoints(feature -> true),
                 assignment,
                 delayed,
                 Runnable::run,
