@@ -257,7 +257,7 @@ public record QueueReader(
         List<Reference.Target> targets = new ArrayList<>(0);
         for (Unresolved each : references) {
             List<Message> known = bursts.find(each.reference.contentId(), queue.broker());
-            if (known != null && known.size() == each.reference.targets().size()) {
+            if (known != null) {
                 replace(each, entries, known::get);
             } else {
                 unknown.add(each);

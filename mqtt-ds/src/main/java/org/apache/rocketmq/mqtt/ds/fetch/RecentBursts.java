@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,10 +21,9 @@ public final class RecentBursts {
     private final Map<Key, List<Message>> bursts = new LinkedHashMap<>();
     private long bytes;
 
-    private record Key(String id, Broker broker) {}
+    private record Key(Reference.ContentId id, Broker broker) {}
 
-    /** @param id see {@code Reference.contentId} */
-    public synchronized void add(String id, Broker broker, List<Message> messages) {
+    public synchronized void add(Reference.ContentId id, Broker broker, List<Message> messages) {
         List<Message> replaced = bursts.put(new Key(id, broker), messages);
         bytes += weightOf(messages) - (replaced == null ? 0 : weightOf(replaced));
         for (Iterator<List<Message>> oldest = bursts.values().iterator(); bytes > MOST_BYTES; oldest.remove()) {
@@ -36,7 +36,7 @@ public final class RecentBursts {
     }
 
     /** The messages by their numbers; null if they are not in memory. */
-    synchronized @Nullable List<Message> find(String id, Broker broker) {
+    synchronized @Nullable List<Message> find(Reference.ContentId id, Broker broker) {
         return bursts.get(new Key(id, broker));
     }
 }

@@ -124,9 +124,17 @@ public record Reference(
         return targets.get(0).service() != null;
     }
 
-    /** Equal only for the same messages. Two attempts for a service's message have one id, but may name different ones. */
-    public String contentId() {
-        return isOfServices() ? id + targets.stream().map(Target::logOffset).toList() : id;
+    /**
+     * Equal only for the same messages in the same order. The id alone does not tell: a second attempt, or a gateway that
+     * restores a burst, may name other messages or number them differently.
+     */
+    public record ContentId(String id, LongBuffer logOffsets) {}
+
+    public ContentId contentId() {
+        long[] offsets = targets instanceof EncodedTargets encoded
+                ? encoded.logOffsets()
+                : targets.stream().mapToLong(Target::logOffset).toArray();
+        return new ContentId(id, LongBuffer.wrap(offsets));
     }
 
     /** The id by which operators find a message of a service, together with its place in the light queues. */
@@ -390,6 +398,17 @@ public record Reference(
                 int topicBytes = Short.toUnsignedInt(in.getShort());
                 in.position(in.position() + topicBytes + NUMBER_BYTES + (isOfServices ? SERVICE_BYTES : 0));
             }
+        }
+
+        long[] logOffsets() {
+            long[] offsets = new long[size];
+            int fromEnd = Long.BYTES + Integer.BYTES + (isOfServices ? SERVICE_BYTES : 0);
+            ByteBuffer in = encoded.duplicate();
+            for (int number = 0; number < size; number++) {
+                skip(in, 1);
+                offsets[number] = in.getLong(in.position() - fromEnd);
+            }
+            return offsets;
         }
 
         @Override

@@ -193,9 +193,10 @@ final class BurstWriter {
         }
         List<Message> published =
                 messages.stream().map(each -> each.publication().message()).toList();
-        recent.add(id, broker, published);
+
         BooleanSupplier permit = () -> messages.stream().allMatch(Unlisted::mayBeReferencedNow);
         Reference content = new Reference(id, targets, bits).withLifetimesOf(published);
+        recent.add(content.contentId(), broker, published);
         Outgoing reference = senders.outgoing(content, broker, false, permit);
         reference.ignorePauses();
         long mark = Math.max(0, broker.mark());

@@ -3,7 +3,9 @@ package org.apache.rocketmq.mqtt.ds.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -40,6 +42,18 @@ final class ReferenceTest {
     void readsOnlyTheQueueOfItsReader() {
         assertThat(Reference.decode(stored(BURST), "%LMQ%b"))
                 .isEqualTo(new Reference(BURST.id(), BURST.targets(), Map.of("%LMQ%b", 6L)));
+    }
+
+    @Test
+    void tellsTheSameMessagesInAnotherOrderApart() {
+        for (Reference written : List.of(BURST, OF_SERVICES)) {
+            List<Target> reversed = new ArrayList<>(written.targets());
+            Collections.reverse(reversed);
+
+            assertThat(Reference.decode(stored(written)).contentId())
+                    .isEqualTo(written.contentId())
+                    .isNotEqualTo(new Reference(written.id(), reversed, written.queues()).contentId());
+        }
     }
 
     @Test

@@ -30,7 +30,12 @@ final class SeedsTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    @ValueSource(longs = {31415042, 31415097}) // with waitForSlave, a slave that lags becomes the master
+    @ValueSource(
+            longs = {
+                31415042, // with waitForSlave, a slave that lags becomes the master
+                31415097,
+                8710178 // a gateway loses its lease, and another restores its burst with other numbers
+            })
     void keepsAllGuarantees(long seed) {
         assertThat(Run.of(Plans.of(seed)).findings())
                 .as("mqtt-simulation/simulate.sh --seed %d", seed)
