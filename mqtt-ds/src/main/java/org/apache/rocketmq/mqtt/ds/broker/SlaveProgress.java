@@ -58,7 +58,7 @@ final class SlaveProgress {
         }
         CompletableFuture<Void> own = new CompletableFuture<>();
         CompletableFuture<Void> shared = latest.merge(broker, own, (last, next) -> last.isDone() ? next : last);
-        if (shared.equals(own)) {
+        if (shared == own) {
             ask(broker, own);
         }
         return shared;

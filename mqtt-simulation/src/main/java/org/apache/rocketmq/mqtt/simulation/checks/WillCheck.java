@@ -115,7 +115,8 @@ record WillCheck(History history, Excuses excuses, Verdict verdict) {
                         .faults()
                         .during(
                                 connection,
-                                connection.heard,
+                                // A drained connection stays open until its requests are answered.
+                                connection.isToldOfStop ? connection.opened : connection.heard,
                                 until,
                                 Disturbance.Kind.GATEWAY_STOPPED,
                                 Disturbance.Kind.FRONT_FAILED)
