@@ -276,7 +276,7 @@ final class BrokerFailuresTest {
         crash(8_000, 0);
         fault(8_000, BrokerFault.FAILOVER, 5_000);
 
-        assertOnlyEntriesAreLost(Duration.ofMillis(7_000));
+        assertOnlyEntriesAreLost(Duration.ofSeconds(7));
     }
 
     @Test
@@ -286,7 +286,7 @@ final class BrokerFailuresTest {
         IntStream.range(0, 3).forEach(gateway -> crash(9_500, gateway));
         fault(9_500, BrokerFault.FAILOVER, 5_000);
 
-        assertOnlyEntriesAreLost(Duration.ofMillis(7_000));
+        assertOnlyEntriesAreLost(Duration.ofSeconds(7));
     }
 
     /** Stops the replication later and later, until the slave has the messages. It then lacks their entry. */
