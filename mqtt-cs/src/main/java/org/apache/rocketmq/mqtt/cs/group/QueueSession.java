@@ -384,16 +384,16 @@ final class QueueSession extends GroupSession {
 
     /** Changes the definition at the present end of the logs, for a filter that is bound from then on or until then. */
     CompletionStage<Void> change(TopicFilter filter, Function<StartPoint, QueueDefinition> changed) {
-        CompletionStage<StartPoint> point =
-                content == null ? start(filter) : addRoute(filter).thenCompose(added -> now(filter));
-        return point.thenCompose(now -> store(changed.apply(now), now));
+        return content == null
+                ? declare(filter, changed)
+                : addRoute(filter).thenCompose(added -> now(filter)).thenCompose(now -> store(changed.apply(now), now));
     }
 
-    /** Publishers take the route of a new queue for the queue, so it starts before they see the route. */
-    private CompletionStage<StartPoint> start(TopicFilter filter) {
+    /** Publishers take the route of a new queue for the queue, so it is stored before they see the route. */
+    private CompletionStage<Void> declare(TopicFilter filter, Function<StartPoint, QueueDefinition> declared) {
         return whileReading(queues.startPointBeforeRoute(filter))
-                .thenCompose(from -> whileReading(addRoute(filter).thenCompose(added -> queues.routeAdded(filter)))
-                        .thenApply(done -> from));
+                .thenCompose(from -> store(declared.apply(from), from))
+                .thenCompose(stored -> whileReading(addRoute(filter).thenCompose(added -> queues.routeAdded(filter))));
     }
 
     /** Follows other bindings from the present end of the logs on. */

@@ -56,7 +56,7 @@ final class RoutePoller implements AutoCloseable {
     private long reached = -1;
 
     // used by the thread mqtt-meta-watch only
-    
+
     private long since = -1;
     private long clusterStateSince = -1;
     private RouteRow.@Nullable Cursor cursor;
@@ -171,7 +171,7 @@ final class RoutePoller implements AutoCloseable {
     private void ask(int waitMillis) {
         Query.RouteChanges query = new Query.RouteChanges(
                 lease.node(), lease.incarnation(), since, ROWS, isBehind ? null : cursor, clusterStateSince, true);
-        
+
         CompletionStage<RouteDelta> answer;
         try {
             answer = transport.poll(query, waitMillis);
