@@ -198,7 +198,7 @@ spec:
     scaleDown:
       stabilizationWindowSeconds: 600
       policies:
-        - {type: Pods, value: 1, periodSeconds: 120}
+        - {type: Pods, value: 1, periodSeconds: 665}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -344,7 +344,7 @@ spec:
       enableServiceLinks: false
       automountServiceAccountToken: false
       # Longer than preStop and MQTT_STOP_TIMEOUT together.
-      terminationGracePeriodSeconds: 90
+      terminationGracePeriodSeconds: 635
       securityContext:
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
@@ -441,7 +441,7 @@ spec:
             - {name: MQTT_MQTT_PORT, value: "off"}
             - {name: MQTT_NAME_SERVER_TIMEOUT_MS, value: "60000"}
             - {name: MQTT_NETTY_WORKER_THREAD_NUM, value: "2"}
-            - {name: MQTT_STOP_TIMEOUT, value: "75"}
+            - {name: MQTT_STOP_TIMEOUT, value: "620"}
             - {name: MQTT_USERS_FILE, value: "none"}
             - name: MQTT_ADMIN_TOKEN
               valueFrom: {secretKeyRef: {name: "rocketmq-mqtt", key: adminToken}}
