@@ -115,6 +115,12 @@ public record QueueReader(
      */
     public CompletionStage<ReadResult> decode(
             PullResponse response, long generation, long offset, int max, Supplier<Map<Long, Message>> announced) {
+        if (response.outcome() == PullResponse.Outcome.OFFSET_MOVED
+                && response.next() < offset
+                && queue.broker().readSource().isSlave()) {
+            // A queue with a bucket adds up two ends. Those of a slave that lags do not show a loss.
+            throw new GatewayException(Category.RETRY, queue + " ends at " + response.next() + " at a slave");
+        }
         int count = response.messages().size();
         long first = count == 0 ? offset : response.firstFrom(offset);
         List<StoredMessage> messages = new ArrayList<>(count);

@@ -34,6 +34,7 @@ final class SeedsTest {
             longs = {
                 31415042, // with waitForSlave, a slave that lags becomes the master
                 31415097,
+                8710041, // a queue with a bucket is read at a slave that lags
                 8710520, // a gateway dies while its new AMQP queue waits for the route
                 8710178 // a gateway loses its lease, and another restores its burst with other numbers
             })
