@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.compare.Campaign;
 import org.apache.rocketmq.mqtt.common.compare.Mosquitto;
 import org.apache.rocketmq.mqtt.common.compare.ProgramGenerator;
+import org.apache.rocketmq.mqtt.common.compare.Races;
 import org.apache.rocketmq.mqtt.common.compare.Situation;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,6 +33,7 @@ final class MosquittoComparisonTest {
 
     private static final int PROGRAMS = 60;
     private static final int PROGRAMS_AT_A_FRONT = 20;
+    private static final int RACES = 15;
     private static final int LANES = 20;
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -76,6 +78,17 @@ final class MosquittoComparisonTest {
             assertAll(checks);
         } finally {
             threads.shutdownNow();
+        }
+    }
+
+    /** They leave sessions behind, so they get their own gateway. */
+    @Test
+    void racesKeepFinalStatesAndCausalOrder() throws IOException {
+        try (Mosquitto mosquitto = Mosquitto.start(Races.MOSQUITTO_SETTING);
+                GatewayUnderTest gateway = GatewayUnderTest.beside(RocketMqUnderTest.nameServer())) {
+            Campaign.Servers servers = new Campaign.Servers(mosquitto.address(), List.of(gateway.address()));
+
+            assertThat(Races.compare(servers, 0, RACES, System.err::println)).isEmpty();
         }
     }
 

@@ -18,6 +18,7 @@ import org.apache.rocketmq.mqtt.common.compare.Campaign.Failure;
 import org.apache.rocketmq.mqtt.common.compare.Mosquitto;
 import org.apache.rocketmq.mqtt.common.compare.Program;
 import org.apache.rocketmq.mqtt.common.compare.ProgramGenerator;
+import org.apache.rocketmq.mqtt.common.compare.Races;
 import org.jspecify.annotations.Nullable;
 
 /** Runs generated programs on gateways and on mosquitto, and reports the differences. */
@@ -28,6 +29,9 @@ public final class DifferencesTest implements Scenario {
         Program given = givenProgram(options);
         if (hasFront(options) && !options.get("port").isEmpty()) {
             throw new UsageException("--port: not with --front or --move, which start their own servers");
+        }
+        if (given != null && options.on("races")) {
+            throw new UsageException("--program: not with --races");
         }
         if (Mosquitto.program().isEmpty()) {
             throw new IOException(Mosquitto.MISSING);
@@ -84,9 +88,26 @@ public final class DifferencesTest implements Scenario {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
     }
 
+    private static void compareRaces(List<InetSocketAddress> gateways, Options options, Report report)
+            throws IOException {
+        long seed = options.seed();
+        int count = options.number("programs");
+        try (Mosquitto mosquitto = Mosquitto.start(Races.MOSQUITTO_SETTING)) {
+            report.put("run", "seed", seed);
+            report.put("run", "gateways", gateways.size());
+            report.put("run", "programs", count);
+            Races.compare(new Campaign.Servers(mosquitto.address(), gateways), seed, count, System.err::println)
+                    .forEach(report::fault);
+        }
+    }
+
     private static void compare(
             List<InetSocketAddress> gateways, @Nullable Program given, Options options, Report report)
             throws IOException {
+        if (options.on("races")) {
+            compareRaces(gateways, options, report);
+            return;
+        }
         long seed = options.seed();
         int lanes = options.number("lanes");
         int count = given == null ? options.number("programs") : lanes;

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One connection of a {@link Situation}. It reads only while a method waits for a packet. Its run's thread owns it. */
+/** One connection of a script. It reads only while a method waits for a packet. One thread uses it at a time. */
 final class ScriptClient {
 
     static final String END = "end";
@@ -39,7 +39,14 @@ final class ScriptClient {
     private String answer = "";
 
     /** @param label the payload without its padding, with a note if it has DUP */
-    record Received(String label, int size, int qos, int packetId, Map<Integer, List<String>> properties) {}
+    record Received(
+            String topic,
+            boolean retain,
+            String label,
+            int size,
+            int qos,
+            int packetId,
+            Map<Integer, List<String>> properties) {}
 
     ScriptClient(InetSocketAddress server, String id, boolean mqtt5) {
         this.server = server;
@@ -77,6 +84,12 @@ final class ScriptClient {
         will.properties(mqtt5, new PacketWriter().u8(0x18).u32(delaySeconds))
                 .text(topic)
                 .text("will");
+        return this;
+    }
+
+    ScriptClient retainedWill(String topic, String payload, int qos) {
+        flags |= 0x24 | (qos << 3);
+        will.properties(mqtt5, new PacketWriter()).text(topic).text(payload);
         return this;
     }
 
@@ -161,8 +174,7 @@ final class ScriptClient {
         return this;
     }
 
-    private void sendPublish(String topic, String payload, int qos, boolean retain, int expirySeconds)
-            throws IOException {
+    void sendPublish(String topic, String payload, int qos, boolean retain, int expirySeconds) throws IOException {
         PacketWriter body = new PacketWriter().text(topic);
         if (qos > 0) {
             body.u16(++packetId);
@@ -175,14 +187,19 @@ final class ScriptClient {
         send(body.raw(payload.getBytes(StandardCharsets.UTF_8)).packet(0x30 | (qos << 1) | (retain ? 1 : 0)));
     }
 
-    private void finishPublish(int qos) throws IOException {
+    void finishPublish(int qos) throws IOException {
         if (qos == 1) {
             await(ServerPacket.PUBACK);
         } else if (qos == 2) {
-            send(PacketWriter.acknowledgement(
-                    ServerPacket.PUBREL, await(ServerPacket.PUBREC).u16()));
+            release();
             await(ServerPacket.PUBCOMP);
         }
+    }
+
+    /** Answers the next PUBREC. */
+    void release() throws IOException {
+        send(PacketWriter.acknowledgement(
+                ServerPacket.PUBREL, await(ServerPacket.PUBREC).u16()));
     }
 
     ScriptClient ping() throws IOException {
@@ -236,7 +253,12 @@ final class ScriptClient {
 
     /** The number of messages that the server has sent before its answer to a ping, and that are not taken. */
     int waiting() throws IOException {
-        return ping().received.size();
+        return ping().arrived();
+    }
+
+    /** The number of messages that are read and not taken. */
+    int arrived() {
+        return received.size();
     }
 
     /** Ends the connection without DISCONNECT, and returns when the server has seen that. */
@@ -248,6 +270,12 @@ final class ScriptClient {
     void disconnect() throws IOException {
         send(new PacketWriter().packet(0xE0));
         awaitClose();
+    }
+
+    /** Does not wait for the server. */
+    void disconnectAndClose() throws IOException {
+        send(new PacketWriter().packet(0xE0));
+        close();
     }
 
     void disconnect(int sessionExpirySeconds) throws IOException {
@@ -290,13 +318,13 @@ final class ScriptClient {
 
     private Received messageOf(ServerPacket publish) {
         int qos = (publish.flags() >> 1) & 3;
-        publish.text();
+        String topic = publish.text();
         int messageId = qos > 0 ? publish.u16() : 0;
         Map<Integer, List<String>> all = propertiesOf(publish);
         byte[] payload = publish.rest();
         String label = new String(payload, StandardCharsets.UTF_8).stripTrailing()
                 + ((publish.flags() & 8) == 0 ? "" : " DUP");
-        return new Received(label, payload.length, qos, messageId, all);
+        return new Received(topic, (publish.flags() & 1) != 0, label, payload.length, qos, messageId, all);
     }
 
     private Map<Integer, List<String>> propertiesOf(ServerPacket packet) {
