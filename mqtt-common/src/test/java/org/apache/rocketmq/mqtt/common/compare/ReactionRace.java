@@ -21,10 +21,13 @@ final class ReactionRace {
                 .mapToObj(step -> roots.get(step % roots.size()) + "/" + step)
                 .toList();
         List<String> wildcards = roots.stream().map(root -> root + "/#").toList();
+        // Only the sole subscriber of a filter gets a message before it is stored.
+        String suffix = run.choose("sharesFilters") ? "" : "/#";
+        List<String> steps = chain.stream().map(topic -> topic + suffix).toList();
         List<RaceRun.Task> live = new ArrayList<>();
         List<RaceRun.Task> later = new ArrayList<>();
-        for (List<String> filters : List.of(wildcards, chain)) {
-            String title = "recorder with " + filters.size() + (filters.equals(chain) ? " topics" : " wildcards");
+        for (List<String> filters : List.of(wildcards, steps)) {
+            String title = "recorder with " + filters.size() + (filters.equals(steps) ? " steps" : " roots");
             ScriptClient recorder = run.connect("recorder").subscribe(filters, qos);
             live.add(() -> check("live " + title, recorder, chain, commands));
             if (qos > 0) {
@@ -48,9 +51,15 @@ final class ReactionRace {
             live.add(() -> commander.publishNumbers(chain.get(0), commands, qos, 0));
         } else {
             commander.subscribe(chain.get(chain.size() - 1), qos);
+            // Only the message of a quiet client is delivered before it is stored.
+            List<ScriptClient> senders = new ArrayList<>();
+            for (int i = 0; i < commands; i++) {
+                senders.add(run.connect("sender"));
+            }
             live.add(() -> {
-                for (int i = 1; i <= commands; i++) {
-                    commander.publish(chain.get(0), Integer.toString(i), qos).take();
+                for (int i = 0; i < commands; i++) {
+                    senders.get(i).publish(chain.get(0), Integer.toString(i + 1), qos);
+                    commander.take();
                 }
             });
         }
