@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.Host;
@@ -138,6 +139,11 @@ final class MetaClient implements AutoCloseable {
 
     /** Returns the result; fails with category RETRY if it is unknown, FATAL if the command is too large. */
     CompletionStage<Outcome> send(Command command) {
+        return send(command, () -> true);
+    }
+
+    /** @param isWanted asked before the command enters an entry; if not, it fails with RETRY and has no effect */
+    CompletionStage<Outcome> send(Command command, BooleanSupplier isWanted) {
         byte[] encoded;
         try {
             encoded = MetaCodec.COMMAND.encode(command);
@@ -156,7 +162,7 @@ final class MetaClient implements AutoCloseable {
             // the caller holds the payload, and a waiting copy would double its memory
             return send(command.getClass(), () -> MetaCodec.COMMAND.encode(command), encoded.length);
         }
-        return send(command.getClass(), () -> encoded, encoded.length);
+        return send(command.getClass(), () -> encoded, encoded.length, isWanted);
     }
 
     /**
@@ -166,7 +172,13 @@ final class MetaClient implements AutoCloseable {
      * @param command returns the encoded command, of at most {@value #COMMAND_BYTES} bytes
      */
     CompletionStage<Outcome> send(Class<? extends Command> kind, Supplier<byte[]> command, int weight) {
-        PendingCommand pending = new PendingCommand(kind, command, weight, host.nanos(), new CompletableFuture<>());
+        return send(kind, command, weight, () -> true);
+    }
+
+    private CompletionStage<Outcome> send(
+            Class<? extends Command> kind, Supplier<byte[]> command, int weight, BooleanSupplier isWanted) {
+        PendingCommand pending =
+                new PendingCommand(kind, command, weight, isWanted, host.nanos(), new CompletableFuture<>());
         count(kind);
         boolean begins;
         synchronized (queue) {
@@ -239,19 +251,21 @@ final class MetaClient implements AutoCloseable {
 
     private List<PendingCommand> take() {
         List<PendingCommand> taken = new ArrayList<>();
+        List<PendingCommand> unwanted = new ArrayList<>(0);
         int bytes = 0;
         synchronized (queue) {
             PendingCommand first = queue.peek();
             while (first != null
                     && taken.size() < entrySize.commands()
                     && (taken.isEmpty() || bytes + first.weight() <= ENTRY_BYTES)) {
-                taken.add(queue.remove());
+                (first.isWanted().getAsBoolean() ? taken : unwanted).add(queue.remove());
                 addQueued(first, -first.weight());
                 bytes += first.weight();
                 first = queue.peek();
             }
             isSending = !taken.isEmpty();
         }
+        fail(unwanted, "given up before it was sent");
         return taken;
     }
 
@@ -366,6 +380,7 @@ final class MetaClient implements AutoCloseable {
             Class<? extends Command> kind,
             Supplier<byte[]> command,
             int weight,
+            BooleanSupplier isWanted,
             long atNanos,
             CompletableFuture<Outcome> outcome) {
 

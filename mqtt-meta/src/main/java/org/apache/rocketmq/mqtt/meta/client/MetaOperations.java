@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.meta.client;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.RouteCopy;
@@ -35,6 +36,10 @@ final class MetaOperations {
 
     CompletionStage<Outcome> send(Command command) {
         return client.send(command);
+    }
+
+    CompletionStage<Outcome> send(Command command, BooleanSupplier isWanted) {
+        return client.send(command, isWanted);
     }
 
     /** Sends a command. A refusal fails with category REFUSED. */

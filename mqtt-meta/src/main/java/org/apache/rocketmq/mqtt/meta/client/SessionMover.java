@@ -44,7 +44,7 @@ final class SessionMover {
     /** The result is that of a single group. */
     CompletionStage<Outcome> claim(ClientId client, Command claim, BooleanSupplier isWanted) {
         return groups.size() == 1
-                ? groups.root().meta().send(claim)
+                ? groups.root().meta().send(claim, isWanted)
                 : claims.run(client, () -> attempt(client, claim, isWanted, 1));
     }
 
@@ -54,22 +54,22 @@ final class SessionMover {
             return CompletableFuture.failedStage(
                     new GatewayException(Category.RETRY, client + " cannot be claimed now"));
         }
-        return find(client, claim)
+        return find(client, claim, isWanted)
                 .thenCompose(outcome -> outcome.map(CompletableFuture::completedStage)
                         .orElseGet(() -> attempt(client, claim, isWanted, number + 1)));
     }
 
     /** @return false if the session must stay where it is for now. Its home awaits it then */
     CompletionStage<Boolean> move(ClientId client) {
-        return find(client, new Command.LocateSession(client)).thenApply(Optional::isEmpty);
+        return find(client, new Command.LocateSession(client), () -> true).thenApply(Optional::isEmpty);
     }
 
     /** The outcome in the group that keeps the client. Empty if the command has not been applied, and the home is ready for it. */
-    private CompletionStage<Optional<Outcome>> find(ClientId client, Command command) {
+    private CompletionStage<Optional<Outcome>> find(ClientId client, Command command, BooleanSupplier isWanted) {
         int count = inUse.count();
         List<GroupClient> homes =
                 Homes.upTo(client, count).stream().map(groups::get).toList();
-        return homes.get(homes.size() - 1).meta().send(command).thenCompose(outcome -> {
+        return homes.get(homes.size() - 1).meta().send(command, isWanted).thenCompose(outcome -> {
             if (outcome.result() instanceof Result.Awaited awaited) {
                 return new Search(client, command, count, homes, awaited.token()).from(0, 0);
             }

@@ -72,6 +72,23 @@ final class MetaClientTest {
         assertThat(meters.count("mqtt_meta_commands", "kind", "SaveOfDuty")).isEqualTo(201);
     }
 
+    /** The claim of a connection that has ended would close the client's next one, or delete its session. */
+    @Test
+    void leavesOutACommandThatIsGivenUpWhileItWaits() {
+        CompletionStage<Outcome> first = client.send(bookmark(0));
+        log.awaitEntries(1);
+        CompletionStage<Outcome> givenUp = client.send(bookmark(1), () -> false);
+        CompletionStage<Outcome> last = client.send(bookmark(2));
+
+        log.answer(0);
+        log.awaitEntries(2);
+        log.answer(1);
+
+        List.of(first, last).forEach(MetaClientTest::done);
+        assertThat(givenUp).isCompletedExceptionally();
+        assertThat(log.entries.get(1).commands()).containsExactly(bookmark(2));
+    }
+
     @Test
     void repeatsAnUnansweredEntryUnchanged() {
         CompletionStage<Outcome> sent = client.send(bookmark(1));
