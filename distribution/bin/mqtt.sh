@@ -116,7 +116,8 @@ start_embedded() {
     fi
 }
 
-if [ "$*" = check ]; then
+if [ "${1:-}" = check ]; then
+    [ $# -eq 1 ] || die "check: $2 (expected: no option; it checks the RocketMQ cluster that conf/ names)" 64
     # A large file of users needs more than the heap of other commands.
     run_java "$INSTALL/lib/*:$HOME_DIR/ext/*" -Xmx4g -Dlogback.configurationFile=logback-check.xml \
         org.apache.rocketmq.mqtt.launcher.check.CheckMain "$CONF" "$HOME_DIR"
