@@ -24,7 +24,7 @@ final class AclKeys {
     static final Key<Boolean> DROP_DENIED = AUTHORIZATION
             .key("dropDeniedMessages", "false", Syntax.flag())
             .describe(
-                    "Whether a denied message of an MQTT 3.x client is acknowledged, dropped and counted, instead of closing its connection; the shipped `conf/service.conf` sets `true`.");
+                    "Whether a denied message of an MQTT 3.x client is acknowledged, dropped and counted, instead of closing its connection, and whether any client with a denied will connects without it; the shipped `conf/service.conf` sets `true`.");
     static final Key<Boolean> COVERS_READING = AUTHORIZATION
             .key("aclCoversReading", "false", Syntax.flag())
             .describe(

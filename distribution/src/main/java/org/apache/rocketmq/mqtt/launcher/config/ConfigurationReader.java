@@ -172,9 +172,9 @@ public final class ConfigurationReader {
         });
     }
 
-    /** An embedded RocketMQ is for trials. Test programs often connect many times with one client id. */
+    /** An embedded RocketMQ is for trials. */
     private void setDefaultsForTrials() {
-        texts.putIfAbsent(LimitKeys.FLAPS, "0");
+
         if (!"closed".equalsIgnoreCase(texts.get(AclKeys.OTHER_TOPICS))) {
             texts.putIfAbsent(AclKeys.OPEN_TOPICS, "*"); // it has no other applications
         }

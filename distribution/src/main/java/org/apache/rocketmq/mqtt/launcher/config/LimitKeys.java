@@ -108,7 +108,7 @@ final class LimitKeys {
     static final Key<Integer> FLAPS = CONNECTIONS
             .key("flapConnects", "600", Syntax.number(0, 1_000_000))
             .describe(
-                    "How often a client id may connect within `flapSeconds`, not counting connections that end with DISCONNECT; 0: no limit.");
+                    "How often a client id may connect within `flapSeconds`, not counting connections that end with DISCONNECT, or that the client closes after it has published; 0: no limit.");
     static final Key<Duration> FLAP_WINDOW =
             CONNECTIONS.key("flapSeconds", "60", Syntax.seconds(1, 86_400)).describe("Period for `flapConnects`.");
     static final Key<Duration> FLAP_BAN = CONNECTIONS

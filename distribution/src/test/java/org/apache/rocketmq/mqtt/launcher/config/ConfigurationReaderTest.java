@@ -236,10 +236,10 @@ final class ConfigurationReaderTest {
     }
 
     @Test
-    void embeddedRocketMqSwitchesOffTheLimitForReconnects() throws IOException {
+    void embeddedRocketMqKeepsTheLimitForReconnects() throws IOException {
         Map<String, String> embedded = Map.of("MQTT_EMBEDDED", "yes");
         assertThat(ConfigurationReader.read(directory, embedded).get(LimitKeys.FLAPS))
-                .isZero();
+                .isEqualTo(600);
 
         write("connect.conf", "flapConnects=7");
         assertThat(ConfigurationReader.read(directory, embedded).get(LimitKeys.FLAPS))

@@ -71,7 +71,8 @@ final class EveryWayTest extends AccessFixture {
         "PublishFlow.store",
         "PublishFlow.storeOnce",
         "PublishStore.append",
-        "PublishStore.putRetained",
+        "PublishStore.retain",
+        "RetainedOrder.of",
         "PublishStore.retainByTime",
         "PublishStore.retainUnlessStored",
         "OwnRetainedMessages.put",
@@ -229,8 +230,10 @@ final class EveryWayTest extends AccessFixture {
         assertThat(socket(other).beginWithWill(id, USER, PASSWORD, secret, PAYLOAD))
                 .isEqualTo("CONNACK 0");
         denySecret();
-        assertThat(socket(gateway).beginWithWill(id, USER, PASSWORD, secret, PAYLOAD))
-                .isEqualTo("CONNACK 5");
+        PacketClient withoutWill = socket(gateway);
+        assertThat(withoutWill.beginWithWill(id + "-denied", USER, PASSWORD, secret, PAYLOAD))
+                .isEqualTo("CONNACK 0");
+        withoutWill.close();
         counted(DROPPED, lost::close);
         counted(DROPPED, () -> stored(USER, "CONNACK 0")); // this gateway knows the will only from the metadata
         assertGetsNothing(watcher);

@@ -27,6 +27,7 @@ final class MessageCalls {
             "MessageStore.append",
             "MessageStore.appendOnce",
             "RetainedStore.put",
+            "RetainedOrder.newWrite",
             "Redelivery.deliverAgain",
             "Delays.add",
             "PublishStore.store",

@@ -44,12 +44,10 @@ public final class PublishStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(PublishStore.class);
 
-    /** For plug-ins of an earlier build, whose {@link RetainedStore} returns no revisions. */
-    private static final long LOWEST_REVISION = 1;
-
     private final Host host;
     private final MessageStore store;
     private final RetainedStore retained;
+    private final RetainedOrder order;
     private final PauseDetector pauses;
     private final Delays delays;
     private final Receipts receipts;
@@ -101,6 +99,14 @@ public final class PublishStore {
         void finished();
     }
 
+    /** A message that is being retained. Later writers of its topic wait until it is stored or {@linkplain #abandon abandoned}. */
+    public record Retaining(CompletionStage<Message> message, RetainedOrder.Write write) {
+        /** No effect after the message is stored. */
+        public void abandon() {
+            write.finish();
+        }
+    }
+
     /** @param hasStatistics whether gateways publish figures of the cluster */
     public PublishStore(
             MessageStore store,
@@ -124,6 +130,7 @@ public final class PublishStore {
         this.host = host;
         this.store = store;
         this.retained = retained;
+        this.order = RetainedOrder.of(retained, host);
         this.pauses = pauses;
         this.delays = devices.delays();
         this.receipts = devices.receipts();
@@ -210,18 +217,31 @@ public final class PublishStore {
      * @return the argument for {@link #storeRetained}; null if this message is never retained
      */
     @Nullable
-    public CompletionStage<Message> retainAhead(Message message, Origin origin, BooleanSupplier hasJustLeft) {
+    public Retaining retainAhead(Message message, Origin origin, BooleanSupplier hasJustLeft) {
         return !isRetained(message) || hasFalseFigures(message) ? null : retain(message, origin, hasJustLeft);
     }
 
     /** Stores a message for which {@link #retainAhead} was called. */
     public CompletionStage<Void> storeRetained(
+            Message message, Retaining kept, Origin origin, PublishHistory history, @Nullable Person author) {
+        return appendRetained(message, kept, origin, null, history, author);
+    }
+
+    private CompletionStage<Void> appendRetained(
             Message message,
-            CompletionStage<Message> kept,
+            Retaining kept,
             Origin origin,
-            PublishHistory history,
+            @Nullable Attempt once,
+            @Nullable PublishHistory history,
             @Nullable Person author) {
-        return appendInOrder(message, kept, origin, null, history, author);
+        PublishHistory own = once == null ? history : once.history();
+        CompletionStage<Message> inTurn = kept.message.thenCompose(numbered -> {
+            CompletionStage<Void> turn = kept.write.turn();
+            return after(
+                    turn == null || own == null ? turn : turn.thenRun(() -> own.forget(message.topic())), numbered);
+        });
+        return appendInOrder(message, inTurn, origin, once, history, author)
+                .whenComplete((done, fault) -> kept.write.finish());
     }
 
     private CompletionStage<Void> delay(Message message, @Nullable Attempt once, @Nullable Person author) {
@@ -269,7 +289,7 @@ public final class PublishStore {
             @Nullable PublishHistory history,
             @Nullable Person author) {
         if (once == null || once.begin()) {
-            return appendInOrder(
+            return appendRetained(
                     message,
                     retain(message, origin, () -> once != null && once.hasJustLeft()),
                     origin,
@@ -298,22 +318,37 @@ public final class PublishStore {
                         .thenCompose(ended -> ended);
     }
 
-    /** Returns the message to store, with its revision. */
-    private CompletionStage<Message> retain(Message message, Origin origin, BooleanSupplier hasJustLeft) {
+    private Retaining retain(Message message, Origin origin, BooleanSupplier hasJustLeft) {
         long nowMillis = host.millis();
+        RetainedOrder.Write write = order.newWrite(message.topic(), PublisherSteps.keyOf(message));
         CompletionStage<Void> admission = topics.admit(message);
-        return admission == null && !retaining.isWaiting(message)
-                ? putRetained(message, origin, hasJustLeft, nowMillis)
-                : retaining.start(
-                        message,
-                        after(admission, message),
-                        admitted -> putRetained(message, origin, hasJustLeft, nowMillis));
+        return new Retaining(
+                admission == null && !retaining.isWaiting(message)
+                        ? putRetained(write, message, origin, hasJustLeft, nowMillis)
+                        : retaining.start(
+                                message,
+                                after(admission, message),
+                                admitted -> putRetained(write, message, origin, hasJustLeft, nowMillis)),
+                write);
     }
 
+    private static Precedence precedenceOf(Message message, Origin origin) {
+        if (origin instanceof Origin.Published && message.qos() == Qos.AT_MOST_ONCE) {
+            return new Precedence(Precedence.Rule.AT_MOST_ONCE, 0);
+        }
+        return origin instanceof Origin.OfWill will && will.endedAtMillis() != 0
+                ? new Precedence(
+                        will.wasHeld() ? Precedence.Rule.HELD_WILL : Precedence.Rule.WILL, will.endedAtMillis())
+                : Precedence.ALWAYS;
+    }
+
+    /** Returns the message to store, with its revision. */
     private CompletionStage<Message> putRetained(
-            Message message, Origin origin, BooleanSupplier hasJustLeft, long nowMillis) {
-        return ifStorable(message, () -> retained.put(ReceiptRequest.removeFrom(message), origin))
-                .thenApply(revision -> message.withRevision(revision == null ? LOWEST_REVISION : revision))
+            RetainedOrder.Write write, Message message, Origin origin, BooleanSupplier hasJustLeft, long nowMillis) {
+        return ifStorable(
+                        message,
+                        () -> write.put(ReceiptRequest.removeFrom(message), origin, precedenceOf(message, origin)))
+                .thenApply(message::withRevision)
                 .exceptionallyCompose(fault -> GatewayException.of(fault).category() == Category.REFUSED
                                 && !GatewayException.of(fault).isTooLarge()
                                 && GatewayException.of(fault).quota() == null
@@ -379,7 +414,7 @@ public final class PublishStore {
         if (origin instanceof Origin.OfWill && message.retain() && message.revision() == 0) {
             willSuperseded.increment();
             LOG.debug(
-                    "client={} topic={} will dropped, the client has published since",
+                    "client={} topic={} will dropped, the topic has a newer message",
                     message.publisher(),
                     message.topic());
             return CompletableFuture.completedStage(null);

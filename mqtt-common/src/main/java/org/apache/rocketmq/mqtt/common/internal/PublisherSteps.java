@@ -48,7 +48,7 @@ public final class PublisherSteps {
         return started.thenCompose(finished -> finished);
     }
 
-    private static Object keyOf(Message message) {
+    static Object keyOf(Message message) {
         ClientId publisher = message.publisher();
         return publisher == null ? message.topic() : publisher;
     }

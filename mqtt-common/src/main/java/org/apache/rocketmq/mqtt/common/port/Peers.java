@@ -73,7 +73,9 @@ public interface Peers {
         /** Tells a takeover that the session has ended, before its answer. Older gateways do not know it. */
         SESSION_END(26),
         /** Waits for the AMQP messages that count on bindings. Older gateways do not know it. */
-        ROUTED_SENDS(27);
+        ROUTED_SENDS(27),
+        /** Waits until the earlier retained messages of a topic are stored. Older gateways do not know it. */
+        EARLIER_RETAINED(28);
 
         private final int number;
 

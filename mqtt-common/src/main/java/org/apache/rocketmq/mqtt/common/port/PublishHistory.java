@@ -18,11 +18,30 @@ public final class PublishHistory {
     static final int MOST = 256;
     private static final float USUAL_LOAD = 0.75f;
 
-    private @Nullable Map<TopicName, String> brokers; // null until the first message
-    private volatile boolean isWithdrawn;
-    private long lastNanos;
-    private final BooleanSupplier isOvertaken;
-    private final BooleanSupplier allowsQos2;
+    private final Shared shared;
+    /** Counts the calls of {@link #afterDelivery}. */
+    private final int period;
+    /** The last period that began with a delivery which this gateway may not have announced to all its subscribers. */
+    private final int urgentPeriod;
+
+    private record Last(String broker, int period) {}
+
+    /** Of all periods. Guarded by itself. */
+    private static final class Shared {
+        final BooleanSupplier isOvertaken;
+        final BooleanSupplier allowsQos2;
+
+        @Nullable
+        Map<TopicName, Last> topics; // null until the first message
+
+        volatile boolean isWithdrawn;
+        long lastNanos;
+
+        Shared(BooleanSupplier isOvertaken, BooleanSupplier allowsQos2) {
+            this.isOvertaken = isOvertaken;
+            this.allowsQos2 = allowsQos2;
+        }
+    }
 
     public PublishHistory() {
         this(() -> false);
@@ -35,8 +54,23 @@ public final class PublishHistory {
 
     /** @param allowsQos2 asked when a message of QoS 2 is stored: whether subscribers get it only once if they get it now */
     public PublishHistory(BooleanSupplier isOvertaken, BooleanSupplier allowsQos2) {
-        this.isOvertaken = isOvertaken;
-        this.allowsQos2 = allowsQos2;
+        this(new Shared(isOvertaken, allowsQos2), 0, 0);
+    }
+
+    private PublishHistory(Shared shared, int period, int urgentPeriod) {
+        this.shared = shared;
+        this.period = period;
+        this.urgentPeriod = urgentPeriod;
+    }
+
+    /**
+     * The history for the messages that follow a delivery to the client. Subscribers read the next one of each topic, and so
+     * find the delivered message first, whichever gateway announces that.
+     *
+     * @param isRecent false if all subscribers of this gateway know of it, so that only those of others must read
+     */
+    public PublishHistory afterDelivery(boolean isRecent) {
+        return new PublishHistory(shared, period + 1, isRecent ? period + 1 : urgentPeriod);
     }
 
     /**
@@ -45,39 +79,62 @@ public final class PublishHistory {
      * <p>Not if the connection's last message to the topic was stored elsewhere: the client may have sent the one
      * before through another gateway, which has not announced it yet [MQTT-4.6.0-5].
      */
-    public synchronized boolean stored(Message message, String broker) {
-        if (brokers == null) {
-            brokers = new LinkedHashMap<>(4, USUAL_LOAD, true) {
-                @Override
-                protected boolean removeEldestEntry(Map.Entry<TopicName, String> eldest) {
-                    return size() > MOST;
-                }
-            };
+    public boolean stored(Message message, String broker) {
+        return stored(message, broker, () -> true);
+    }
+
+    /** @param isReadElsewhere whether another gateway has subscribers for the message */
+    public boolean stored(Message message, String broker, BooleanSupplier isReadElsewhere) {
+        Last last = replace(message.topic(), new Last(broker, period));
+        return last != null
+                && last.broker.equals(broker)
+                && (last.period - period >= 0 || (last.period - urgentPeriod >= 0 && !isReadElsewhere.getAsBoolean()))
+                && (message.qos() != Qos.EXACTLY_ONCE || shared.allowsQos2.getAsBoolean());
+    }
+
+    private @Nullable Last replace(TopicName topic, Last next) {
+        synchronized (shared) {
+            if (shared.topics == null) {
+                shared.topics = new LinkedHashMap<>(4, USUAL_LOAD, true) {
+                    @Override
+                    protected boolean removeEldestEntry(Map.Entry<TopicName, Last> eldest) {
+                        return size() > MOST;
+                    }
+                };
+            }
+            return shared.topics.put(topic, next);
         }
-        return broker.equals(brokers.put(message.topic(), broker))
-                && (message.qos() != Qos.EXACTLY_ONCE || allowsQos2.getAsBoolean());
     }
 
     /**
      * The connection publishes a message. Returns the broker of its last one to the topic, if it has published nothing
      * since a time; otherwise null.
      */
-    public synchronized @Nullable String brokerIfQuiet(TopicName topic, long sinceNanos, long nowNanos) {
-        boolean isQuiet = lastNanos - sinceNanos <= 0;
-        lastNanos = nowNanos;
-        return isQuiet && brokers != null ? brokers.get(topic) : null;
+    public @Nullable String brokerIfQuiet(TopicName topic, long sinceNanos, long nowNanos) {
+        synchronized (shared) {
+            Last last = shared.lastNanos - sinceNanos <= 0 && shared.topics != null ? shared.topics.get(topic) : null;
+            shared.lastNanos = nowNanos;
+            return last != null && last.period - urgentPeriod >= 0 ? last.broker : null;
+        }
     }
 
     /** A message may have been stored, but where is not known. */
-    public synchronized void failed(TopicName topic) {
-        if (brokers != null) {
-            brokers.remove(topic);
+    public void failed(TopicName topic) {
+        forget(topic);
+    }
+
+    /** Subscribers must read the next message to a topic. */
+    public void forget(TopicName topic) {
+        synchronized (shared) {
+            if (shared.topics != null) {
+                shared.topics.remove(topic);
+            }
         }
     }
 
     /** A message has failed, and the client sends it again on its next connection, together with all later ones. */
     public void withdraw() {
-        isWithdrawn = true;
+        shared.isWithdrawn = true;
     }
 
     /**
@@ -85,6 +142,6 @@ public final class PublishHistory {
      * follow later ones.
      */
     public boolean isWithdrawn(Message message) {
-        return message.qos() == Qos.AT_MOST_ONCE ? isOvertaken.getAsBoolean() : isWithdrawn;
+        return message.qos() == Qos.AT_MOST_ONCE ? shared.isOvertaken.getAsBoolean() : shared.isWithdrawn;
     }
 }

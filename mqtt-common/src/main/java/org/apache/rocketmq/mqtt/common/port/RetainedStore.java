@@ -31,8 +31,15 @@ public interface RetainedStore {
         /**
          * The message is the will of a claim that is live, or that ended with its will due to this node. It does not
          * replace a message that the same client retained under a later claim.
+         *
+         * @param endedAtMillis when the connection has ended, in Unix milliseconds; 0 if that is not known
+         * @param wasHeld whether the will has waited for a drain or a lease since
          */
-        record OfWill(Claim claim) implements Origin {}
+        record OfWill(Claim claim, long endedAtMillis, boolean wasHeld) implements Origin {
+            public OfWill(Claim claim) {
+                this(claim, 0, false);
+            }
+        }
 
         /**
          * A backend service published the message. If it is stored already, it may be read repeatedly, and never
@@ -58,6 +65,15 @@ public interface RetainedStore {
      * @param maxBytes weight of the messages after which a page ends; a page has at least one message if there is any
      */
     CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes);
+
+    /**
+     * The same for a later page. For a message that was put since the first page, a store may return the one that it has replaced.
+     *
+     * @param asOf {@link Page#revision} of the first page; 0 for the present messages
+     */
+    default CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes, long asOf) {
+        return find(filter, after, maxBytes);
+    }
 
     /**
      * One page of results.

@@ -166,8 +166,12 @@ public interface SessionStore {
      * The will of a claim that ended without {@link #release}.
      *
      * @param author whose rights decide whether it is published; null if the store does not know
+     * @param heldSinceMillis since when a retained will has waited for a drain or a lease, in Unix milliseconds; otherwise 0
      */
-    record DueWill(Claim claim, Will will, Authorizer.@Nullable Person author) {
+    record DueWill(Claim claim, Will will, Authorizer.@Nullable Person author, long heldSinceMillis) {
+        public DueWill(Claim claim, Will will, Authorizer.@Nullable Person author) {
+            this(claim, will, author, 0);
+        }
 
         public DueWill(Claim claim, Will will) {
             this(claim, will, null);

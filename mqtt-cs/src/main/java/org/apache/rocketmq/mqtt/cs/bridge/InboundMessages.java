@@ -9,6 +9,7 @@ import org.apache.rocketmq.mqtt.common.internal.Answer;
 import org.apache.rocketmq.mqtt.common.internal.Bridge;
 import org.apache.rocketmq.mqtt.common.internal.DelayedTopic;
 import org.apache.rocketmq.mqtt.common.internal.Forward;
+import org.apache.rocketmq.mqtt.common.internal.PublishStore.Retaining;
 import org.apache.rocketmq.mqtt.common.internal.SpecialTopics;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -159,12 +160,18 @@ final class InboundMessages {
         if (fault != null) {
             throw new GatewayException(Category.REFUSED, fault);
         }
-        CompletionStage<Message> retained = services.store().retainAhead(message, origin, () -> false);
+        Retaining retained = services.store().retainAhead(message, origin, () -> false);
         return retained == null
                 ? services.store().store(message, origin, null, earlier, null)
                 : services.store()
                         .storeRetained(
-                                message, retained.exceptionally(InboundMessages::notRetained), origin, earlier, null);
+                                message,
+                                new Retaining(
+                                        retained.message().exceptionally(InboundMessages::notRetained),
+                                        retained.write()),
+                                origin,
+                                earlier,
+                                null);
     }
 
     /** The metadata also refuses a message because another gateway has the bridge, and that one must get it. */

@@ -32,6 +32,7 @@ import org.apache.rocketmq.mqtt.cs.FrontConnection;
 import org.apache.rocketmq.mqtt.cs.LogText;
 import org.apache.rocketmq.mqtt.cs.MoveRequest;
 import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.access.Refusal;
 import org.apache.rocketmq.mqtt.cs.codec.Dialect;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
 import org.apache.rocketmq.mqtt.cs.codec.InboundFlow.HoldReason;
@@ -349,9 +350,14 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         Person person = accepted.person(requested, address());
         ClientId id = person.client();
         clientId = id.value();
-        Will will = willOf(connect, person);
-        if (will != null && node.permissions().will(person, will) != null) {
-            report(RefusalReason.WILL_DENIED, Tenant.local(will.topic().value()));
+        Will sent = willOf(connect, person);
+        Refusal refusal = sent == null ? null : node.permissions().will(person, sent);
+        Will will = refusal == null ? sent : null;
+        if (sent != null
+                && refusal != null
+                && !(refusal.kind() == Refusal.Kind.NOT_AUTHORIZED
+                        && node.settings().protocol().dropsDenied())) {
+            report(RefusalReason.WILL_DENIED, Tenant.local(sent.topic().value()));
             end(Result.NOT_AUTHORIZED, "will not allowed");
         } else if (!node.expectsMetadata()) { // the request would wait until the client gives up
             end(Result.UNAVAILABLE, "no contact with the metadata");

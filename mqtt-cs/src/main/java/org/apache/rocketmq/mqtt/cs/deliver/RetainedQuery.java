@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the retained messages for one filter of a SUBSCRIBE page by page and records how far they were sent. Live
- * messages of the subscription wait while a page is sent. Event loop only.
+ * messages of the subscription wait until the last page is sent, or a read fails. Event loop only.
  */
 final class RetainedQuery {
 
@@ -49,6 +49,9 @@ final class RetainedQuery {
     private boolean wasOvertaken;
 
     private boolean pausing;
+    /** Whether no live message has passed since the first page. */
+    private boolean isUnbroken;
+
     private @Nullable RetainedDeduplicator deduplicator;
 
     RetainedQuery(QueueSubscription subscription, TopicFilter filter, RetainedStore store) {
@@ -106,6 +109,11 @@ final class RetainedQuery {
         return query;
     }
 
+    /** The revision whose values the next page may have, because all later ones follow live; otherwise 0. */
+    long asOf() {
+        return isUnbroken ? revision : 0;
+    }
+
     void beginRead() {
         passedBeforeRead = subscription.passedWithRetain;
         if (wasOvertaken) {
@@ -114,7 +122,7 @@ final class RetainedQuery {
     }
 
     /**
-     * Pauses the live messages until the page is sent. They do not wait for a read, because the store may not answer. So
+     * Pauses the live messages. They wait neither for the first read nor after a failed one, because the store may not answer. So
      * if one with RETAIN has passed meanwhile, the page may be outdated.
      *
      * @return false if the page is released and must be read again
@@ -138,6 +146,7 @@ final class RetainedQuery {
     void firstPageRead(RetainedPage first, boolean keep) {
         firstPageDone = true;
         revision = first.revision();
+        isUnbroken = true;
         subscription.prefetched(revision);
         if (keep) {
             page = first;
@@ -169,6 +178,7 @@ final class RetainedQuery {
     }
 
     private void resumeLive() {
+        isUnbroken = false;
         if (pausing) {
             pausing = false;
             subscription.resume();
@@ -225,7 +235,6 @@ final class RetainedQuery {
     boolean endPage() {
         after = page == null ? after : page.next();
         dropPage();
-        resumeLive();
         if (after == null && !otherFilters.isEmpty()) {
             filter = otherFilters.remove();
             return true;

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * another, when no page is left to send.
  *
  * <p>No older retained message follows a newer live one of the subscription: see {@link RetainedQuery#accepts}. Live
- * messages are delivered between two pages. Messages of other, overlapping subscriptions do not wait.
+ * messages wait in their light queue until the last page. Messages of other, overlapping subscriptions do not wait.
  *
  * <p>Keeps {@value #MAX_PAGE_BYTES} bytes of messages, or one larger message, and {@value #MAX_QUERIES} queries; then a
  * new query of a subscription replaces its oldest. Event loop only; created at the session's first SUBSCRIBE, ends with
@@ -463,7 +463,7 @@ public final class RetainedSender extends MessageSource {
         if (query.endPage()) {
             withPage.remove();
             withoutPage.add(query);
-            stopReason = StopReason.YIELDED; // live messages come before the next page
+            stopReason = StopReason.YIELDED; // other sources have their turn
         } else {
             remove(query);
         }
@@ -507,7 +507,7 @@ public final class RetainedSender extends MessageSource {
     private CompletionStage<RetainedPage> find(RetainedQuery query, int maxBytes) {
         query.beginRead();
         return query.store
-                .find(query.filter, query.after, maxBytes)
+                .find(query.filter, query.after, maxBytes, query.asOf())
                 .thenApply(page -> RetainedPage.of(page, context.loop.cache));
     }
 
@@ -530,7 +530,7 @@ public final class RetainedSender extends MessageSource {
     }
 
     private void retryLater(RetainedQuery query, Throwable fault) {
-        query.readFailed();
+        withoutPage.forEach(RetainedQuery::readFailed); // live messages go on without the store
         if (withoutPage.isEmpty()) {
             unansweredSince = null;
             reading = false;

@@ -73,6 +73,11 @@ public final class SessionDelivery {
         return offered.awaitsPlaces();
     }
 
+    /** See {@link SessionOutput#takeSentForeign}. */
+    public @Nullable Duration takeSentForeign() {
+        return context.output.takeSentForeign();
+    }
+
     /** See {@link OfferedMessages#afterPlaces}. */
     public void afterPlaces(Consumer<List<SessionChange>> task) {
         offered.afterPlaces(task);
@@ -386,9 +391,21 @@ public final class SessionDelivery {
 
     /** Waits for slow brokers and for {@linkplain #awaitsRecord records} as long as the messages are wanted. */
     public void afterKnownMessages(Runnable task, BooleanSupplier areWanted) {
-        KnownMessagesWait wait = new KnownMessagesWait(context.loop.queues.recentPoint(), task);
+        await(new KnownMessagesWait(context.loop.queues.recentPoint(), task), areWanted);
+    }
+
+    /** The same for the messages of an absence at working brokers. They need no route if its end is known. */
+    public void afterAbsence(Absence absence, Runnable task, BooleanSupplier hasMetadata) {
+        Map<String, Long> ends = new HashMap<>(absence.memory().end().marks());
+        ends.keySet().removeIf(context.loop.queues::hasFailed);
+        ends.replaceAll((broker, end) ->
+                end == StartPoint.UNKNOWN ? context.loop.queues.recentPoint().at(broker) + 1 : end);
+        await(new KnownMessagesWait(new StartPoint(ends), task), hasMetadata);
+    }
+
+    private void await(KnownMessagesWait wait, BooleanSupplier areWanted) {
         if (isOver(wait)) {
-            task.run();
+            wait.end();
         } else if (!context.isClosed()) {
             waits = Stream.concat(waits.stream().filter(each -> !each.isOver()), Stream.of(wait))
                     .toList();
@@ -397,8 +414,9 @@ public final class SessionDelivery {
     }
 
     private boolean isOver(KnownMessagesWait wait) {
-        boolean isSent = !context.output.isWaiting() && !hasRetainedToSend() && merges.haveReached(wait.known);
-        return !context.isClosed() && (isSent || window.room() == 0 || context.output.isCongested());
+        boolean isSent = !context.output.isWaiting()
+                && (window.room() == 0 || (!hasRetainedToSend() && merges.haveReached(wait.known)));
+        return !context.isClosed() && (isSent || context.output.isCongested());
     }
 
     /** Retained messages, and those of a broker that has failed, must not hold up the packets of the client. */

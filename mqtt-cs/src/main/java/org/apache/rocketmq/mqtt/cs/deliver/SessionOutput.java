@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -34,6 +35,8 @@ final class SessionOutput {
 
     private long unrecordedBytes;
     private int largestSent;
+    private boolean hasSentForeign;
+    private long foreignSentAtNanos;
     private boolean closed;
 
     private record Unrecorded(OutgoingMessage head, CachedMessage content, BooleanSupplier isOfSession) {}
@@ -99,8 +102,20 @@ final class SessionOutput {
 
     private void send(OutgoingMessage message) {
         largestSent = Math.max(largestSent, message.message().weight());
+        if (!receiver.id().equals(message.message().publisher())) {
+            hasSentForeign = true;
+            foreignSentAtNanos = loop.host.nanos();
+        }
         outlet.send(message);
         receipts.sent(message);
+    }
+
+    /** How long ago the receiver was sent a message of another publisher; null if not since the last call. */
+    @Nullable
+    Duration takeSentForeign() {
+        Duration ago = hasSentForeign ? Duration.ofNanos(loop.host.nanos() - foreignSentAtNanos) : null;
+        hasSentForeign = false;
+        return ago;
     }
 
     /** The size of the largest message since the last call, in bytes. */

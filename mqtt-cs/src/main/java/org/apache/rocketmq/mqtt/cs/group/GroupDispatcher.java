@@ -506,7 +506,7 @@ final class GroupDispatcher {
         if (owner != null) {
             return owner.holder.hasRoom() && isPossible.test(owner.holder) ? owner.holder : null;
         }
-        MemberState same = chooser.sameAgain();
+        MemberState same = chooser.sameAgain(possible);
         if (same != null && isPossible.test(same)) {
             return same;
         }

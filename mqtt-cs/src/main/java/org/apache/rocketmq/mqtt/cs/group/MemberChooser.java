@@ -48,8 +48,10 @@ final class MemberChooser {
 
     /** The member of the last message, if it acknowledges at once and may get several together; otherwise null. */
     @Nullable
-    MemberState sameAgain() {
-        boolean mayRepeat = distribution == Distribution.FREE_WINDOW || distribution == Distribution.RANDOM;
+    MemberState sameAgain(List<MemberState> members) {
+        // Most libraries acknowledge before the work, so a member with nothing to do comes first.
+        boolean mayRepeat = distribution == Distribution.RANDOM
+                || (distribution == Distribution.FREE_WINDOW && members.stream().noneMatch(MemberState::isIdle));
         return mayRepeat && last != null && last.mayGetMore() ? last : null;
     }
 

@@ -81,6 +81,10 @@ final class MemberState {
         return !silent && !stopped && memory.hasRoomFor(bytes);
     }
 
+    boolean isIdle() {
+        return held.isEmpty() && hasRoom();
+    }
+
     boolean hasRoom() {
         return room() > 0;
     }

@@ -306,7 +306,7 @@ public final class ConnectionLimiter {
         }
     }
 
-    /** Undoes one {@link #countConnect}: the client has sent DISCONNECT, or did not cause the failure. */
+    /** Undoes one {@link #countConnect}: the client has finished its work, or did not cause the failure. */
     public void forgive(ClientId client) {
         clientBans.forgive(hash(client.value()));
     }

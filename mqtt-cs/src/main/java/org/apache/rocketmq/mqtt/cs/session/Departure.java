@@ -256,6 +256,7 @@ final class Departure extends ChannelInboundHandlerAdapter {
     }
 
     private void park() {
+        handler.releaseAnswers();
         step = Step.PARKS;
         session.isParking = true;
         List<SubscriptionState> unstored = ownership.isStored() ? List.of() : List.copyOf(session.subscriptions.all());

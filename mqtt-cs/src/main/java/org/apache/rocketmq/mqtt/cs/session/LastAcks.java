@@ -30,6 +30,7 @@ final class LastAcks {
     private @Nullable Future<?> timer;
     private boolean ignoresOthers;
     private boolean awaitsDisconnect;
+    private boolean awaitsInput;
     private boolean isWaiting;
     private boolean isCancelled;
 
@@ -62,6 +63,17 @@ final class LastAcks {
     void start(BiFunction<Runnable, Duration, Future<?>> schedule, boolean mayHaveUnreadEnd) {
         isWaiting = true;
         awaitsDisconnect = mayHaveUnreadEnd && honoursDisconnect();
+        if (reason == DisconnectReason.TAKEN_OVER) {
+            // The client's next CONNECT can overtake its last packets on another thread, so the socket is read once
+            // more.
+            awaitsInput = true;
+            Future<?> unused = schedule.apply(
+                    () -> {
+                        awaitsInput = false;
+                        check();
+                    },
+                    Duration.ZERO);
+        }
         check();
         if (!isCancelled) {
             timer = schedule.apply(
@@ -102,6 +114,7 @@ final class LastAcks {
         if (!isWaiting
                 || isCancelled
                 || awaitsDisconnect
+                || awaitsInput
                 || (mayComeAgain && DeliveryReport.inflightCount(delivery) > 0)) {
             return;
         }

@@ -18,8 +18,8 @@ import org.apache.rocketmq.mqtt.cs.SessionOwner;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the messages of a new connection until what must precede them is stored, such as the will of the client's last
- * connection. They are neither retained nor stored before, and keep their order. {@link PendingRequests} limits them.
+ * Holds the messages of a connection until what must precede them is stored, such as the will of the client's last
+ * connection, or an offered message that they may answer. They are neither retained nor stored before, and keep their order. {@link PendingRequests} limits them.
  * Event loop only.
  */
 final class MessageHold {
@@ -30,9 +30,11 @@ final class MessageHold {
     /** Completes on the event loop, when the held messages are on their way to the store or have failed. */
     final CompletableFuture<Void> released = new CompletableFuture<>();
 
+    private final SessionOwner owner;
     private final EventExecutor loop;
     private final @Nullable Will will;
     private final ArrayDeque<CompletableFuture<Void>> held = new ArrayDeque<>(1);
+    private int awaited;
 
     /**
      * @param earlier completes on any thread
@@ -41,7 +43,23 @@ final class MessageHold {
     MessageHold(CompletionStage<Void> earlier, @Nullable Will will, SessionOwner owner, EventExecutor loop) {
         this.loop = loop;
         this.will = will;
-        PortCall.call(owner, () -> earlier, stored -> release(null), this::release);
+        this.owner = owner;
+        CompletionStage<Void> unused = extend(earlier);
+    }
+
+    /** The messages also wait for this. Returns {@link #released}. */
+    CompletionStage<Void> extend(CompletionStage<Void> earlier) {
+        awaited++;
+        PortCall.call(
+                owner,
+                () -> earlier,
+                stored -> {
+                    if (--awaited == 0) {
+                        release(null);
+                    }
+                },
+                this::release);
+        return released;
     }
 
     /** To be called before it is released. */
@@ -62,7 +80,7 @@ final class MessageHold {
             release(null);
         } else if (!loop.isShuttingDown()) {
             Runnable giveUp = () -> release(
-                    new GatewayException(Category.RETRY, "the will of the client's last connection is not stored"));
+                    new GatewayException(Category.RETRY, "a will or message that must precede it is not stored"));
             Future<?> timer = loop.schedule(giveUp, LONGEST_AFTER_END.toNanos(), TimeUnit.NANOSECONDS);
             CompletionStage<Void> unused = released.thenRun(() -> timer.cancel(false));
         }

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.cs.session;
 import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
+import org.apache.rocketmq.mqtt.common.internal.RetainedOrder;
 import org.apache.rocketmq.mqtt.common.internal.SessionParking;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
@@ -80,6 +81,8 @@ public record NodeServices(
                 ports.meters(),
                 settings.hasStatistics(),
                 host);
+        RetainedOrder.of(ports.retained(), host)
+                .connect(ports.peers(), ports.nodes(), ports.meters().counter("mqtt_retained_order_given_up"));
         ConnectionRegistry registry = new ConnectionRegistry(host);
         ports.sessions().onLoss(registry::disconnectAll);
         Permissions permissions = new Permissions(

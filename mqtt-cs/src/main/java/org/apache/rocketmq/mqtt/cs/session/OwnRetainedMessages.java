@@ -19,7 +19,12 @@ record OwnRetainedMessages(RetainedStore store, ClientId client) implements Reta
 
     @Override
     public CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes) {
-        return store.find(filter, after, maxBytes)
+        return find(filter, after, maxBytes, 0);
+    }
+
+    @Override
+    public CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes, long asOf) {
+        return store.find(filter, after, maxBytes, asOf)
                 .thenApply(page -> new Page(
                         page.messages().stream().filter(this::isVisible).toList(), page.next(), page.revision()));
     }

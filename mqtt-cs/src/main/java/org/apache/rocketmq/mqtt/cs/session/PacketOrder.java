@@ -29,7 +29,7 @@ final class PacketOrder {
     private static final int PACKET_SIZE = 100;
 
     /** Clients close the connection if the PINGRESP is late. */
-    private static final Duration LONGEST_PING_WAIT = Duration.ofMillis(250);
+    static final Duration LONGEST_PING_WAIT = Duration.ofMillis(250);
 
     private final ClientConnection connection;
     private final PendingRequests requests;

@@ -11,6 +11,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.DelayedTopic;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
+import org.apache.rocketmq.mqtt.common.internal.PublishStore.Retaining;
 import org.apache.rocketmq.mqtt.common.internal.UnfinishedSends;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -71,7 +72,7 @@ final class PublishFlow {
     /** Null until a persistent session publishes at QoS 2. */
     private @Nullable RecordQueue records;
     /** Waiting messages that are being retained: see {@link #retainAhead}. Null while there was none. */
-    private @Nullable IdentityHashMap<Publish, CompletionStage<Message>> retainedAhead;
+    private @Nullable IdentityHashMap<Publish, Retaining> retainedAhead;
 
     /** When the client's input ended, on the clock of the {@link PauseDetector}; null before. Any thread reads it. */
     private volatile @Nullable Long leftAt;
@@ -132,6 +133,11 @@ final class PublishFlow {
         return history;
     }
 
+    /** The next messages may answer one that the client has got. */
+    void followDelivery(boolean isRecent) {
+        history = history == null ? null : history.afterDelivery(isRecent);
+    }
+
     private ReceivedPacketIds received() {
         if (received == null) {
             received = new ReceivedPacketIds(
@@ -154,7 +160,7 @@ final class PublishFlow {
         packetIds.forEach(packetId -> received().arrive(packetId));
     }
 
-    /** Whether messages must wait for the will of an earlier connection. */
+    /** Whether messages are in a {@link MessageHold}. */
     boolean isHolding() {
         return slot.hold != null;
     }
@@ -198,6 +204,12 @@ final class PublishFlow {
         if (records != null) {
             records.close();
         }
+        IdentityHashMap<Publish, Retaining> unstored = retainedAhead;
+        if (unstored != null) {
+            Runnable abandon = () -> unstored.values().forEach(Retaining::abandon);
+            CompletionStage<Void> unused =
+                    (hold == null ? CompletableFuture.completedStage(null) : hold.released).thenRun(abandon);
+        }
     }
 
     void onPublish(Publish publish) {
@@ -231,10 +243,11 @@ final class PublishFlow {
         }
         node.meters().published(publish.qos()).increment();
         node.observer().published(publish.topic(), connection.client().id());
+        PublishHistory present = history(); // a message that waits must not enter the next one
         switch (publish.qos()) {
-            case AT_MOST_ONCE -> storeAndAcknowledge(publish, null, message -> store(publish, message));
+            case AT_MOST_ONCE -> storeAndAcknowledge(publish, null, message -> store(publish, message, present));
             case AT_LEAST_ONCE ->
-                storeAndAcknowledge(publish, pubAcks.add(packetId), message -> store(publish, message));
+                storeAndAcknowledge(publish, pubAcks.add(packetId), message -> store(publish, message, present));
             case EXACTLY_ONCE -> storeOnce(publish);
         }
     }
@@ -258,7 +271,7 @@ final class PublishFlow {
                     || !node.permissions().wouldPublish(person, publish.topic(), publish.qos(), publish.retain())) {
                 return;
             }
-            CompletionStage<Message> retained =
+            Retaining retained =
                     store.retainAhead(publish.message(person.client()), origin, () -> hasJustLeft(publish.qos()));
             if (retained != null) {
                 retainedAhead.put(publish, retained);
@@ -312,26 +325,23 @@ final class PublishFlow {
                 && node.ports().sessions().storesSentAhead();
     }
 
-    private CompletionStage<Void> store(Publish publish, Message message) {
-        CompletionStage<Message> ahead = retainedAhead == null ? null : retainedAhead.remove(publish);
-        return inOrder(() -> {
-            CompletionStage<Message> retained = ahead != null || !message.retain()
+    private CompletionStage<Void> store(Publish publish, Message message, PublishHistory present) {
+        Retaining ahead = retainedAhead == null ? null : retainedAhead.remove(publish);
+        CompletionStage<Void> stored = inOrder(() -> {
+            Retaining retained = ahead != null || !message.retain()
                     ? ahead
                     : store.retainAhead(message, origin, () -> hasJustLeft(message.qos()));
             return retained == null
                     ? store.store(
-                            message,
-                            origin,
-                            null,
-                            history(),
-                            connection.client().person())
+                            message, origin, null, present, connection.client().person())
                     : store.storeRetained(
                             message,
                             retained,
                             origin,
-                            history(),
+                            present,
                             connection.client().person());
         });
+        return ahead == null ? stored : stored.whenComplete((done, fault) -> ahead.abandon());
     }
 
     private CompletionStage<Void> inOrder(Supplier<CompletionStage<Void>> storing) {

@@ -32,13 +32,15 @@ final class ServicePublisher {
     private final InboundFlow inbound;
     private final PendingRequests requests;
     private final RetainedStore.Origin origin;
-    private final PublishHistory history = new PublishHistory();
+    private PublishHistory history = new PublishHistory();
 
     /** Messages to be repeated, and later ones that must not overtake them. */
     private final NavigableMap<Long, Publication> waiting = new TreeMap<>();
 
     private long published;
     private int storing;
+    /** Whether the client has got a message since its last own one. */
+    boolean followsDelivery;
 
     /** Why messages wait; null if none does, or their repetition is scheduled. */
     private @Nullable Throwable failure;
@@ -70,6 +72,10 @@ final class ServicePublisher {
 
     private void store(long number, Publication publication) {
         Message message = publication.message;
+        if (followsDelivery) {
+            followsDelivery = false;
+            history = history.afterDelivery(true);
+        }
         // With a key, the store repeats a message of QoS 0, waits for a slave, and omits no light queue.
         PublishStore.Attempt attempt = publication.isConfirmed && message.qos() == Qos.AT_MOST_ONCE
                 ? new PublishPermit()

@@ -159,6 +159,7 @@ public final class ServiceSession {
 
     /** Counts a message to the client. If it needs an answer, {@link #settled} must follow. */
     public void delivered(Message message, boolean needsAnswer) {
+        publisher.followsDelivery = true;
         unacknowledged += needsAnswer ? 1 : 0;
         node.deliveryMeters()
                 .delivered(needsAnswer ? Qos.AT_LEAST_ONCE : Qos.AT_MOST_ONCE)

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.cs.session;
 
 import io.netty.util.concurrent.Future;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -44,6 +45,8 @@ import org.jspecify.annotations.Nullable;
  * from the stored session, and ends them. The parts do not know it. Event loop only.
  */
 final class Session {
+    /** The time in which a gateway that has delivered a message tells all its other subscribers of it. */
+    private static final Duration ANNOUNCING = Duration.ofMillis(250);
 
     final SessionWriter writer;
     final SessionDelivery delivery;
@@ -80,7 +83,8 @@ final class Session {
 
     /** Is told that the CONNACK is sent and the session is ready for the client's packets. */
     interface StartListener {
-        void started(boolean isResumed);
+        /** @param backlogSent null unless the session is resumed; completes on the event loop */
+        void started(@Nullable CompletionStage<Void> backlogSent);
     }
 
     /**
@@ -129,6 +133,20 @@ final class Session {
     boolean awaitsWill(Packet.Subscribe packet) {
         MessageHold hold = ownership.slot().hold;
         return hold != null && packet.requests().stream().anyMatch(each -> hold.concerns(each.filter()));
+    }
+
+    /** A message may answer those that the client has got, so it is stored and delivered after them. */
+    void publish(Packet.Publish packet) {
+        Duration sinceDelivery = delivery.takeSentForeign();
+        if (sinceDelivery != null) {
+            publishes.followDelivery(delivery.awaitsPlaces() || sinceDelivery.compareTo(ANNOUNCING) < 0);
+            if (delivery.awaitsPlaces()) {
+                CompletableFuture<Void> stored = new CompletableFuture<>();
+                ownership.holdMessagesUntil(stored);
+                delivery.afterPlaces(missed -> stored.complete(null));
+            }
+        }
+        publishes.onPublish(packet);
     }
 
     ConnectedClient client() {
@@ -197,10 +215,12 @@ final class Session {
                         accept(isKnownToClient, answer); // [MQTT-3.2.2-2]
                         node.meters().resumed.increment();
                         resume(resumption, state, now, absence, Collections.emptySet());
-                        delivery.resume(state.inflight()); // with the options of the subscriptions
+                        CompletableFuture<Void> resent = new CompletableFuture<>();
+                        delivery.resume(
+                                state.inflight(), () -> resent.complete(null)); // with the options of the subscriptions
                         delivery.resumeRetained(state, subscribes.retainedOfClient());
                         countAsResuming(now);
-                        listener.started(true);
+                        listener.started(afterBacklog(resent, absence));
                     })),
                     fault -> connection.close(DisconnectReason.INTERNAL_ERROR, fault.toString()));
         } else {
@@ -208,6 +228,14 @@ final class Session {
             events.storedSessionStarted(from);
             writer.flush(() -> begin(directQueue, from, answer, listener));
         }
+    }
+
+    /** @param resent completes when the messages in flight are sent again */
+    private CompletionStage<Void> afterBacklog(CompletionStage<Void> resent, Absence absence) {
+        CompletableFuture<Void> sent = new CompletableFuture<>();
+        CompletionStage<Void> unused = resent.thenRun(() -> delivery.afterAbsence(
+                absence, () -> sent.complete(null), node.ports().nodes()::isLeaseSure));
+        return sent;
     }
 
     /** New clients wait while many sessions wait for their brokers, but not for one that has failed. */
@@ -241,7 +269,7 @@ final class Session {
             events.connected();
             delivery.subscribe(directQueue, from, Qos.EXACTLY_ONCE);
             accept(false, answer); // [MQTT-3.2.2-3]
-            listener.started(false);
+            listener.started(null);
         });
     }
 
@@ -426,7 +454,7 @@ final class Session {
             if (connection.hasEnded()) {
                 return;
             } else if (input instanceof Packet.Publish publish && (hasLeft || publish.qos() == Qos.AT_MOST_ONCE)) {
-                publishes.onPublish(publish); // a client that is still there sends the others again
+                publish(publish); // a client that is still there sends the others again
                 hasPublished = true;
             } else if (input instanceof Packet.Ack pubRel && hasLeft) {
                 publishes.onPubRelAtEnd(pubRel.packetId());
@@ -449,6 +477,9 @@ final class Session {
      */
     void end(DisconnectReason cause, DisconnectReason reason, String detail, @Nullable Long newExpirySeconds) {
         cancelStartTimeout();
+        if (reason == DisconnectReason.CONNECTION_LOST && publishes.rate != null) {
+            node.connectionLimiter().forgive(client().id()); // a program may connect for each message
+        }
         try {
             if (accepted && reason.discardsWill()) {
                 ownership.discardWill();

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
@@ -111,6 +112,9 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
     /** Null unless the connection is at a front. */
     private @Nullable Departure departure;
 
+    /** Null unless a resumed session has yet to get what has waited for it. */
+    private @Nullable FirstAnswers firstAnswers;
+
     private boolean unflushed;
 
     /** Memory of the answers since the channel was writable. A large message must not stop the reading of pings. */
@@ -195,7 +199,22 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
      */
     public void start(Owned owned, PacketProperties answer) {
         open();
-        session.start(owned, answer, this::started);
+        session.start(owned, answer, backlogSent -> {
+            if (backlogSent != null) {
+                firstAnswers = new FirstAnswers(this, this::write);
+                CompletionStage<Void> unused = backlogSent.thenRun(this::releaseAnswers);
+            }
+            started(backlogSent != null);
+        });
+    }
+
+    /** Also before the connection ends or moves. */
+    void releaseAnswers() {
+        FirstAnswers held = firstAnswers;
+        firstAnswers = null;
+        if (held != null) {
+            held.release();
+        }
     }
 
     /** Instead of {@link #start}, for a connection that has moved here. */
@@ -317,7 +336,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
-        if (ended || (lastAcks != null && !lastAcks.admits(message, hasRoom()))) {
+        if (ended || (lastAcks != null && !lastAcks.admits(message, hasRoom() || onlyAwaitsTurn()))) {
             return;
         }
         noticed(LinkActivity.PACKET);
@@ -329,6 +348,12 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         if (lastAcks != null) {
             lastAcks.check();
         }
+    }
+
+    /** A connection that closes does not wait for its turn. */
+    private boolean onlyAwaitsTurn() {
+        return Stream.of(HoldReason.values())
+                .allMatch(reason -> inbound.isHeldFor(reason) == (reason == HoldReason.TURN));
     }
 
     private boolean hasRoom() {
@@ -369,7 +394,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
     /** Lets an input of the {@link PacketOrder} take effect. */
     private void apply(Object input) {
         if (input instanceof Packet.Publish publish) {
-            session.publishes.onPublish(publish);
+            session.publish(publish);
         } else if (input instanceof Packet.Ack pubRel) {
             session.publishes.onPubRel(pubRel.packetId());
         } else if (input instanceof Packet.Subscribe subscribe) {
@@ -461,8 +486,15 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
     }
 
     @Override
-    @SuppressWarnings("FutureReturnValueIgnored") // the void promise reports to exceptionCaught
     public void send(OutgoingPacket packet) {
+        if (firstAnswers == null || !firstAnswers.add(packet)) {
+            releaseAnswers();
+            write(packet);
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the void promise reports to exceptionCaught
+    private void write(OutgoingPacket packet) {
         if (ended) {
             return;
         }
@@ -580,6 +612,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
 
     /** Answers are still sent. */
     private void stopDeliveries() {
+        releaseAnswers();
         ChannelOutboundBuffer out = channel.unsafe().outboundBuffer();
         if (out != null) {
             out.setUserDefinedWritability(1, false);
@@ -626,6 +659,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         } else if (event == ChannelInputShutdownEvent.INSTANCE && channel instanceof FrontConnection) {
             endInput(DisconnectReason.CONNECTION_LOST); // at once, so that it does not move
         } else if (event == ChannelInputShutdownEvent.INSTANCE) {
+            ownership.noteClosed();
             loop.brokenLinks()
                     .notice(() -> PortCall.run(() -> endInput(DisconnectReason.CONNECTION_LOST), ownership.owner()));
         } else if (event == ChannelOutputShutdownEvent.INSTANCE) { // a write has failed: read up to the end
@@ -698,6 +732,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
     }
 
     private void stop() {
+        releaseAnswers();
         ended = true;
         node.meters().connections.down();
         stopReading();

@@ -79,6 +79,8 @@ public final class SessionOwnership {
 
     private @Nullable DrainedWill drainedWill;
     private boolean isStored;
+    /** In Unix milliseconds; 0 while the connection is open. */
+    private long closedAtMillis;
 
     /** Null unless a new connection waits for its claim. */
     private @Nullable Admission admission;
@@ -366,15 +368,22 @@ public final class SessionOwnership {
         if (!earlier.stream().allMatch(each -> each.toCompletableFuture().isDone())) {
             // Only a takeover shows the old will, but a device gives each connection the same one.
             DueWill overtaken = granted.claimed().overtaken();
-            MessageHold hold =
-                    new MessageHold(Stages.all(earlier), overtaken == null ? will : overtaken.will(), owner, loop);
-            own.hold = hold;
             node.meters().holding.up();
-            CompletionStage<Void> unused = hold.released.thenRun(() -> {
-                own.hold = null;
-                node.meters().holding.down();
-            });
+            CompletionStage<Void> unused = hold(own, Stages.all(earlier), overtaken == null ? will : overtaken.will())
+                    .thenRun(node.meters().holding::down);
         }
+    }
+
+    /** Holds the next messages of the connection, behind those that are held already. */
+    void holdMessagesUntil(CompletionStage<Void> earlier) {
+        MessageHold before = slot().hold;
+        CompletionStage<Void> unused = before == null ? hold(slot(), earlier, null) : before.extend(earlier);
+    }
+
+    private CompletionStage<Void> hold(ConnectionSlot own, CompletionStage<Void> earlier, @Nullable Will awaited) {
+        MessageHold hold = new MessageHold(earlier, awaited, owner, loop);
+        own.hold = hold;
+        return hold.released.thenRun(() -> own.hold = null);
     }
 
     /** The last connection has ended the session with its DISCONNECT, but this claim was faster [MQTT5-3.1.2-23]. */
@@ -480,6 +489,11 @@ public final class SessionOwnership {
         }
     }
 
+    /** The will belongs to this moment, however long it waits for its turn. May be called again. */
+    void noteClosed() {
+        closedAtMillis = closedAtMillis == 0 ? node.host().millis() : closedAtMillis;
+    }
+
     boolean hasWill() {
         return will != null || (moved != null && moved.hasWill());
     }
@@ -525,6 +539,7 @@ public final class SessionOwnership {
         Claim held = Objects.requireNonNull(claim);
         ConnectionSlot registered = Objects.requireNonNull(slot);
         ended = true;
+        noteClosed();
         if (reason == DisconnectReason.DISCONNECT || reason == DisconnectReason.DISCONNECT_WITH_WILL) {
             node.connectionLimiter().forgive(client);
         }
@@ -601,6 +616,7 @@ public final class SessionOwnership {
                 .thenCompose(due -> due.map(owned -> node.wills()
                                 .publishEnded(
                                         holder == null ? owned : new DueWill(owned.claim(), owned.will(), holder),
+                                        closedAtMillis,
                                         loop))
                         .orElse(CompletableFuture.completedStage(null)));
     }

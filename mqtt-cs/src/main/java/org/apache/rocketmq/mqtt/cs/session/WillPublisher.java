@@ -113,8 +113,9 @@ public final class WillPublisher {
     }
 
     /** Publishes the will of a connection that has just ended here [MQTT-3.1.2-8]. */
-    CompletionStage<Void> publishEnded(DueWill will, EventExecutor loop) {
-        return publish(will, () -> storeEnded(will, loop), loop);
+    CompletionStage<Void> publishEnded(DueWill will, long endedAtMillis, EventExecutor loop) {
+        Origin origin = new Origin.OfWill(will.claim(), endedAtMillis, false);
+        return publish(will, () -> storeEnded(will, origin, loop), loop);
     }
 
     /**
@@ -142,8 +143,8 @@ public final class WillPublisher {
         List<CompletionStage<Void>> holds =
                 registry.holdsBefore(new Claim(client, will.claim().epoch() + 1));
         return holds.isEmpty()
-                ? storeEnded(will, loop)
-                : Stages.all(holds).thenComposeAsync(released -> storeEnded(will, loop), loop);
+                ? storeEnded(will, originOf(will), loop)
+                : Stages.all(holds).thenComposeAsync(released -> storeEnded(will, originOf(will), loop), loop);
     }
 
     private @Nullable FencedWills fence() {
@@ -167,7 +168,11 @@ public final class WillPublisher {
         return discardedEpoch(will.claim().client()) == will.claim().epoch();
     }
 
-    private CompletionStage<Boolean> storeEnded(DueWill will, EventExecutor loop) {
+    private static Origin originOf(DueWill will) {
+        return new Origin.OfWill(will.claim(), will.heldSinceMillis(), will.heldSinceMillis() != 0);
+    }
+
+    private CompletionStage<Boolean> storeEnded(DueWill will, Origin origin, EventExecutor loop) {
         boolean mayBeStored = !nodes.isLeaseSure(); // with a valid lease, no other node can have published it
         // A burst has no order, so a will that must follow messages goes alone.
         boolean mayJoinBurst = !mayBeStored
@@ -176,6 +181,7 @@ public final class WillPublisher {
                         .isDone();
         return store(
                 will,
+                origin,
                 failures ->
                         mayJoinBurst && failures == 0 ? firstAttempt(will) : attempt(will, mayBeStored || failures > 0),
                 loop);
@@ -223,7 +229,10 @@ public final class WillPublisher {
         CompletionStage<Void> unused = publish(
                 will,
                 () -> store(
-                        will, failures -> isFirst && failures == 0 ? firstAttempt(will) : attempt(will, true), loop),
+                        will,
+                        originOf(will),
+                        failures -> isFirst && failures == 0 ? firstAttempt(will) : attempt(will, true),
+                        loop),
                 loop);
     }
 
@@ -312,7 +321,8 @@ public final class WillPublisher {
      * @param attempts gets the number of failed attempts
      * @return false if the will is not due to this node any longer
      */
-    private CompletionStage<Boolean> store(DueWill will, IntFunction<Attempt> attempts, EventExecutor loop) {
+    private CompletionStage<Boolean> store(
+            DueWill will, Origin origin, IntFunction<Attempt> attempts, EventExecutor loop) {
         if (isDiscarded(will)) {
             return CompletableFuture.completedStage(true);
         }
@@ -320,13 +330,13 @@ public final class WillPublisher {
         int losses = leaseLosses.get();
         return Retry.on(loop, PAUSES)
                 .run(failures -> failures == 0
-                        ? storeIfDue(will, message, attempts.apply(0), losses)
+                        ? storeIfDue(will, origin, message, attempts.apply(0), losses)
                         : repeats.run(
                                 firstLevelOf(message.topic()),
                                 loop,
                                 () -> offer(will)
                                         .thenCompose(offered ->
-                                                storeIfDue(will, message, attempts.apply(failures), losses))))
+                                                storeIfDue(will, origin, message, attempts.apply(failures), losses))))
                 .exceptionallyCompose(fault -> {
                     if (GatewayException.of(fault).category() == Category.RETRY) {
                         return CompletableFuture.failedStage(fault); // this node stops, and another one publishes it
@@ -351,13 +361,14 @@ public final class WillPublisher {
         return Tenant.of(topic).qualify(Tenant.local(topic).firstLevel());
     }
 
-    private CompletionStage<Boolean> storeIfDue(DueWill will, Message message, Attempt attempt, int losses) {
+    private CompletionStage<Boolean> storeIfDue(
+            DueWill will, Origin origin, Message message, Attempt attempt, int losses) {
         CompletionStage<Boolean> isDue =
                 attempt.mayBeStored() ? isDueHere(will, losses) : CompletableFuture.completedStage(true);
         return isDue.thenCompose(
                         here -> here ? isAllowed(will.author(), message) : CompletableFuture.completedStage(false))
                 .thenCompose(isAllowed -> isAllowed
-                        ? store.store(message, new Origin.OfWill(will.claim()), attempt, null, will.author())
+                        ? store.store(message, origin, attempt, null, will.author())
                         : CompletableFuture.<Void>completedStage(null))
                 .exceptionallyCompose(WillPublisher::retryIfUnwanted)
                 .thenCompose(done -> isDue);

@@ -15,6 +15,7 @@ import org.apache.rocketmq.mqtt.common.port.Authenticator.Accepted;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Cause;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Refused;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Verdict;
+import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.ConnectionLimits;
 import org.apache.rocketmq.mqtt.cs.ConnectionLimits.Ban;
@@ -89,6 +90,16 @@ final class RejectedConnectTest {
 
         gateway.pass(Duration.ofMinutes(1));
         assertThat(answer("c", "yes", THERE)).isEqualTo("CONNACK 0");
+    }
+
+    @Test
+    void doesNotBanAProgramThatConnectsForEachMessage() {
+        for (int i = 0; i < 10; i++) {
+            TestClient client = gateway.open(THERE);
+            client.send(connectAs("c", "yes", "secret"), Bytes.publish("a", "m", 1, 1));
+            assertThat(client.received()).containsExactly("CONNACK 0", "PUBACK 1");
+            client.drop();
+        }
     }
 
     @Test

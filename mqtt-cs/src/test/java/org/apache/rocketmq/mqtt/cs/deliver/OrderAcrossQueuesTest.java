@@ -105,6 +105,26 @@ final class OrderAcrossQueuesTest {
     }
 
     @Test
+    void sendsWhatHasWaitedBeforeTheFirstAnswer() {
+        client.subscribe("a", 1);
+        client.drop();
+        long position = logEnd();
+        fakes.store.setReadsAtOnce(false);
+        gateway.store("a", "command", 1);
+        queue("a").announce(position, null);
+        client = connect();
+        client.ignore();
+
+        client.send(Bytes.publish("b", "value", 1, 7), Bytes.pingReq());
+        assertThat(client.received()).isEmpty();
+        gateway.pass(Duration.ofSeconds(5));
+        assertThat(client.received()).containsExactly("PINGRESP");
+        read("a", 1);
+
+        assertThat(client.received()).containsExactly("PUBLISH q1 id=1 a command", "PUBACK 7");
+    }
+
+    @Test
     void waitsForAnEarlierMessageThatIsNotReadYet() {
         client.subscribe("a", 0);
         client.subscribe("b", 0);

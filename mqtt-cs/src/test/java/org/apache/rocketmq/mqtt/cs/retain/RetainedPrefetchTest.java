@@ -336,7 +336,7 @@ final class RetainedPrefetchTest {
     }
 
     @Test
-    void deliversLiveMessagesBetweenTwoPages() {
+    void deliversLiveMessagesAfterTheLastPage() {
         IntStream.range(0, 1_000).forEach(i -> retain("a/" + i, "m", 0));
         client.setWritable(false);
         client.send(subscribe(1, "a/+", 0));
@@ -344,6 +344,6 @@ final class RetainedPrefetchTest {
         client.setWritable(true);
         List<String> received = client.received();
         assertThat(received).hasSize(1_002);
-        assertThat(received.indexOf("PUBLISH q0 a/live m")).isBetween(1, 800);
+        assertThat(received.indexOf("PUBLISH q0 a/live m")).isEqualTo(1_001);
     }
 }

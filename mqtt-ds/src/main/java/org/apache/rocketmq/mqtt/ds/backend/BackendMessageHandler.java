@@ -27,16 +27,6 @@ public interface BackendMessageHandler {
         return true;
     }
 
-    /** Whether the topic's other handler {@link #takesOver} a message, which must keep its place in this one's order. */
-    default boolean leaves(Broker broker, MessageExt stored) {
-        return false;
-    }
-
-    /** Whether the topic's other handler {@link #leaves} a message to this one. */
-    default boolean takesOver(Broker broker, MessageExt stored) {
-        return false;
-    }
-
     /** Completes when the messages of a batch can be handled. After a failure, they are pulled again. */
     default CompletionStage<Void> prepare(List<MessageExt> pulled) {
         return CompletableFuture.completedStage(null);

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.common.internal.RetainedOrder;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -111,7 +112,7 @@ public final class BackendReader implements RouteListener, AutoCloseable {
                         serviceTopics,
                         queues,
                         dispatcher,
-                        new RetainedMessageWriter(retained, scheduler, meters),
+                        new RetainedMessageWriter(RetainedOrder.of(retained, cluster.host()), scheduler, meters),
                         receipts,
                         routed),
                 BackendContext.PullTerms.of(

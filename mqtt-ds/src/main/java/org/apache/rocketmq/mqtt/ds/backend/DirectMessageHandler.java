@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Handles what must be found without a subscription to its RocketMQ topic: messages that address a single client, those
- * to be retained or with receipts, those outside their parent topic, and those that it {@link #takesOver}.
+ * to be retained or with receipts, those outside their parent topic, and those that it routes {@linkplain ServiceTopics#needsReaderOfAllTopics behind a boundary}.
  */
 record DirectMessageHandler(
         ServiceTopics topics,
@@ -31,7 +31,7 @@ record DirectMessageHandler(
         RetainedMessageWriter retained,
         ServiceReceipts receipts,
         RoutedMessageHandler subscribers)
-        implements BackendMessageHandler {
+        implements QueueDispatcher.Router {
 
     static final String NAME = DispatchKeys.DIRECT;
 
@@ -59,11 +59,6 @@ record DirectMessageHandler(
     }
 
     @Override
-    public boolean takesOver(Broker broker, MessageExt stored) {
-        return topics.needsReaderOfAllTopics(broker, stored);
-    }
-
-    @Override
     public CompletionStage<Void> prepare(List<MessageExt> pulled) {
         boolean knowsRoutes = subscribers.knowsRoutes(pulled);
         if (RouteCopy.of(queues.routes()) != null && pulled.stream().anyMatch(this::mayAddressUnknownClient)) {
@@ -83,14 +78,15 @@ record DirectMessageHandler(
 
     @Override
     public QueueHandler begin(Broker broker, ShardAssignment assignment) {
-        return new QueueDispatcher(dispatcher, broker, assignment, this::handle);
+        return new QueueDispatcher(dispatcher, broker, assignment, this);
     }
 
-    private CompletionStage<Void> handle(MessageExt stored, boolean again, QueueDispatcher queue) {
-        CompletionStage<Void> done = retained.store(stored, queue.assignment())
+    @Override
+    public CompletionStage<Void> handle(MessageExt stored, boolean again, QueueDispatcher queue) {
+        CompletionStage<Void> done = queue.retain(retained, stored, again)
                 .thenCombine(receipts.expect(stored, queue.assignment()), (kept, expected) -> null)
                 .thenCombine(deliver(stored, again, queue), (kept, delivered) -> null);
-        return topics.isRoutedOutsideItsParent(stored) || takesOver(queue.broker(), stored)
+        return topics.isRoutedOutsideItsParent(stored) || topics.needsReaderOfAllTopics(queue.broker(), stored)
                 ? done.thenCombine(subscribers.route(stored, again, queue), (first, routed) -> null)
                 : done;
     }
@@ -107,7 +103,7 @@ record DirectMessageHandler(
     }
 
     /** Whether a client may have got the message while it was known. */
-    private static boolean mayAddressClient(MessageExt stored) {
+    static boolean mayAddressClient(MessageExt stored) {
         TopicName topic = MessageCodec.topicOf(stored);
         return (topic != null && topic.addressee() != null)
                 || MessageCodec.queueNames(stored).stream().anyMatch(MessageCodec::isDirectQueue);

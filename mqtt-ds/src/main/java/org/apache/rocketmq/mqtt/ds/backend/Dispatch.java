@@ -15,7 +15,7 @@ import org.apache.rocketmq.mqtt.ds.format.DispatchKeys;
  *
  * @param position log position of the message
  * @param blocks the block that each consume queue has reached with this message
- * @param isChanged whether the message has another expiry than the stored one, so that no reference can name it
+ * @param isChanged whether the message has another expiry or revision than the stored one, so that no reference can name it
  * @param queues empty if no queue needs the message now
  * @param again whether a copy or a reference may be stored already
  * @param isRepeated whether an earlier attempt may still be on its way to a broker, even if no search has found it
@@ -26,6 +26,7 @@ record Dispatch(
         long position,
         Map<Integer, Long> blocks,
         String key,
+        Finder finder,
         Message message,
         boolean isChanged,
         Set<QueueName> queues,
@@ -34,6 +35,19 @@ record Dispatch(
         CompletableFuture<Void> done) {
 
     static final int BLOCK_SIZE = DispatchKeys.BLOCK_SIZE;
+
+    /** The handlers that search for the key after a crash. Each may then have the reader alone. */
+    enum Finder {
+        DIRECT,
+        ROUTED,
+        /** It belongs to the first, and the second has the message too. */
+        BOTH;
+
+        /** Whether an entry with this key may also add a later message. */
+        boolean covers(Finder later) {
+            return this == BOTH || (this == ROUTED) == (later == ROUTED);
+        }
+    }
 
     /** The first offset of the block that has an offset of a consume queue. */
     static long blockOf(long queueOffset) {
@@ -53,12 +67,29 @@ record Dispatch(
         return blocks.getOrDefault(earlier.queueId(), earlier.block()) == earlier.block();
     }
 
+    /** Only a copy can have the revision. */
+    Dispatch retainedAs(long revision, Set<QueueName> lacking) {
+        return new Dispatch(
+                stored,
+                position,
+                blocks,
+                key,
+                finder,
+                revision == 0 ? message : message.withRevision(revision),
+                isChanged || revision != 0,
+                lacking,
+                again,
+                isRepeated,
+                done);
+    }
+
     Dispatch withAgain(boolean mayBeStored) {
         return new Dispatch(
                 stored,
                 position,
                 blocks,
                 key,
+                finder,
                 message,
                 isChanged,
                 queues,
@@ -72,6 +103,16 @@ record Dispatch(
         Set<QueueName> lacking = new LinkedHashSet<>(queues);
         lacking.removeIf(queue -> !dropped.contains(queue.value()));
         return new Dispatch(
-                stored, position, blocks, key + "/dropped", message, isChanged, lacking, true, isRepeated, done);
+                stored,
+                position,
+                blocks,
+                key + "/dropped",
+                finder,
+                message,
+                isChanged,
+                lacking,
+                true,
+                isRepeated,
+                done);
     }
 }

@@ -108,6 +108,7 @@ record DispatchStep(List<Dispatch> messages, Form form) {
             return all.size() < Reference.MOST
                     && bytes + next.message().weight() <= MOST_BYTES
                     && next.isInBlockOf(first)
+                    && first.finder().covers(next.finder())
                     && (next.queueId() == first.queueId() || canSpanQueues)
                     && (!named.addAll(next.queues()) || ReferenceStore.canName(named));
         }

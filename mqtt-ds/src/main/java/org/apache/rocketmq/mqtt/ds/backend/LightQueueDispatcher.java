@@ -107,6 +107,10 @@ public final class LightQueueDispatcher {
         return lacking;
     }
 
+    Set<QueueName> routedTo(TopicName topic) {
+        return queues.routedTo(topic);
+    }
+
     private boolean isIndexed(MessageExt stored, Broker broker) {
         return broker.capabilities().hasLightQueues()
                 && (indexed.test(stored.getTopic())

@@ -4,8 +4,8 @@ package org.apache.rocketmq.mqtt.ds.backend;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 
@@ -22,6 +22,7 @@ final class MergedQueues {
     private final List<PulledQueue> queues;
     private final ShardContext context;
     private boolean isAskingForEnds;
+    private volatile long otherQueues; // with messages, as the broker has told last
     private long behindLast = -1; // commit-log offset at which the last message that was taken ends
 
     /** @param queue index of its queue */
@@ -33,13 +34,10 @@ final class MergedQueues {
     }
 
     /** Removes the messages that no other can precede, in their order, up to the first that must wait. */
-    List<Pulled> take(Predicate<MessageExt> mayTake) {
+    List<Pulled> take() {
         List<Pulled> taken = new ArrayList<>(0);
         for (int queue = earliest(); isDue(queues.get(queue).first()); queue = earliest()) {
-            MessageExt message = queues.get(queue).removeIf(mayTake);
-            if (message == null) {
-                break;
-            }
+            MessageExt message = queues.get(queue).removeFirst();
             behindLast = message.getCommitLogOffset() + message.getStoreSize();
             taken.add(new Pulled(message, queue));
         }
@@ -90,6 +88,17 @@ final class MergedQueues {
         return started;
     }
 
+    /** A producer can learn of new queues before the gateway. If these can be read, another reader takes over. */
+    private CompletionStage<Void> findOtherQueues(String topic, Map<Integer, Long> ends) {
+        long before = otherQueues;
+        otherQueues = ends.size() <= queues.size()
+                ? 0
+                : ends.entrySet().stream()
+                        .filter(end -> end.getKey() >= queues.size() && end.getValue() > 0)
+                        .count();
+        return otherQueues > before ? context.readers().refresh.apply(topic) : CompletableFuture.completedStage(null);
+    }
+
     /** If the answer lacks the end of a queue, that queue is pulled. */
     private CompletionStage<Runnable> askForEnds(long seen) {
         isAskingForEnds = true;
@@ -100,6 +109,7 @@ final class MergedQueues {
                     context.pullTerms().failures().increment();
                     return Map.of();
                 })
+                .thenCompose(ends -> findOtherQueues(any.topic(), ends).thenApply(found -> ends))
                 .thenApply(ends -> () -> {
                     isAskingForEnds = false;
                     queues.forEach(queue -> queue.endsAt(ends.get(queue.address.queueId()), seen));

@@ -5,6 +5,7 @@ import com.google.common.util.concurrent.MoreExecutors;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.backend.MergedQueues.Pulled;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
+import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.pull.ConsumeQueue;
 import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch.Found;
@@ -45,18 +47,20 @@ final class MergingReader {
 
     private final List<QueueAddress> queues;
     private final List<ConsumeQueue> sources;
-    private final List<Checkpoint> checkpoints;
-    private final List<RecreationCheck> recreations;
+
     private final Broker broker;
-    private final long start;
+
     private final ShardContext context;
-    private final BackendMessageHandler handler;
-    private final ReaderOrder.Reader order;
+    private final PullPauses pauses;
     private final RecentBatches recent = new RecentBatches();
     private final Executor turns = MoreExecutors.newSequentialExecutor(Runnable::run);
 
-    private volatile boolean closed;
-    private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+    /** By the names of their handlers. The first prepares for all, and the last needs all messages that the others need. */
+    private volatile List<Job> jobs = List.of();
+
+    private @Nullable Change change;
+    private int waitsForHandler;
+    private boolean isWaitingForHandler;
 
     private @Nullable Progress progress; // null until the offsets are found
     private @Nullable MergedQueues merged;
@@ -68,10 +72,20 @@ final class MergingReader {
     private int failures;
     private boolean warned;
 
+    private record Job(ReaderJob terms, List<RecreationCheck> recreations) {
+        BackendMessageHandler handler() {
+            return terms.handler();
+        }
+    }
+
+    /** The next jobs, which begin when no message is being handled. */
+    private record Change(List<ReaderJob> jobs, CompletableFuture<Void> done) {}
+
     /** Offsets of all queues in one log generation. The arrays are replaced, and not changed. */
     private static final class Progress {
         final long generationBase; // Broker.counted(0)
         final QueueHandler handler;
+        final long[][] starts; // of each job; it has handled the earlier messages, or needs none of them
         final long[] againUntil; // messages before these offsets may have been handled
         long[] taken; // by the handler
         long[] resumable; // the checkpoints
@@ -80,7 +94,8 @@ final class MergingReader {
         @Nullable
         Throwable fault; // of a batch; its messages and all later ones are read again
 
-        Progress(long generationBase, QueueHandler handler, long[] offsets, long[] againUntil) {
+        Progress(long generationBase, QueueHandler handler, long[][] starts, long[] offsets, long[] againUntil) {
+            this.starts = starts;
             this.generationBase = generationBase;
             this.handler = handler;
             this.againUntil = againUntil;
@@ -102,39 +117,85 @@ final class MergingReader {
         }
     }
 
-    /**
-     * @param checkpoints one for each queue
-     * @param start log position to start at without a checkpoint
-     */
-    MergingReader(
-            List<QueueAddress> queues,
-            List<Checkpoint> checkpoints,
-            long start,
-            ShardContext context,
-            BackendMessageHandler handler) {
+    MergingReader(List<QueueAddress> queues, ShardContext context) {
         this.queues = queues;
         this.sources = queues.stream().map(context.sources()).toList();
-        this.checkpoints = checkpoints;
+
         this.broker = queues.get(0).broker();
-        this.recreations = indexes()
-                .mapToObj(i -> new RecreationCheck(sources.get(i), broker, checkpoints.get(i), this::goBack))
-                .toList();
-        this.start = start;
+
         this.context = context;
-        this.handler = handler;
         this.lastEndNanos = broker.host().nanos() - TimeUnit.MILLISECONDS.toNanos(GATHER_MILLIS);
-        this.order = context.order().open(queues, handler, () -> inTurn(() -> {}));
+        this.pauses = new PullPauses(context.scheduler(), broker.host()::nanos);
     }
 
-    void start() {
-        indexes().forEach(i -> checkpoints.get(i).firstUnsafe = () -> recent.firstWithUnsafeCopy(i));
-        inTurn(() -> {});
+    /**
+     * Replaces the jobs. Without any, the reader stops.
+     *
+     * @return completes when no message is being handled for the former ones; until then their checkpoints move
+     */
+    CompletionStage<Void> assign(List<ReaderJob> wanted) {
+        Change next = new Change(
+                wanted.stream()
+                        .sorted(Comparator.comparing(job -> job.handler().name()))
+                        .toList(),
+                new CompletableFuture<>());
+        inTurn(() -> {
+            if (change != null) {
+                CompletionStage<Boolean> unused = next.done.thenApply(change.done::complete);
+            }
+            change = next;
+        });
+        return next.done;
+    }
+
+    private void apply(Change next) {
+        jobs = next.jobs.stream()
+                .map(terms -> jobs.stream()
+                        .filter(job -> job.terms.equals(terms))
+                        .findAny()
+                        .orElseGet(() -> newJob(terms)))
+                .toList();
+        change = null;
+        progress = null;
+        merged = null;
+        next.done.complete(null);
+    }
+
+    private Job newJob(ReaderJob terms) {
+        indexes().forEach(i -> terms.checkpoints().get(i).firstUnsafe = () -> recent.firstWithUnsafeCopy(i));
+        return new Job(
+                terms,
+                indexes()
+                        .mapToObj(i -> new RecreationCheck(
+                                sources.get(i), broker, terms.checkpoints().get(i), this::goBack))
+                        .toList());
+    }
+
+    /** The messages of one handler must not overtake those of another that is about to start. */
+    private boolean awaitsHandler() {
+        String topic = queues.get(0).topic();
+        if (jobs.size() > 1
+                || !context.readers()
+                        .awaitsHandler
+                        .test(topic, jobs.get(0).handler().name()::equals)) {
+            waitsForHandler = 0;
+            return false;
+        }
+        if (!isWaitingForHandler) {
+            isWaitingForHandler = true;
+            if (waitsForHandler > 0) { // its lookup may have failed
+                CompletionStage<Void> unused = context.readers().refresh.apply(topic);
+            }
+            context.scheduler()
+                    .after(RETRIES.pauseMillis(waitsForHandler++), () -> inTurn(() -> isWaitingForHandler = false));
+        }
+        return true;
     }
 
     /** For example, if another broker has lost copies. Any thread. */
     void goBackIfNeeded() {
         if (recent.firstWithLostCopy(0) != Long.MAX_VALUE
-                || recreations.stream().anyMatch(RecreationCheck::isRecreated)) {
+                || jobs.stream().flatMap(job -> job.recreations.stream()).anyMatch(RecreationCheck::isRecreated)) {
             goBack();
         }
     }
@@ -148,8 +209,8 @@ final class MergingReader {
     }
 
     /** Changes the state, and then does what has become possible. */
-    private void inTurn(Runnable change) {
-        turns.execute(() -> CompletableFuture.runAsync(change, Runnable::run)
+    private void inTurn(Runnable step) {
+        turns.execute(() -> CompletableFuture.runAsync(step, Runnable::run)
                 .thenRun(this::advance)
                 .exceptionally(this::pauseAfter));
     }
@@ -159,11 +220,10 @@ final class MergingReader {
             end(open);
         }
         boolean isHandling = open != null || isFinishing;
-        if (closed && !isHandling) {
-            order.close();
-            stopped.complete(null);
+        if (change != null && !isHandling) {
+            apply(change);
         }
-        if (closed || isBusy || isPaused) {
+        if (change != null || jobs.isEmpty() || isBusy || isPaused || awaitsHandler()) {
             return;
         }
         Progress at = progress;
@@ -174,12 +234,10 @@ final class MergingReader {
         if (at == null || !isValid || (isHandling && !mayReadAhead(at))) {
             return;
         }
-        if (!isHandling && order.endsWait()) {
-            moveTo(at, at.taken);
-        }
-        MergedQueues reading = merged == null ? open(at.taken) : merged;
+
+        MergedQueues reading = merged == null ? open(at) : merged;
         merged = reading;
-        List<Pulled> batch = reading.take(order.nextBatch());
+        List<Pulled> batch = reading.take();
         if (batch.isEmpty()) {
             at.taken = reading.offsets();
             if (!isHandling) {
@@ -192,10 +250,10 @@ final class MergingReader {
             handle(at, batch, reading.offsets());
         }
         for (CompletionStage<Runnable> request : reading.request()) {
-            request.whenComplete((change, fault) -> inTurn(() -> {
+            request.whenComplete((answer, fault) -> inTurn(() -> {
                 if (reading.equals(merged) && !isOutdated(at)) {
                     throwIfFailed(fault);
-                    change.run();
+                    answer.run();
                 }
             }));
         }
@@ -207,7 +265,7 @@ final class MergingReader {
 
     /** Whether a batch waits for further messages, so that one entry adds many to the light queues. */
     private boolean gathers(Batch batch) {
-        if (closed || batch.isDue || !mayReadAhead(batch.at)) {
+        if (change != null || batch.isDue || !mayReadAhead(batch.at)) {
             return false;
         }
         if (!batch.gathers) {
@@ -228,13 +286,32 @@ final class MergingReader {
         }
     }
 
-    private MergedQueues open(long[] offsets) {
+    private MergedQueues open(Progress at) {
+        List<Job> all = jobs;
+        BackendMessageHandler widest = all.get(all.size() - 1).handler();
         return new MergedQueues(
                 indexes()
                         .mapToObj(i -> new PulledQueue(
-                                queues.get(i), sources.get(i), recreations.get(i), offsets[i], handler, context))
+                                queues.get(i),
+                                sources.get(i),
+                                (from, pulled) -> checkRecreation(all, at, i, from, pulled),
+                                at.taken[i],
+                                widest,
+                                pauses,
+                                context))
                         .toList(),
                 context);
+    }
+
+    private static CompletionStage<PullResponse> checkRecreation(
+            List<Job> all, Progress at, int queue, long from, PullResponse pulled) {
+        CompletionStage<PullResponse> checked = CompletableFuture.completedStage(pulled);
+        for (int job = 0; job < all.size(); job++) {
+            checked = checked.thenCombine(
+                    all.get(job).recreations.get(queue).after(Math.max(from, at.starts[job][queue]), pulled),
+                    (one, same) -> one);
+        }
+        return checked;
     }
 
     private IntStream indexes() {
@@ -250,45 +327,74 @@ final class MergingReader {
         progress = null;
         merged = null;
         long base = broker.counted(0);
-        List<CompletableFuture<Found>> found =
-                indexes().mapToObj(i -> findOffset(i).toCompletableFuture()).toList();
+        List<Job> asked = jobs;
+        List<List<CompletableFuture<Found>>> found = asked.stream()
+                .map(job -> indexes()
+                        .mapToObj(i -> findOffset(job, i).toCompletableFuture())
+                        .toList())
+                .toList();
         isBusy = true;
-        Stages.all(found)
+        Stages.all(found.stream().flatMap(List::stream).toList())
                 .whenComplete((all, fault) -> inTurn(() -> {
                     isBusy = false;
                     throwIfFailed(fault);
                     if (broker.counted(0) != base) {
                         throw new GatewayException(Category.RETRY, broker + " has lost part of its commit log");
                     }
-                    long[] offsets = found.stream()
-                            .mapToLong(each -> each.join().offset())
-                            .toArray();
-                    begin(
-                            base,
-                            offsets,
-                            found.stream().mapToLong(each -> each.join().end()).toArray());
-                    recent.forgetFrom(offsets);
+                    if (asked.equals(jobs)) {
+                        begin(base, found);
+                    }
                 }));
     }
 
+    /** @param found by job and queue */
+    private void begin(long base, List<List<CompletableFuture<Found>>> found) {
+        long[][] starts = new long[found.size()][queues.size()];
+        long[] offsets = new long[queues.size()];
+        long[] ends = new long[queues.size()];
+        Arrays.fill(offsets, Long.MAX_VALUE);
+        for (int job = 0; job < starts.length; job++) {
+            for (int i = 0; i < offsets.length; i++) {
+                Found each = found.get(job).get(i).join();
+                starts[job][i] = each.offset();
+                offsets[i] = Math.min(offsets[i], each.offset());
+                ends[i] = Math.max(ends[i], each.end());
+            }
+        }
+        begin(base, starts, offsets, ends);
+        recent.forgetFrom(indexes()
+                .mapToLong(i ->
+                        Arrays.stream(starts).mapToLong(ofJob -> ofJob[i]).max().orElseThrow())
+                .toArray());
+    }
+
     /** With a new handler: the broker may have lost what the last one knew. */
-    private void begin(long base, long[] offsets, long[] againUntil) {
-        progress = new Progress(base, handler.begin(broker, context.assignment()), offsets, againUntil);
-        context.checkpoints().move(checkpoints, base, offsets);
-        order.begin(base, offsets);
+    private void begin(long base, long[][] starts, long[] offsets, long[] againUntil) {
+        progress = new Progress(
+                base, jobs.get(0).handler().begin(broker, context.assignment()), starts, offsets, againUntil);
+        moveCheckpoints(progress);
+    }
+
+    private void moveCheckpoints(Progress at) {
+        for (int job = 0; job < at.starts.length; job++) {
+            long[] offsets = at.starts[job].clone();
+            Arrays.setAll(offsets, i -> Math.max(offsets[i], at.resumable[i]));
+            context.checkpoints().move(jobs.get(job).terms.checkpoints(), at.generationBase, offsets);
+        }
     }
 
     /**
      * If the broker lost messages from before the checkpoint, new messages have their offsets, so the reader goes back.
      * It also goes back if any broker may have lost a copy.
      */
-    private CompletionStage<Found> findOffset(int queue) {
+    private CompletionStage<Found> findOffset(Job job, int queue) {
+        long start = job.terms.start();
         ConsumeQueue source = sources.get(queue);
-        long saved = checkpoints.get(queue).next;
+        long saved = job.terms.checkpoints().get(queue).next;
         if (saved == ShardCheckpoints.NONE) {
             return source.firstAtOrAfter(start);
         }
-        if (recreations.get(queue).isRecreated()) {
+        if (job.recreations.get(queue).isRecreated()) {
             return source.end().thenApply(end -> new Found(0, end));
         }
         long changed = broker.firstChangeSince(saved);
@@ -303,31 +409,45 @@ final class MergingReader {
                         : source.firstAtOrAfter(start)); // the topic was deleted and created again
     }
 
-    /** The checkpoints stay before a message that is left to the other reader, so that the next reader also waits. */
     private void moveTo(Progress at, long[] offsets) {
-        order.finished(offsets);
-        if (!order.hasLeft() && at.handler.canResume(indexes().anyMatch(i -> offsets[i] < at.againUntil[i]))) {
+        if (at.handler.canResume(indexes().anyMatch(i -> offsets[i] < at.againUntil[i]))) {
             at.resumable = offsets;
-            context.checkpoints().move(checkpoints, at.generationBase, offsets);
+            moveCheckpoints(at);
         }
     }
 
     /** @param behind the offsets behind the batch */
     private void handle(Progress at, List<Pulled> batch, long[] behind) {
-        CompletionStage<Void> prepared =
-                handler.prepare(batch.stream().map(Pulled::message).toList());
+        List<List<BackendMessageHandler>> handlers =
+                batch.stream().map(each -> handlersOf(at, each)).toList();
+        CompletionStage<Void> prepared = jobs.get(0)
+                .handler()
+                .prepare(batch.stream().map(Pulled::message).toList());
         isBusy = true;
         prepared.whenComplete((ready, fault) -> inTurn(() -> {
             isBusy = false;
             throwIfFailed(fault);
             forgetFailures();
-            if (!closed && at.equals(progress) && at.fault == null && !isOutdated(at)) {
-                handlePrepared(at, batch, behind);
+            if (change == null && at.equals(progress) && at.fault == null && !isOutdated(at)) {
+                handlePrepared(at, batch, handlers, behind);
             }
         }));
     }
 
-    private void handlePrepared(Progress at, List<Pulled> batch, long[] behind) {
+    private List<BackendMessageHandler> handlersOf(Progress at, Pulled pulled) {
+        List<BackendMessageHandler> handlers = new ArrayList<>(at.starts.length);
+        for (int job = 0; job < at.starts.length; job++) {
+            BackendMessageHandler handler = jobs.get(job).handler();
+            if (pulled.message().getQueueOffset() >= at.starts[job][pulled.queue()]
+                    && handler.needs(pulled.message())) {
+                handlers.add(handler);
+            }
+        }
+        return handlers;
+    }
+
+    private void handlePrepared(
+            Progress at, List<Pulled> batch, List<List<BackendMessageHandler>> handlers, long[] behind) {
         if (!context.assignment().isSure()) {
             throw new GatewayException(Category.RETRY, "other nodes may have declared this one dead");
         }
@@ -335,12 +455,14 @@ final class MergingReader {
             open = new Batch(at, context.brokers().get());
         }
         at.taken = behind;
-        for (Pulled each : batch) {
+        for (int i = 0; i < batch.size(); i++) {
+            Pulled each = batch.get(i);
+            List<BackendMessageHandler> wanting = handlers.get(i);
             boolean again = each.message().getQueueOffset() < at.againUntil[each.queue()];
             QueueAddress queue = queues.get(each.queue());
-            order.onHandled(each.message());
+
             open.handled.add(CompletableFuture.completedFuture(each.message())
-                    .thenCompose(message -> at.handler.handle(message, again))
+                    .thenCompose(message -> at.handler.handle(wanting, message, again))
                     .exceptionallyCompose(fault -> skipIfPermanent(queue, each.message(), fault)));
         }
     }
@@ -381,12 +503,12 @@ final class MergingReader {
                 && !isOutdated(at)) { // otherwise the messages are read again, since their copies may be lost
             recent.add(at.resumable, marksAfter(batch), broker.host().nanos());
             moveTo(at, behind);
-        } else if (at.fault != null && open == null && !closed) {
+        } else if (at.fault != null && open == null && change == null) {
             long[] againUntil = indexes()
                     .mapToLong(i -> Math.max(at.againUntil[i], behind[i]))
                     .toArray();
             if (!at.mustGoBack) {
-                begin(at.generationBase, at.resumable, againUntil);
+                begin(at.generationBase, at.starts, at.resumable, againUntil);
             }
             throwIfFailed(at.fault);
         }
@@ -443,12 +565,5 @@ final class MergingReader {
         }
         context.scheduler().after(RETRIES.pauseMillis(failures++), () -> inTurn(() -> isPaused = false));
         return null;
-    }
-
-    /** @return completes when no message is being handled; messages handled until then still move the checkpoints */
-    CompletionStage<Void> close() {
-        closed = true;
-        inTurn(() -> {});
-        return stopped;
     }
 }

@@ -21,6 +21,10 @@ final class OpenBatch {
     /** Completes when all entries are announced, and fails if one is not. */
     final CompletableFuture<Void> done = new CompletableFuture<>();
 
+    /** Null unless the batch has messages to retain. */
+    @Nullable
+    RetainedBatch retained;
+
     private final long sinceNanos;
     /** The batch before this one; null for the first batch, and after {@link #end}. */
     private @Nullable OpenBatch earlier;

@@ -6,7 +6,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
+import java.util.function.BiFunction;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -40,10 +40,10 @@ final class PulledQueue {
     final QueueAddress address;
 
     private final ConsumeQueue source;
-    private final RecreationCheck recreation;
+    private final BiFunction<Long, PullResponse, CompletionStage<PullResponse>> recreation;
     private final BackendMessageHandler handler;
     private final ShardContext context;
-    private final PullPauses.Reader pauses;
+    private final PullPauses pauses;
     private final Deque<MessageExt> waiting = new ArrayDeque<>(1);
     private long next; // offset of the next pull
     private long end; // the queue reaches at least this offset
@@ -61,9 +61,10 @@ final class PulledQueue {
     PulledQueue(
             QueueAddress address,
             ConsumeQueue source,
-            RecreationCheck recreation,
+            BiFunction<Long, PullResponse, CompletionStage<PullResponse>> recreation,
             long offset,
             BackendMessageHandler handler,
+            PullPauses pauses,
             ShardContext context) {
         this.address = address;
         this.source = source;
@@ -71,7 +72,7 @@ final class PulledQueue {
         this.next = offset;
         this.handler = handler;
         this.context = context;
-        this.pauses = context.pauses().of(address, handler);
+        this.pauses = pauses;
     }
 
     /** The commit-log offset of the first waiting message; the highest number if there is none. */
@@ -79,10 +80,8 @@ final class PulledQueue {
         return waiting.isEmpty() ? Long.MAX_VALUE : waiting.getFirst().getCommitLogOffset();
     }
 
-    /** Removes the first waiting message; null if it fails the test. */
-    @Nullable
-    MessageExt removeIf(Predicate<MessageExt> test) {
-        return test.test(waiting.getFirst()) ? waiting.removeFirst() : null;
+    MessageExt removeFirst() {
+        return waiting.removeFirst();
     }
 
     /** The offset behind the messages that were removed or skipped. */
@@ -155,16 +154,14 @@ final class PulledQueue {
     private CompletionStage<Runnable> hold() {
         long from = next;
         isHolding = true;
-        CompletionStage<Void> gathered = letsGather
-                ? pauses.pause(ownMessagesInARow >= SKIPPED_BEFORE_PAUSES)
-                : CompletableFuture.completedStage(null);
+        CompletionStage<Void> gathered = letsGather ? pauses.pause() : CompletableFuture.completedStage(null);
         letsGather = false;
         int max = nextSize();
         return gathered.thenCompose(done -> {
                     context.pullTerms().pulls().increment();
                     return source.pull(handler.filter(), from, max);
                 })
-                .thenCompose(response -> recreation.after(from, response))
+                .thenCompose(response -> recreation.apply(from, response))
                 .thenApply(response -> () -> {
                     isHolding = false;
                     add(from, response);
@@ -180,7 +177,7 @@ final class PulledQueue {
         isEndUnknown = false;
         context.pullTerms().pulls().increment();
         return source.pullNow(handler.filter(), from, nextSize(), end)
-                .thenCompose(response -> recreation.after(from, response))
+                .thenCompose(response -> recreation.apply(from, response))
                 .thenApply(response -> () -> {
                     isFetching = false;
                     add(from, response);
@@ -239,9 +236,10 @@ final class PulledQueue {
         seenTo = Math.max(seenTo, message.getCommitLogOffset()); // tiered storage shows offsets that do not rise
         boolean isOwn = MessageCodec.isFromGateway(message); // some brokers cannot filter them
         ownMessagesInARow = isOwn ? ownMessagesInARow + 1 : 0;
-        boolean isNeeded = !isOwn && pauses.onPulled(message);
+        boolean isNeeded = !isOwn && handler.needs(message);
         skippedInARow = isNeeded ? 0 : skippedInARow + 1;
         if (isNeeded) {
+            pauses.onNeeded();
             waiting.add(message);
         }
     }

@@ -60,9 +60,11 @@ final class QueueDispatcher implements QueueHandler {
     /** When the broker has stored the first message of this reader; 0 before it. */
     private volatile long firstStoredAtMillis;
 
+    /** For the messages that are being added. */
+    private Dispatch.Finder finder = Dispatch.Finder.ROUTED;
+
     /** Decides what a message needs, and {@linkplain #add adds} it for the light queues that lack it. */
-    @FunctionalInterface
-    interface Router {
+    interface Router extends BackendMessageHandler {
         CompletionStage<Void> handle(MessageExt stored, boolean again, QueueDispatcher queue);
     }
 
@@ -85,6 +87,11 @@ final class QueueDispatcher implements QueueHandler {
 
     @Override
     public CompletionStage<Void> handle(MessageExt stored, boolean again) {
+        return handle(List.of(router), stored, again);
+    }
+
+    @Override
+    public CompletionStage<Void> handle(List<BackendMessageHandler> handlers, MessageExt stored, boolean again) {
         if (firstStoredAtMillis == 0) {
             firstStoredAtMillis = stored.getStoreTimestamp();
         }
@@ -93,12 +100,46 @@ final class QueueDispatcher implements QueueHandler {
             blocks = new HashMap<>(blocks);
             blocks.put(stored.getQueueId(), block);
         }
-        CompletionStage<Void> handled = router.handle(stored, again, this);
+        CompletionStage<Void> handled = CompletableFuture.completedStage(null);
+        for (BackendMessageHandler each : handlers) {
+            finder = each.name().equals(DispatchKeys.ROUTED)
+                    ? Dispatch.Finder.ROUTED
+                    : handlers.size() > 1 && store.references().canJoinHandlers()
+                            ? Dispatch.Finder.BOTH
+                            : Dispatch.Finder.DIRECT;
+            handled = handled.thenCombine(((Router) each).handle(stored, again, this), (one, other) -> null);
+        }
         Set<QueueName> named = MessageCodec.queueOffsets(stored).keySet();
         // The message is in no feed. If this gateway ends before the others know of it, the next reader must tell them.
         return named.isEmpty()
                 ? handled
                 : handled.thenCombine(store.references().whenKnownToPeers(named), (done, known) -> null);
+    }
+
+    /** Retains a message that asks for it, before it is added to any queue. */
+    CompletionStage<Void> retain(RetainedMessageWriter writer, MessageExt stored, boolean again) {
+        Message message = writer.toRetain(stored);
+        if (message == null) {
+            return CompletableFuture.completedStage(null);
+        }
+        OpenBatch open = openBatch();
+        open.retained = open.retained == null ? new RetainedBatch(writer) : open.retained;
+        open.retained.add(stored, message, again);
+        open.awaited.complete(null);
+        return open.done;
+    }
+
+    private OpenBatch openBatch() {
+        batch = batch == null ? new OpenBatch(last, broker.host().nanos()) : batch;
+        return batch;
+    }
+
+    /** A reference with the key of this message may have added later ones. */
+    void searchFor(String handler, MessageExt stored) {
+        Message message = MessageCodec.decode(stored);
+        if (message != null) {
+            CompletionStage<Void> unusedSinceLaterOnesFailToo = add(handler, stored, message, Set.of(), true);
+        }
     }
 
     /**
@@ -108,7 +149,9 @@ final class QueueDispatcher implements QueueHandler {
      */
     CompletionStage<Void> add(
             String handler, MessageExt stored, Message message, Set<QueueName> queues, boolean again) {
-        if (queues.isEmpty() && !again) {
+        RetainedBatch retained =
+                batch == null || batch.retained == null || !batch.retained.has(stored) ? null : batch.retained;
+        if (queues.isEmpty() && !again && retained == null) {
             return CompletableFuture.completedStage(null);
         }
         long position = broker.positionOf(stored.getCommitLogOffset());
@@ -118,6 +161,7 @@ final class QueueDispatcher implements QueueHandler {
                 position,
                 blocks,
                 key(handler, position, stored),
+                finder,
                 isLate ? store.limits().forCopy(message, stored.getStoreTimestamp()) : message,
                 isLate,
                 queues,
@@ -126,6 +170,11 @@ final class QueueDispatcher implements QueueHandler {
                 new CompletableFuture<>());
         RepeatedSends.Handled original =
                 RepeatedSends.concern(dispatch) ? store.repeats.add(handler, broker, dispatch) : null;
+        if (retained != null && original != null) {
+            retained.remove(stored);
+        } else if (retained != null) {
+            retained.onDispatch(dispatch, handler.equals(DispatchKeys.ROUTED));
+        }
         if (original != null && original.broker().equals(broker)) { // after a failure, both are read again
             return add(handler, stored, message, Set.of(), again).thenCombine(original.done(), (passed, added) -> null);
         } else if (original != null) { // its broker may have failed, so later messages do not wait for it
@@ -135,11 +184,9 @@ final class QueueDispatcher implements QueueHandler {
                     .thenRun(unsafeRepeats::decrementAndGet);
             return add(handler, stored, message, Set.of(), again);
         }
-        if (batch == null) {
-            batch = new OpenBatch(last, broker.host().nanos());
-        }
+
         boolean mayOffer = !again && assignment.isActive() && waiting.areStored() && !mayRepeatUnseenMessage(dispatch);
-        batch.add(dispatch, run, mayOffer, store.references());
+        openBatch().add(dispatch, run, mayOffer, store.references());
         return dispatch.done();
     }
 
@@ -209,16 +256,29 @@ final class QueueDispatcher implements QueueHandler {
         last = ended;
         List<Dispatch> all = List.copyOf(ended.messages);
         ended.messages.clear();
+        RetainedBatch retained = ended.retained;
+        ended.retained = null;
         ended.end()
                 .exceptionallyCompose(this::unlessSkipped)
-                .thenCompose(before -> needed(all))
+                .thenCompose(before -> retained == null
+                        ? needed(all)
+                        : retained.retain(all, assignment, store::routedTo).thenCompose(this::needed))
                 .thenCompose(this::withoutRepeats)
-                .thenCompose(needed -> Stages.inTurn(DispatchStep.plan(needed, broker, store.references()), this::run))
+                .thenCompose(needed -> retained == null
+                        ? addAll(needed)
+                        : retained.inTurns(needed, () -> run = store.newRun(), this::addAll))
                 .thenRun(() -> earlier.pass(all))
                 .whenComplete((done, fault) -> {
+                    if (retained != null) {
+                        retained.finish();
+                    }
                     finish(ended.done, fault);
                     all.forEach(each -> finish(each.done(), fault));
                 });
+    }
+
+    private CompletionStage<Void> addAll(List<Dispatch> messages) {
+        return Stages.inTurn(DispatchStep.plan(messages, broker, store.references()), this::run);
     }
 
     /** A checkpoint within a reference would hide its first message from the next reader. */

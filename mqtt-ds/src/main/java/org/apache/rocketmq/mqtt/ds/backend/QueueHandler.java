@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.backend;
 
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.common.message.MessageExt;
 
@@ -10,6 +11,11 @@ interface QueueHandler {
 
     /** Fails if the assignment ends before the message is done. {@code again}: a node may have handled it before. */
     CompletionStage<Void> handle(MessageExt stored, boolean again);
+
+    /** The same in a reader that has several jobs, for those that need the message. */
+    default CompletionStage<Void> handle(List<BackendMessageHandler> handlers, MessageExt stored, boolean again) {
+        return handle(stored, again);
+    }
 
     /** All messages of a batch were passed to {@link #handle}. */
     default void endOfBatch() {}

@@ -1,43 +1,42 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.backend;
 
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.internal.Precedence;
+import org.apache.rocketmq.mqtt.common.internal.RetainedOrder;
 import org.apache.rocketmq.mqtt.common.model.Message;
-import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Meters;
-import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Stores retained messages of backend services, one at a time per topic, until the store has them. Any thread. */
+/** Retains the messages of backend services, and counts them. Any thread. */
 final class RetainedMessageWriter {
 
     private static final Logger LOG = LoggerFactory.getLogger(RetainedMessageWriter.class);
 
-    private final RetainedStore store;
-    private final ShardWrites writes;
+    final RetainedOrder order;
+    final ShardWrites writes;
     private final Meters.Counter stored;
     private final Meters.Counter noTopic;
-    private final Map<TopicName, CompletableFuture<Void>> latest = new ConcurrentHashMap<>(); // bounded by the pulls
 
-    RetainedMessageWriter(RetainedStore store, Scheduler scheduler, Meters meters) {
-        this.store = store;
+    RetainedMessageWriter(RetainedOrder order, Scheduler scheduler, Meters meters) {
+        this.order = order;
         this.writes = new ShardWrites(scheduler, meters.discard("feed_retained_refused"));
         this.stored = meters.counter("mqtt_feed_retained");
         this.noTopic = meters.discard("feed_retained_no_topic");
     }
 
-    /** @return completes when nothing is left to store; fails if the assignment ends before */
-    CompletionStage<Void> store(MessageExt received, ShardAssignment assignment) {
+    /** Null if the message is not to be retained. */
+    @Nullable
+    Message toRetain(MessageExt received) {
         if (!MessageCodec.isRetained(received)) {
-            return CompletableFuture.completedStage(null);
+            return null;
         }
         Message message = MessageCodec.decode(received);
         if (message == null) {
@@ -46,20 +45,20 @@ final class RetainedMessageWriter {
                     "topic={} msgId={} is not retained: it has no valid MQTT topic",
                     received.getTopic(),
                     received.getMsgId());
-            return CompletableFuture.completedStage(null);
         }
-        TopicName topic = message.topic();
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        CompletableFuture<Void> before = latest.put(topic, done);
-        CompletionStage<Void> earlier = before == null ? CompletableFuture.completedStage(null) : before;
-        Origin origin = new Origin.Backend(received.getStoreTimestamp()); // does not replace a newer one
-        return earlier.thenCompose(ended -> writes.run(
-                        message,
-                        assignment,
-                        repeated -> store.put(message, origin).thenRun(stored::increment)))
-                .whenComplete((put, fault) -> {
-                    latest.remove(topic, done);
-                    done.complete(null);
+        return message;
+    }
+
+    /** Returns the revision; 0 if the message has none, or is refused for good. */
+    CompletionStage<Long> put(RetainedOrder.Write write, Message message, long storedAtMillis, Precedence.Rule rule) {
+        return write.put(message, new Origin.Backend(storedAtMillis), new Precedence(rule, 0))
+                .handle((revision, fault) -> {
+                    if (fault != null) {
+                        writes.onFailure(message, GatewayException.of(fault));
+                        return 0L;
+                    }
+                    stored.increment();
+                    return revision;
                 });
     }
 }

@@ -28,7 +28,7 @@ record RoutedMessageHandler(
         ServiceReceipts receipts,
         Meters.Counter noTopic,
         Meters.Counter invalidProperties)
-        implements BackendMessageHandler {
+        implements QueueDispatcher.Router {
 
     static final String NAME = DispatchKeys.ROUTED;
 
@@ -42,11 +42,6 @@ record RoutedMessageHandler(
     @Override
     public PullFilter filter() {
         return PullFilter.sql(GatewayMark.SQL_IS_ABSENT);
-    }
-
-    @Override
-    public boolean leaves(Broker broker, MessageExt stored) {
-        return topics.needsReaderOfAllTopics(broker, stored);
     }
 
     /** Without an answer of the metadata, the routes are assumed. */
@@ -78,11 +73,18 @@ record RoutedMessageHandler(
 
     @Override
     public QueueHandler begin(Broker broker, ShardAssignment assignment) {
-        return new QueueDispatcher(dispatcher, broker, assignment, this::handle);
+        return new QueueDispatcher(dispatcher, broker, assignment, this);
     }
 
-    private CompletionStage<Void> handle(MessageExt stored, boolean again, QueueDispatcher queue) {
-        if (topics.isRoutedOutsideItsParent(stored) || leaves(queue.broker(), stored)) {
+    @Override
+    public CompletionStage<Void> handle(MessageExt stored, boolean again, QueueDispatcher queue) {
+        if (again && DirectMessageHandler.mayAddressClient(stored)) {
+            queue.searchFor(DirectMessageHandler.NAME, stored);
+        }
+        if (topics.isRoutedOutsideItsParent(stored) || topics.needsReaderOfAllTopics(queue.broker(), stored)) {
+            if (again) {
+                queue.searchFor(NAME, stored);
+            }
             return CompletableFuture.completedStage(null); // DirectMessageHandler routes it
         }
         CompletionStage<Void> routed = route(stored, again, queue);

@@ -17,7 +17,7 @@ import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.format.Namespaces;
 
 /**
- * Decides which of the two readers of a RocketMQ topic delivers a message to subscribers. Subscriptions start readers
+ * Decides which of the two handlers of a RocketMQ topic delivers a message to subscribers. Subscriptions start readers
  * only for their parent topics. But RocketMQ 5 wants delayed, transactional and FIFO messages in topics of their own.
  *
  * @param feedTopics those that are read without subscriptions; empty for all. The topics of tenants are always read
@@ -47,7 +47,7 @@ record ServiceTopics(ParentTopics parents, Set<String> feedTopics) {
 
     /**
      * Whether a boundary or a local name hides the broker's entries of a message that {@linkplain #namesForeignQueue names a foreign
-     * queue}. The reader of all topics then routes it. The answer depends on no route, so both readers agree on it.
+     * queue}. The reader of all topics then routes it. The answer depends on no route, so both handlers agree on it.
      */
     boolean needsReaderOfAllTopics(Broker broker, MessageExt stored) {
         return (!broker.countsEntriesOf(stored) || MessageCodec.hasLocalQueueNames(stored))

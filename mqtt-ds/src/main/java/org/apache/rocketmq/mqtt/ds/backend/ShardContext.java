@@ -28,5 +28,4 @@ record ShardContext(
         Scheduler scheduler,
         Executor owner,
         BackendContext.PullTerms pullTerms,
-        PullPauses pauses,
-        ReaderOrder order) {}
+        SharedReaders readers) {}

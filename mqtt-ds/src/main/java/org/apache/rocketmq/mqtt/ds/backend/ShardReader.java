@@ -80,11 +80,24 @@ final class ShardReader implements ShardAssignment {
                 context.scheduler(),
                 context.owner(),
                 context.pullTerms(),
-                new PullPauses(context.scheduler()),
-                new ReaderOrder());
+                new SharedReaders(this::awaitsHandler, this::refreshTopic));
         Predicate<String> allowed = inShard.and(context.allowed());
         routed = new TopicReaders(context.cluster(), allowed, shard, context.routedHandler());
         direct = new TopicReaders(context.cluster(), allowed.and(context.direct()), shard, context.directHandler());
+    }
+
+    /** A SUBACK waits until this gateway has the route, but not for its reader. Any thread. */
+    private boolean awaitsHandler(String topic, Predicate<String> has) {
+        SubscribedLevels levels = context.levels();
+        return has.test(routed.name())
+                ? !has.test(direct.name()) && direct.reads(topic)
+                : levels.demandOf(topic) != null
+                        || levels.demandOf(AgreedStartPoints.allBeside(topic)) != null
+                        || levels.isWaiting(topic);
+    }
+
+    private CompletionStage<Void> refreshTopic(String topic) {
+        return Stages.start(() -> Stages.all(List.of(routed.refresh(topic), direct.refresh(topic))), context.owner());
     }
 
     @Override
@@ -191,6 +204,7 @@ final class ShardReader implements ShardAssignment {
             routed.readNamespace(topic, from);
             discoverTopics();
         } else {
+            direct.readIfWanted(topic);
             routed.read(topic, from);
         }
     }

@@ -44,7 +44,8 @@ record ShardWrites(Scheduler scheduler, Meters.Counter refused) {
         });
     }
 
-    private void onFailure(Message message, GatewayException fault) {
+    /** Throws if the write must be repeated. */
+    void onFailure(Message message, GatewayException fault) {
         if (fault.category() == Category.RETRY || fault.category() == Category.UNWANTED) {
             LOG.debug("topic={} not stored yet: {}", message.topic(), fault.toString());
             throw new GatewayException(Category.RETRY, "topic " + message.topic() + ": not stored", fault);

@@ -129,8 +129,7 @@ public final class TopicFollower implements Duty {
                     scheduler,
                     owner,
                     pullTerms,
-                    new PullPauses(scheduler),
-                    new ReaderOrder());
+                    new SharedReaders());
             this.readers = new TopicReaders(
                     cluster, each -> each.equals(topic) || (hasName(each) && topics.isServed(each)), context, handler);
         }

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
@@ -31,7 +32,7 @@ final class TopicReaders {
     private final Predicate<String> allowed;
     private final ShardContext context;
     private final BackendMessageHandler handler;
-    private final Map<String, TopicReader> readers = new HashMap<>();
+    private final Map<String, TopicReader> readers = new ConcurrentHashMap<>();
     /** By {@link AgreedStartPoints#allBeside}. */
     private final Map<String, TopicStart> namespacesFrom = new HashMap<>();
 
@@ -59,6 +60,11 @@ final class TopicReaders {
         }
     }
 
+    /** Any thread. */
+    boolean reads(String topic) {
+        return readers.containsKey(topic);
+    }
+
     /** Where reading a topic started; null if it is not read. */
     @Nullable
     TopicStart startOf(String topic) {
@@ -82,10 +88,15 @@ final class TopicReaders {
     }
 
     void refresh() {
-        readers.values().forEach(reader -> reader.groups.values().forEach(MergingReader::goBackIfNeeded));
+        readers.values().forEach(reader -> reader.groups.keySet().forEach(context.readers()::goBackIfNeeded));
         readers.values().stream()
                 .filter(reader -> cluster.routes().mayExist(reader.topic))
                 .forEach(TopicReader::refresh);
+    }
+
+    CompletionStage<Void> refresh(String topic) {
+        TopicReader reader = readers.get(topic);
+        return reader == null ? CompletableFuture.completedStage(null) : reader.lookUp();
     }
 
     /** These topics exist. */
@@ -97,13 +108,13 @@ final class TopicReaders {
             topics().stream().filter(allowed.negate()).forEach(this::close);
         }
         if (allFrom != null || !namespacesFrom.isEmpty()) {
-            topics.stream().filter(allowed).forEach(this::readIfWanted);
+            topics.forEach(this::readIfWanted);
         }
     }
 
-    private void readIfWanted(String topic) {
+    void readIfWanted(String topic) {
         TopicStart from = allFrom == null ? namespacesFrom.get(AgreedStartPoints.allBeside(topic)) : allFrom;
-        if (from != null) {
+        if (from != null && allowed.test(topic)) {
             read(topic, from);
         }
     }
@@ -130,7 +141,7 @@ final class TopicReaders {
 
         private final String topic;
         private final TopicStart start;
-        private final Map<List<QueueAddress>, MergingReader> groups = new LinkedHashMap<>();
+        private final Map<List<QueueAddress>, ReaderJob> groups = new LinkedHashMap<>();
         private final Map<List<QueueAddress>, CompletionStage<Void>> closing = new LinkedHashMap<>();
         private boolean over;
 
@@ -141,15 +152,20 @@ final class TopicReaders {
 
         /** Looks up the topic's queues: starts readers for new ones, and closes the readers of removed ones. */
         void refresh() {
-            cluster.openTopics()
+            CompletionStage<Void> unused = lookUp();
+        }
+
+        CompletionStage<Void> lookUp() {
+            return cluster.openTopics()
                     .queues(topic)
-                    .whenCompleteAsync(
+                    .handleAsync(
                             (found, fault) -> {
                                 if (fault != null) {
                                     LOG.debug("topic={} cannot be read: {}", topic, fault.toString());
                                 } else if (!over) {
                                     found.ifPresent(route -> update(route.readable()));
                                 }
+                                return null;
                             },
                             context.owner());
         }
@@ -180,16 +196,15 @@ final class TopicReaders {
             List<Checkpoint> checkpoints = group.stream()
                     .map(queue -> context.checkpoints().open(handler.name(), queue))
                     .toList();
-            MergingReader reader =
-                    new MergingReader(group, checkpoints, start.at(group.get(0).broker()), context, handler);
-            groups.put(group, reader);
-            reader.start();
+            ReaderJob job =
+                    new ReaderJob(handler, checkpoints, start.at(group.get(0).broker()));
+            groups.put(group, job);
+            context.readers().add(group, job, context);
         }
 
         /** The next reader of these queues starts when this one has handled its last batch. */
         private void close(List<QueueAddress> group) {
-            CompletionStage<Void> idle =
-                    Objects.requireNonNull(groups.remove(group)).close();
+            CompletionStage<Void> idle = context.readers().remove(group, Objects.requireNonNull(groups.remove(group)));
             if (!idle.toCompletableFuture().isDone()) {
                 closing.put(group, idle);
                 idle.thenRunAsync(
@@ -204,7 +219,7 @@ final class TopicReaders {
         CompletionStage<Void> close() {
             over = true;
             List<CompletionStage<Void>> idle = new ArrayList<>(closing.values());
-            groups.values().forEach(reader -> idle.add(reader.close()));
+            groups.forEach((group, job) -> idle.add(context.readers().remove(group, job)));
             return Stages.all(idle);
         }
     }

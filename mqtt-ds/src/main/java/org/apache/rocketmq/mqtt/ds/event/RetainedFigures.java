@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.RetainedOrder;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -22,7 +24,11 @@ import org.jspecify.annotations.Nullable;
  * @param figures texts by topic, without {@link SystemTopics#FIGURES}
  */
 record RetainedFigures(RetainedStore store, Supplier<CompletionStage<Map<String, String>>> figures)
-        implements RetainedStore {
+        implements RetainedStore, RetainedOrder.Owner {
+    @Override
+    public RetainedOrder order(RetainedStore bean, Host host) {
+        return RetainedOrder.of(store, host);
+    }
 
     @Override
     public CompletionStage<Long> put(Message message, Origin origin) {
@@ -31,7 +37,12 @@ record RetainedFigures(RetainedStore store, Supplier<CompletionStage<Map<String,
 
     @Override
     public CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes) {
-        CompletionStage<Page> stored = store.find(filter, after, maxBytes);
+        return find(filter, after, maxBytes, 0);
+    }
+
+    @Override
+    public CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes, long asOf) {
+        CompletionStage<Page> stored = store.find(filter, after, maxBytes, asOf);
         return after == null && FiguresPublisher.isForFigures(filter)
                 ? stored.thenCombine(figures.get(), (page, texts) -> withFigures(page, texts, filter))
                 : stored;

@@ -95,6 +95,11 @@ public interface ReferenceStore {
     /** Whether all gateways find a burst, and a reference that names messages of several consume queues. */
     boolean canSpanQueues();
 
+    /** Whether all gateways find a reference that has messages both for clients and for filters. */
+    default boolean canJoinHandlers() {
+        return canSpanQueues();
+    }
+
     /**
      * Completes when the other gateways know of the copies and references in some queues. If one does not answer, the next
      * ones name them instead. Never fails.

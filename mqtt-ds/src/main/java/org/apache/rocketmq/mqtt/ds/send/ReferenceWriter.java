@@ -113,6 +113,11 @@ final class ReferenceWriter implements ReferenceStore {
     }
 
     @Override
+    public boolean canJoinHandlers() {
+        return senders.context().nodes().allSupport(Feature.FORMAT_5);
+    }
+
+    @Override
     public CompletionStage<Void> whenKnownToPeers(Collection<QueueName> queues) {
         CompletionStage<Void> known = senders.arrivals().whenKnownToPeers(queues);
         return known == null ? CompletableFuture.completedStage(null) : known;

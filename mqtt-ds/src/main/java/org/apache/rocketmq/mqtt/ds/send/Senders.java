@@ -292,7 +292,10 @@ record Senders(
             history.failed(message.topic());
             return false;
         }
-        return history.stored(message, stored.broker().name())
+        return history.stored(
+                        message,
+                        stored.broker().name(),
+                        () -> publication.queues().stream().anyMatch(arrivals::isReadByPeer))
                 && !stored.broker().capabilities().sends().showsLate()
                 && message.weight() <= MAX_IN_MEMORY;
     }

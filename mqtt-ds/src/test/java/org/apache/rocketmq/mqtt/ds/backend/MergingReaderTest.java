@@ -60,7 +60,7 @@ final class MergingReaderTest {
         MergingReader reader = started();
         queue.store("old 1");
         queue.store("old 2");
-        assertThat(reader.close().toCompletableFuture()).isCompleted();
+        assertThat(reader.assign(List.of()).toCompletableFuture()).isCompleted();
         checkpoints.load(checkpoints.unsaved(), "h", topic -> true);
         queue.held.clear();
         queue.messages.clear();
@@ -82,7 +82,7 @@ final class MergingReaderTest {
         assertThat(handled).containsExactly("bad", "good");
         assertThat(meters.discarded("feed_not_handled")).isEqualTo(1);
         assertThat(checkpoint()).isEqualTo(broker.counted(2));
-        assertThat(reader.close().toCompletableFuture()).isCompleted();
+        assertThat(reader.assign(List.of()).toCompletableFuture()).isCompleted();
     }
 
     @Test
@@ -118,7 +118,7 @@ final class MergingReaderTest {
 
         assertThat(handled).containsExactly("one", "two");
         assertThat(checkpoint()).isEqualTo(broker.counted(queue.messages.size()));
-        assertThat(reader.close().toCompletableFuture()).isCompleted();
+        assertThat(reader.assign(List.of()).toCompletableFuture()).isCompleted();
     }
 
     @Test
@@ -132,7 +132,7 @@ final class MergingReaderTest {
         assertThat(handled).containsExactly("one", "one");
         assertThat(meters.discarded("feed_not_handled")).isZero();
         assertThat(checkpoint()).isEqualTo(broker.counted(1));
-        assertThat(reader.close().toCompletableFuture()).isCompleted();
+        assertThat(reader.assign(List.of()).toCompletableFuture()).isCompleted();
     }
 
     @Test
@@ -143,7 +143,7 @@ final class MergingReaderTest {
         queue.store("one");
         assertThat(meters.discarded("feed_not_handled")).isZero();
         assertThat(checkpoint()).isEqualTo(broker.counted(0));
-        assertThat(reader.close().toCompletableFuture()).isCompleted();
+        assertThat(reader.assign(List.of()).toCompletableFuture()).isCompleted();
     }
 
     @Test
@@ -155,7 +155,7 @@ final class MergingReaderTest {
         store("e", "f", "g", "h");
         assertThat(handled).containsExactly("a", "b", "c", "d", "e", "f", "g", "h");
         assertThat(checkpoint()).isEqualTo(broker.counted(5));
-        assertThat(reader.close().toCompletableFuture()).isCompleted();
+        assertThat(reader.assign(List.of()).toCompletableFuture()).isCompleted();
     }
 
     @Test
@@ -172,7 +172,7 @@ final class MergingReaderTest {
         queue.wake();
 
         assertThat(handled).containsExactly("a", "b", "c", "d", "e");
-        assertThat(reader.close().toCompletableFuture()).isCompleted();
+        assertThat(reader.assign(List.of()).toCompletableFuture()).isCompleted();
     }
 
     @Test
@@ -188,7 +188,7 @@ final class MergingReaderTest {
         store("b");
 
         assertThat(handled).containsExactly("a", "a", "b");
-        assertThat(reader.close().toCompletableFuture()).isCompleted();
+        assertThat(reader.assign(List.of()).toCompletableFuture()).isCompleted();
     }
 
     @Test
@@ -200,7 +200,7 @@ final class MergingReaderTest {
         Brokers.endsAt(broker, queue.commitLogEnd());
         MergingReader reader = started();
         assertThat(handled).containsExactly("c");
-        assertThat(reader.close().toCompletableFuture()).isCompleted();
+        assertThat(reader.assign(List.of()).toCompletableFuture()).isCompleted();
     }
 
     @Test
@@ -215,7 +215,7 @@ final class MergingReaderTest {
         slow.complete(null);
         assertThat(handled).containsExactly("a", "b");
         assertThat(checkpoint()).isEqualTo(broker.counted(1));
-        assertThat(reader.close().toCompletableFuture()).isCompleted();
+        assertThat(reader.assign(List.of()).toCompletableFuture()).isCompleted();
     }
 
     @Test
@@ -227,7 +227,7 @@ final class MergingReaderTest {
         delayed.run();
         assertThat(handled).containsExactly("a", "b", "c", "d");
         assertThat(checkpoint()).isEqualTo(broker.counted(1));
-        assertThat(reader.close().toCompletableFuture()).isCompleted();
+        assertThat(reader.assign(List.of()).toCompletableFuture()).isCompleted();
     }
 
     @Test
@@ -242,7 +242,7 @@ final class MergingReaderTest {
         delayed.run();
         assertThat(handled).containsExactly("a");
         assertThat(meters.count("mqtt_feed_failures")).isEqualTo(2);
-        assertThat(reader.close().toCompletableFuture()).isCompleted();
+        assertThat(reader.assign(List.of()).toCompletableFuture()).isCompleted();
     }
 
     @Test
@@ -263,8 +263,8 @@ final class MergingReaderTest {
             clock.addAndGet(TimeUnit.MINUTES.toNanos(1));
             delayed.run();
             assertThat(lines.list).hasSize(2);
-            readers.forEach(
-                    reader -> assertThat(reader.close().toCompletableFuture()).isCompleted());
+            readers.forEach(reader ->
+                    assertThat(reader.assign(List.of()).toCompletableFuture()).isCompleted());
         } finally {
             logger.detachAppender(lines);
         }
@@ -422,15 +422,15 @@ final class MergingReaderTest {
                 delayed,
                 Runnable::run,
                 pullTerms,
-                new PullPauses(delayed),
-                new ReaderOrder());
-        MergingReader reader = new MergingReader(
-                addresses,
-                addresses.stream().map(each -> checkpoints.open("h", each)).toList(),
-                START,
-                context,
-                new RecordingHandler());
-        reader.start();
+                new SharedReaders());
+        MergingReader reader = new MergingReader(addresses, context);
+        assertThat(reader.assign(List.of(new ReaderJob(
+                        new RecordingHandler(),
+                        addresses.stream()
+                                .map(each -> checkpoints.open("h", each))
+                                .toList(),
+                        START))))
+                .isCompleted();
         return reader;
     }
 

@@ -16,6 +16,8 @@ import java.util.stream.Stream;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.sysflag.MessageSysFlag;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
+import org.apache.rocketmq.mqtt.common.internal.RetainedOrder;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
@@ -31,6 +33,7 @@ import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Awaited;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -53,6 +56,8 @@ final class QueueDispatcherTest {
     private final Checkpoint checkpoint = new Checkpoint();
     private final List<Checkpoint> checkpoints = new ArrayList<>(List.of(checkpoint));
     private int count;
+    /** Null unless the reader also handles messages to single clients. */
+    private @Nullable Checkpoint direct;
 
     @Test
     void refersToConsecutiveMessagesOfSeveralQueuesAndTopics() {
@@ -79,6 +84,32 @@ final class QueueDispatcherTest {
         dispatch();
 
         assertThat(lightQueues.stored).containsExactly("0", "1", "[2, 3, 4]", "5");
+    }
+
+    /** An entry that begins with a subscribed message has no direct one: the other handler would not search for it. */
+    @Test
+    void directAndSubscribedMessagesHaveOneOrder() {
+        direct = new Checkpoint();
+        routes.addPeer(new ClientId("c"));
+        subscribe("t/a");
+        send("t/a", "t/a", "t/p2p/c", "t/a", "t/p2p/c", "t/a");
+
+        start();
+        dispatch();
+
+        assertThat(lightQueues.stored).containsExactly("[0, 1]", "[2, 3, 4, 5]");
+    }
+
+    @Test
+    void aHandlerThatGoesOnAloneFindsTheEntriesOfBoth() {
+        directAndSubscribedMessagesHaveOneOrder();
+        direct = null;
+        checkpoint.next = broker.counted(0);
+
+        start();
+        dispatch();
+
+        assertThat(received("t/a")).containsExactly("0", "1", "3", "5");
     }
 
     @Test
@@ -580,17 +611,31 @@ final class QueueDispatcherTest {
                 delayed,
                 Runnable::run,
                 terms,
-                new PullPauses(delayed),
-                new ReaderOrder());
-        new MergingReader(
+                new SharedReaders((topic, has) -> direct != null, topic -> CompletableFuture.completedStage(null)));
+        if (direct != null) {
+            RetainedOrder order =
+                    new RetainedOrder((message, origin, precedence) -> new CompletableFuture<>(), broker.host());
+            DirectMessageHandler other = new DirectMessageHandler(
+                    handler.topics(),
+                    queues,
+                    handler.dispatcher(),
+                    new RetainedMessageWriter(order, delayed, meters),
+                    handler.receipts(),
+                    handler);
+            context.readers()
+                    .add(
+                            List.of(new QueueAddress(broker, "t", 0)),
+                            new ReaderJob(other, List.of(direct), START),
+                            context);
+        }
+        context.readers()
+                .add(
                         queueIds.stream()
                                 .map(id -> new QueueAddress(broker, "t", id))
                                 .toList(),
-                        queueIds.stream().map(checkpoints::get).toList(),
-                        START,
-                        context,
-                        handler)
-                .start();
+                        new ReaderJob(
+                                handler, queueIds.stream().map(checkpoints::get).toList(), START),
+                        context);
     }
 
     private void dispatch() {

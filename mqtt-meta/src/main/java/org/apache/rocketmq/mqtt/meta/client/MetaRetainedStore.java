@@ -2,6 +2,9 @@
 package org.apache.rocketmq.mqtt.meta.client;
 
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.Precedence;
+import org.apache.rocketmq.mqtt.common.internal.RetainedOrder;
+import org.apache.rocketmq.mqtt.common.internal.RetainedOrder.Put;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
@@ -19,36 +22,51 @@ import org.jspecify.annotations.Nullable;
 
 /** Stores retained messages in the metadata. Safe for any thread. */
 record MetaRetainedStore(MetaOperations meta, Nodes nodes, NodeLease lease, RetainedLookups lookups)
-        implements RetainedStore {
+        implements RetainedStore, RetainedOrder.Store {
 
     @Override
     public CompletionStage<Long> put(Message message, Origin origin) {
-        return send(message, origin).thenApply(MetaRetainedStore::revisionOf);
+        return put(message, origin, null).thenApply(Put::revision);
     }
 
-    CompletionStage<Result> send(Message message, Origin origin) {
+    /** @param precedence null if the caller does not store the message in its order */
+    @Override
+    public CompletionStage<Put> put(Message message, Origin origin, @Nullable Precedence precedence) {
+        return send(message, origin, precedence).thenApply(MetaRetainedStore::putOf);
+    }
+
+    CompletionStage<Result> send(Message message, Origin origin, @Nullable Precedence wanted) {
+        Precedence precedence = nodes.allSupport(Feature.FORMAT_5) ? wanted : null;
         // While features are held, members of an earlier release may apply the entry. They give such a message no
         // revision.
         Command retain =
                 origin instanceof Origin.Backend backend && (backend.isStored() || !lease.offers(Feature.SENT_AHEAD))
-                        ? new Command.Retain(nodes.self(), message, backend.storedAtMillis(), origin, false)
-                        : new Command.Retain(nodes.self(), message, meta.host().millis(), origin, true);
+                        ? new Command.Retain(nodes.self(), message, backend.storedAtMillis(), origin, false, precedence)
+                        : new Command.Retain(nodes.self(), message, meta.host().millis(), origin, true, precedence);
         return meta.done(retain).thenApply(Outcome::result);
     }
 
-    static long revisionOf(Result result) {
+    static Put putOf(Result result) {
         if (result instanceof Result.Elsewhere) {
             throw new GatewayException(Category.RETRY, "the topic belongs to a further group of the metadata");
         }
-        return result instanceof Result.Retained retained ? retained.revision() : 0;
+        return result instanceof Result.Retained retained
+                ? new Put(retained.revision(), retained.followsOther())
+                : new Put(0, false);
     }
 
     @Override
     public CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes) {
+        return find(filter, after, maxBytes, 0);
+    }
+
+    @Override
+    public CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes, long asOf) {
         if (after == null && !filter.hasWildcard() && nodes.allSupport(Feature.FLEETS)) {
             return lookups.find(filter);
         }
-        return meta.ask(new Query.FindRetained(filter, after, maxBytes, true, true))
+        return meta.ask(new Query.FindRetained(
+                        filter, after, maxBytes, true, true, nodes.allSupport(Feature.FORMAT_5) ? asOf : 0))
                 .thenApply(answer -> ((Answer.RetainedPage) answer).page());
     }
 }

@@ -12,6 +12,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.apache.rocketmq.mqtt.common.internal.Precedence;
+import org.apache.rocketmq.mqtt.common.internal.RetainedOrder;
+import org.apache.rocketmq.mqtt.common.internal.RetainedOrder.Put;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -31,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * Keeps each retained message in the {@linkplain Homes home} of its topic. Until the groups are settled, a write first moves
  * the present message there, and a read asks the earlier homes too. See ADR 046. Safe for any thread.
  */
-final class RetainedOfGroups implements RetainedStore {
+final class RetainedOfGroups implements RetainedStore, RetainedOrder.Store {
 
     private static final Comparator<TopicName> ORDER =
             Comparator.comparing(topic -> topic.value().getBytes(StandardCharsets.UTF_8), Arrays::compareUnsigned);
@@ -49,17 +52,27 @@ final class RetainedOfGroups implements RetainedStore {
 
     @Override
     public CompletionStage<Long> put(Message message, Origin origin) {
+        return put(message, origin, null).thenApply(Put::revision);
+    }
+
+    @Override
+    public int sequenceOf(TopicName topic) {
+        return inUse.isSettled() ? Homes.of(topic, groups.size()) : topic.hashCode() >>> 1;
+    }
+
+    @Override
+    public CompletionStage<Put> put(Message message, Origin origin, @Nullable Precedence precedence) {
         TopicName topic = message.topic();
         return inUse.isSettled()
                 ? writes.afterOthers(
                         topic,
                         () -> groups.get(Homes.of(topic, groups.size()))
                                 .retained()
-                                .put(message, origin))
-                : writes.run(topic, () -> moveAndPut(message, origin));
+                                .put(message, origin, precedence))
+                : writes.run(topic, () -> moveAndPut(message, origin, precedence));
     }
 
-    private CompletionStage<Long> moveAndPut(Message message, Origin origin) {
+    private CompletionStage<Put> moveAndPut(Message message, Origin origin, @Nullable Precedence precedence) {
         int count = inUse.count();
         List<Integer> homes = Homes.upTo(message.topic().value(), count);
         CompletionStage<Void> arrived = CompletableFuture.completedStage(null);
@@ -69,10 +82,10 @@ final class RetainedOfGroups implements RetainedStore {
                     .thenApply(next -> null);
         }
         return arrived.thenCompose(done ->
-                        groups.get(homes.get(homes.size() - 1)).retained().send(message, origin))
+                        groups.get(homes.get(homes.size() - 1)).retained().send(message, origin, precedence))
                 .thenCompose(result -> result instanceof Result.Elsewhere elsewhere
-                        ? inUse.use(elsewhere.groups()).thenCompose(known -> moveAndPut(message, origin))
-                        : CompletableFuture.completedStage(MetaRetainedStore.revisionOf(result)));
+                        ? inUse.use(elsewhere.groups()).thenCompose(known -> moveAndPut(message, origin, precedence))
+                        : CompletableFuture.completedStage(MetaRetainedStore.putOf(result)));
     }
 
     /**
@@ -113,15 +126,20 @@ final class RetainedOfGroups implements RetainedStore {
 
     @Override
     public CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes) {
+        return find(filter, after, maxBytes, 0);
+    }
+
+    @Override
+    public CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes, long asOf) {
         List<Integer> homes = Homes.upTo(filter.value(), groups.size());
         boolean isSettled = inUse.isSettled();
         if (homes.size() == 1 || (isSettled && !homes.isEmpty())) {
-            return groups.get(homes.get(homes.size() - 1)).retained().find(filter, after, maxBytes);
+            return groups.get(homes.get(homes.size() - 1)).retained().find(filter, after, maxBytes, asOf);
         }
         List<GroupClient> asked =
                 homes.isEmpty() ? groups.all() : homes.stream().map(groups::get).toList();
         Function<GroupClient, CompletionStage<Page>> read =
-                group -> group.retained().find(filter, after, Math.max(1, maxBytes / asked.size()));
+                group -> group.retained().find(filter, after, Math.max(1, maxBytes / asked.size()), asOf);
         return inUse.level(1)
                 .thenCompose(revision -> (isSettled ? new Groups(asked).inEach(read) : new Groups(asked).inTurn(read))
                         .thenApply(pages -> merge(pages, revision)));

@@ -9,6 +9,9 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
+import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.Precedence;
+import org.apache.rocketmq.mqtt.common.internal.RetainedOrder;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -20,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Lets clients that ask for the same retained messages share a read, as a fleet does for its firmware. A read must include
  * all that was put before the call, so callers that find one running share the next. Guarded by this.
  */
-final class SharedRetainedReads implements RetainedStore {
+final class SharedRetainedReads implements RetainedStore, RetainedOrder.Owner, RetainedOrder.Store {
     /** Each read copies its page several times, so callers gather for a moment after a large one. */
     private static final int LARGE_BYTES = 256 << 10;
 
@@ -32,11 +35,31 @@ final class SharedRetainedReads implements RetainedStore {
     /** For each running read, the callers of the next one. */
     private final Map<Query, List<CompletableFuture<Page>>> running = new HashMap<>();
 
-    private record Query(TopicFilter filter, @Nullable TopicName after, int maxBytes) {}
+    private @Nullable RetainedOrder order;
+
+    private record Query(TopicFilter filter, @Nullable TopicName after, int maxBytes, long asOf) {}
 
     SharedRetainedReads(RetainedStore store, BiConsumer<Long, Runnable> timer) {
         this.timer = timer;
         this.store = store;
+    }
+
+    @Override
+    public synchronized RetainedOrder order(RetainedStore bean, Host host) {
+        order = order == null
+                ? new RetainedOrder(bean instanceof RetainedOrder.Store proxy ? proxy : this, host)
+                : order;
+        return order;
+    }
+
+    @Override
+    public CompletionStage<RetainedOrder.Put> put(Message message, Origin origin, Precedence precedence) {
+        return ((RetainedOrder.Store) store).put(message, origin, precedence);
+    }
+
+    @Override
+    public int sequenceOf(TopicName topic) {
+        return ((RetainedOrder.Store) store).sequenceOf(topic);
     }
 
     @Override
@@ -46,8 +69,13 @@ final class SharedRetainedReads implements RetainedStore {
 
     @Override
     public CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes) {
-        Query query =
-                new Query(filter, after, filter.hasWildcard() ? maxBytes : LARGE_BYTES); // a topic has one message
+        return find(filter, after, maxBytes, 0);
+    }
+
+    @Override
+    public CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes, long asOf) {
+        Query query = new Query(
+                filter, after, filter.hasWildcard() ? maxBytes : LARGE_BYTES, asOf); // a topic has one message
         CompletableFuture<Page> page = new CompletableFuture<>();
         synchronized (this) {
             List<CompletableFuture<Page>> next = running.putIfAbsent(query, new ArrayList<>(0));
@@ -62,7 +90,7 @@ final class SharedRetainedReads implements RetainedStore {
 
     private void read(Query query, List<CompletableFuture<Page>> callers) {
         CompletionStage<?> unused = Stages.start(
-                        () -> store.find(query.filter, query.after, query.maxBytes), Runnable::run)
+                        () -> store.find(query.filter, query.after, query.maxBytes, query.asOf), Runnable::run)
                 .whenComplete((page, fault) -> {
                     if (fault == null
                             && page.messages().stream()

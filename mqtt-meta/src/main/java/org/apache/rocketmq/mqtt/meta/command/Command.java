@@ -7,6 +7,7 @@ import java.util.Set;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.FilterLimits;
 import org.apache.rocketmq.mqtt.common.internal.OwnedSessions;
+import org.apache.rocketmq.mqtt.common.internal.Precedence;
 import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.Timetable;
@@ -163,8 +164,20 @@ public sealed interface Command {
      * @param node node to which a will is due
      * @param atMillis creation time: by the clock of the broker for backend messages, otherwise by that of the gateway
      * @param numbered whether the message gets a revision; then the result is {@link Result.Retained}
+     * @param precedence null before format 5. With it, the stored message of a service gets a revision too
      */
-    record Retain(String node, Message message, long atMillis, Origin origin, boolean numbered) implements Command {
+    record Retain(
+            String node,
+            Message message,
+            long atMillis,
+            Origin origin,
+            boolean numbered,
+            @Nullable Precedence precedence)
+            implements Command {
+        public Retain(String node, Message message, long atMillis, Origin origin, boolean numbered) {
+            this(node, message, atMillis, origin, numbered, null);
+        }
+
         public Retain {
             // an encoded command contains the time of a backend message once
             origin = origin instanceof Origin.Backend ? new Origin.Backend(atMillis, !numbered) : origin;

@@ -20,6 +20,7 @@ import org.apache.rocketmq.mqtt.common.internal.Codec;
 import org.apache.rocketmq.mqtt.common.internal.FilterLimits;
 import org.apache.rocketmq.mqtt.common.internal.OwnedSessions;
 import org.apache.rocketmq.mqtt.common.internal.PeerCodecs;
+import org.apache.rocketmq.mqtt.common.internal.Precedence;
 import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.Timetable;
@@ -74,9 +75,10 @@ public final class MetaCodec {
     /** Formats whose names end with BY also contain the person whose rights apply. */
     public static final Codec<Person> PERSON = PeerCodecs.PERSON.optional();
 
-    public static final Codec<DueWill> DUE_WILL = record(DueWill.class, CLAIM, WILL, absent(null));
-    public static final Codec<DueWill> DUE_WILL_5 = record(DueWill.class, CLAIM, WILL_5, absent(null));
-    public static final Codec<DueWill> DUE_WILL_BY = record(DueWill.class, CLAIM, WILL_5, PERSON);
+    public static final Codec<DueWill> DUE_WILL = record(DueWill.class, CLAIM, WILL, absent(null), absent(0L));
+    public static final Codec<DueWill> DUE_WILL_5 = record(DueWill.class, CLAIM, WILL_5, absent(null), absent(0L));
+    public static final Codec<DueWill> DUE_WILL_BY = record(DueWill.class, CLAIM, WILL_5, PERSON, absent(0L));
+    public static final Codec<DueWill> HELD_WILL = record(DueWill.class, CLAIM, WILL_5, PERSON, I64);
 
     /** A message. Its revision is not written. */
     private static final Codec<Message> MESSAGE = withoutRevision(absent(PublishProperties.NONE));
@@ -135,9 +137,11 @@ public final class MetaCodec {
 
     public static final Codec<Set<String>> NO_FEATURES = absent(Set.of());
 
+    private static final Codec<Precedence> PRECEDENCE =
+            record(Precedence.class, Codec.numbered("rule", List.of(Precedence.Rule.values())), NUMBER);
     private static final Codec<Origin> ORIGIN = new Union<Origin>("origin")
             .add(1, Origin.Published.class, CLAIM)
-            .add(2, Origin.OfWill.class, CLAIM)
+            .add(2, Origin.OfWill.class, CLAIM, implied(0L), implied(false)) // the precedence contains both
             .add(3, Origin.Backend.class, implied(0L), implied(true)) // the command contains both
             .codec();
 
@@ -191,9 +195,10 @@ public final class MetaCodec {
             .add(15, Command.TakeDuty.class, TEXT, I64, TEXT)
             .add(16, Command.ReleaseDuty.class, TEXT, I64, TEXT)
             .add(17, Command.SaveBookmarksIf.class, BOOKMARKS, BOOKMARKS)
-            .add(18, Command.Retain.class, TEXT, MESSAGE, I64, ORIGIN, absent(false))
-            .add(18, Command.Retain.class, TEXT, MESSAGE, I64, ORIGIN, absent(true))
-            .add(18, Command.Retain.class, TEXT, MESSAGE_5, I64, ORIGIN, FLAG)
+            .add(18, Command.Retain.class, TEXT, MESSAGE, I64, ORIGIN, absent(false), absent(null))
+            .add(18, Command.Retain.class, TEXT, MESSAGE, I64, ORIGIN, absent(true), absent(null))
+            .add(18, Command.Retain.class, TEXT, MESSAGE_5, I64, ORIGIN, FLAG, absent(null))
+            .add(18, Command.Retain.class, TEXT, MESSAGE_5, I64, ORIGIN, FLAG, PRECEDENCE)
             .add(19, Command.SaveOfDuty.class, TEXT, I64, TEXT, BOOKMARKS)
             .add(20, Command.EndSession.class, TEXT, CLAIM, CHANGES)
             .add(20, Command.EndSession.class, TEXT, CLAIM, CHANGES_5)
@@ -266,7 +271,7 @@ public final class MetaCodec {
     private static final Codec<Result> RESULT_5 = result(DUE_WILL_5, absent(Claimed.UNKNOWN), false);
     private static final Codec<Result> RESULT_AHEAD = result(DUE_WILL_5, NUMBER, false);
     private static final Codec<Result> RESULT_BY = result(DUE_WILL_BY, NUMBER, false);
-    private static final Codec<Result> RESULT_AFTER_WILLS = result(DUE_WILL_BY, NUMBER, true);
+    private static final Codec<Result> RESULT_AFTER_WILLS = result(HELD_WILL, NUMBER, true);
 
     /** A change of the routes, or a row of a snapshot. */
     public static final Codec<RouteRow> ROUTE =
@@ -275,9 +280,10 @@ public final class MetaCodec {
     private static final Codec<RouteRow.Cursor> CURSOR = record(RouteRow.Cursor.class, NUMBER, ROUTE);
 
     public static final Codec<Query> QUERY = new Union<Query>("query")
-            .add(1, Query.FindRetained.class, FILTER, TOPIC.optional(), SMALL, absent(false), absent(false))
-            .add(1, Query.FindRetained.class, FILTER, TOPIC.optional(), SMALL, absent(true), absent(false))
-            .add(1, Query.FindRetained.class, FILTER, TOPIC.optional(), SMALL, FLAG, FLAG)
+            .add(1, Query.FindRetained.class, FILTER, TOPIC.optional(), SMALL, absent(false), absent(false), absent(0L))
+            .add(1, Query.FindRetained.class, FILTER, TOPIC.optional(), SMALL, absent(true), absent(false), absent(0L))
+            .add(1, Query.FindRetained.class, FILTER, TOPIC.optional(), SMALL, FLAG, FLAG, absent(0L))
+            .add(1, Query.FindRetained.class, FILTER, TOPIC.optional(), SMALL, FLAG, FLAG, NUMBER)
             .add(2, Query.LoadBookmarks.class, TEXT)
             .add(
                     3,
@@ -340,6 +346,7 @@ public final class MetaCodec {
             .add(4, Answer.WillPage.class, DUE_WILL_5.list(), FLAG, absent(List.of()))
             .add(4, Answer.WillPage.class, DUE_WILL_5.list(), FLAG, Codec.ASCENDING)
             .add(4, Answer.WillPage.class, DUE_WILL_BY.list(), FLAG, Codec.ASCENDING)
+            .add(4, Answer.WillPage.class, HELD_WILL.list(), FLAG, Codec.ASCENDING)
             .add(5, Answer.StatusCounts.class, NUMBER, NUMBER, NUMBER, NUMBER, NUMBER, NUMBER, NUMBER)
             .add(
                     6,
@@ -459,7 +466,7 @@ public final class MetaCodec {
                 .add(5, Result.Compared.class, FLAG)
                 .add(6, Result.NameTaken.class, TEXT)
                 .add(7, Result.Ended.class, dueWill.optional())
-                .add(8, Result.Retained.class, NUMBER)
+                .add(8, Result.Retained.class, NUMBER, isFormat5 ? FLAG : absent(false))
                 .add(9, Result.NotTaken.class, SMALL.list())
                 .add(10, Result.StillEnding.class)
                 .add(11, Result.Moving.class)

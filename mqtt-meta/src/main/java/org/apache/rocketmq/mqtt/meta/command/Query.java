@@ -16,10 +16,21 @@ public sealed interface Query {
      * Returns {@link Answer.RetainedPage}, with revisions if {@code numbered} is true.
      *
      * @param hasProperties whether the messages keep their properties of MQTT 5.0, which earlier gateways cannot read
+     * @param asOf the revision of the first page, whose values are wanted; 0 for the present ones
      */
     record FindRetained(
-            TopicFilter filter, @Nullable TopicName after, int maxBytes, boolean numbered, boolean hasProperties)
-            implements Query {}
+            TopicFilter filter,
+            @Nullable TopicName after,
+            int maxBytes,
+            boolean numbered,
+            boolean hasProperties,
+            long asOf)
+            implements Query {
+        public FindRetained(
+                TopicFilter filter, @Nullable TopicName after, int maxBytes, boolean numbered, boolean hasProperties) {
+            this(filter, after, maxBytes, numbered, hasProperties, 0);
+        }
+    }
 
     /** Returns {@link Answer.RetainedPages} for filters without wildcards. It ends after {@code maxBytes} of messages. */
     record FindRetainedTopics(List<TopicFilter> topics, int maxBytes) implements Query {}

@@ -70,8 +70,15 @@ public sealed interface Result {
     /** @param due will that the node must publish; null if there is none, or another node is responsible for it */
     record Ended(SessionStore.@Nullable DueWill due) implements Result {}
 
-    /** @param revision revision of the message; 0 if the topic has a later one and nothing changed */
-    record Retained(long revision) implements Result {}
+    /**
+     * @param revision revision of the message; 0 if the topic has a later one and nothing changed
+     * @param followsOther whether it replaces the message of another writer, which may not be stored yet
+     */
+    record Retained(long revision, boolean followsOther) implements Result {
+        public Retained(long revision) {
+            this(revision, false);
+        }
+    }
 
     /** Nothing changed, because another process with a valid lease has the node name. Its address may be empty. */
     record NameTaken(String peerAddress) implements Result {}

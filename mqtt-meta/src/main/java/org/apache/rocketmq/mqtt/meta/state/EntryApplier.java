@@ -44,7 +44,12 @@ final class EntryApplier {
     private final ForeignClaims foreign;
     private final TenantRemoval tenants;
 
-    EntryApplier(StateTransaction transaction, RecentChanges changes, ProgressLog progress, RecentLateEnds lateEnds) {
+    EntryApplier(
+            StateTransaction transaction,
+            RecentChanges changes,
+            ProgressLog progress,
+            RecentLateEnds lateEnds,
+            ReplacedRetained replaced) {
         this.transaction = transaction;
         routes = new RouteRows(transaction, changes);
         wills = new DueWillRows(transaction);
@@ -58,7 +63,7 @@ final class EntryApplier {
         homes = new HomeRows(transaction, claims, sessions, marks);
         foreign = new ForeignClaims(transaction, sessions);
         nodes = new NodeRows(transaction, sessions, new NodeRemains(transaction, sessions, wills), senders);
-        retained = new RetainedRows(transaction, sessions, wills, new RetainedIndex(transaction));
+        retained = new RetainedRows(transaction, sessions, wills, new RetainedIndex(transaction), replaced);
         tenants = new TenantRemoval(transaction, sessions, retained);
     }
 
@@ -175,7 +180,11 @@ final class EntryApplier {
             return null;
         }
         Result refusal = nodes.refusal(retain.node(), sender);
-        return refusal == null && retain.origin() instanceof Origin.Published ? foreign.admit(claim) : refusal;
+        if (refusal != null || !(retain.origin() instanceof Origin.Published)) {
+            return refusal;
+        }
+        Result fenced = foreign.admit(claim);
+        return fenced != null && retained.outlastsClaim(retain) ? null : fenced;
     }
 
     private Result applyToTransit(Command command, String sender) {

@@ -48,6 +48,8 @@ final class Keys {
 
     /** In {@link Table#REMOVED}, by client: the epochs of its due wills. */
     static final byte[] OF_DUE_WILLS = {27};
+    /** A dead node, while its claims end, to the time of its last renewal. */
+    static final byte[] OF_ENDING_NODE = {28};
 
     /** The {@link AccessRows} in {@link Table#REMOVED}, their log, and the single key of their revision. */
     static final byte[] OF_ACCESS = {32};

@@ -43,6 +43,7 @@ public final class MetaState implements AutoCloseable {
     private final RecentChanges changes;
     private final ProgressLog progress;
     private final RecentLateEnds lateEnds = new RecentLateEnds();
+    private final ReplacedRetained replaced = new ReplacedRetained();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
     /** Callers share the read lock while they use the store; close() takes the write lock. */
@@ -92,7 +93,7 @@ public final class MetaState implements AutoCloseable {
                     new StateTransaction(storage, earliest, head, term, index, entry.nowMillis())) {
                 Reply reply;
                 synchronized (progress) {
-                    reply = new EntryApplier(transaction, changes, progress, lateEnds).apply(entry);
+                    reply = new EntryApplier(transaction, changes, progress, lateEnds, replaced).apply(entry);
                     if (transaction.head.format > head.format) {
                         formatListener.accept(transaction.head.format);
                     }
@@ -162,7 +163,7 @@ public final class MetaState implements AutoCloseable {
 
     /** Like {@link #query}, in steps. The caller closes the search. */
     public WildcardSearch search(Query.FindRetained query) {
-        return whileOpen(() -> new WildcardSearch(storage, query, head, this::ifOpen));
+        return whileOpen(() -> new WildcardSearch(storage, query, head, replaced, this::ifOpen));
     }
 
     /**

@@ -18,6 +18,30 @@ record NodeRemains(StateTransaction transaction, SessionRows sessions, DueWillRo
     /** Must be the same on all members. */
     static final int ROWS_PER_ENTRY = 500;
 
+    /** To be called before {@link #end}. The connections of a node may have ended right after its last renewal. */
+    void noteLastRenewal(String node) {
+        NodeRow row = transaction.node(node);
+        if (row != null && transaction.head.uses(Feature.FORMAT_5)) {
+            transaction.put(Table.REMOVED, renewalKey(node), Keys.of(row.renewedAt()));
+        }
+    }
+
+    /** 0 unless the claims of the node are being ended. */
+    static long lastRenewal(StateTransaction transaction, String node) {
+        byte[] time = transaction.get(Table.REMOVED, renewalKey(node));
+        return time == null ? 0 : Keys.number(time, 0);
+    }
+
+    private void forgetLastRenewal(String node) {
+        if (transaction.has(Table.REMOVED, renewalKey(node))) {
+            transaction.delete(Table.REMOVED, renewalKey(node));
+        }
+    }
+
+    private static byte[] renewalKey(String node) {
+        return Keys.join(Keys.OF_ENDING_NODE, Keys.of(node));
+    }
+
     /** Ends the rows of a node at once, or leaves them to {@link #step}. */
     void end(String node, LongFunction<String> newNode) {
         if (needsSteps(node)) {
@@ -27,6 +51,7 @@ record NodeRemains(StateTransaction transaction, SessionRows sessions, DueWillRo
             if (hasRoutes(node)) {
                 sessions.endAll(node, newNode);
             }
+            forgetLastRenewal(node);
         }
     }
 
@@ -75,6 +100,7 @@ record NodeRemains(StateTransaction transaction, SessionRows sessions, DueWillRo
             ending.put(node, new EndProgress(part, Payload.of(Keys.after(rows.lastKey()))));
         } else if (part == Part.FILTERS || !hasRoutes(node)) {
             ending.remove(node);
+            forgetLastRenewal(node);
         } else {
             ending.put(node, EndProgress.start(part == Part.WILLS ? Part.CLIENTS : Part.FILTERS, node));
         }

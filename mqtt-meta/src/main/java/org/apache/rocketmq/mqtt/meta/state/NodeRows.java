@@ -94,6 +94,7 @@ record NodeRows(StateTransaction transaction, SessionRows sessions, NodeRemains 
         }
         if (before == null || before.incarnation() != incarnation) {
             endDuties(node);
+            remains.noteLastRenewal(node);
             remains.end(node, before == null || before.sender().equals(sender) ? epoch -> node : afterRestartOf(node));
             remains.end(DueWillRows.NO_NODE, epoch -> node);
         }
@@ -222,6 +223,7 @@ record NodeRows(StateTransaction transaction, SessionRows sessions, NodeRemains 
 
     /** Removes a dead or leaving node. */
     private void end(String node, LongFunction<String> newNode) {
+        remains.noteLastRenewal(node);
         transaction.delete(Table.NODES, Keys.of(node));
         transaction.head.nodes--;
         transaction.clusterStateChanged();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.state;
 
+import java.util.Objects;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -25,21 +26,26 @@ record RetainedRow(
         boolean retain,
         @Nullable ClientId publisher,
         PublishProperties properties,
-        long deletedAt) {
-
+        long deletedAt,
+        LastWrite.Kind kind) {
     static final long UNKNOWN = 0;
 
     static RetainedRow of(Message message, long atMillis, long revision, long epoch, long deletedAt) {
+        return of(message, new LastWrite(atMillis, epoch, null, null), revision, deletedAt);
+    }
+
+    static RetainedRow of(Message message, LastWrite write, long revision, long deletedAt) {
         return new RetainedRow(
-                atMillis,
+                write.atMillis(),
                 revision,
-                epoch,
+                write.epoch(),
                 message.payload(),
                 message.qos(),
                 message.retain(),
                 message.publisher(),
                 message.properties(),
-                deletedAt);
+                deletedAt,
+                Objects.requireNonNullElse(write.kind(), LastWrite.Kind.PUBLISHED));
     }
 
     Message message(byte[] topic) {

@@ -4,9 +4,12 @@ package org.apache.rocketmq.mqtt.meta.state;
 import java.util.Arrays;
 import java.util.Objects;
 import org.apache.rocketmq.mqtt.common.internal.FilterLimits;
+import org.apache.rocketmq.mqtt.common.internal.Precedence;
 import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.model.Will;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.meta.command.Command;
@@ -18,7 +21,12 @@ import org.jspecify.annotations.Nullable;
  * Changes the retained messages in a transaction. Remembers removals for an hour, because a message of a backend
  * service may be read again and must not undo a later removal.
  */
-record RetainedRows(StateTransaction transaction, SessionRows sessions, DueWillRows wills, RetainedIndex index) {
+record RetainedRows(
+        StateTransaction transaction,
+        SessionRows sessions,
+        DueWillRows wills,
+        RetainedIndex index,
+        ReplacedRetained replaced) {
 
     static final long MEMORY_MILLIS = 3_600_000;
 
@@ -42,28 +50,53 @@ record RetainedRows(StateTransaction transaction, SessionRows sessions, DueWillR
         if (!transaction.head.division.isHomeOf(message.topic())) {
             return transaction.head.elsewhere(null);
         }
-        long last = last(message);
+        LastWrite last = last(message);
         if (command.origin() instanceof Origin.Backend backend) {
-            if (!backend.isStored()) {
-                return replaceLast(command, last, 0);
-            }
-            if (command.atMillis() >= last && charge(command) == null) {
-                replace(command, command.atMillis(), 0, 0);
-            }
-            return Result.DONE;
+            return backend.isStored() ? putOfService(command, last) : replaceLast(command, last, 0);
         }
         boolean isWill = command.origin() instanceof Origin.OfWill;
         Claim claim = Objects.requireNonNull(command.claim());
         if (!transaction.head.division.isForeign(claim)
                 && !sessions.isLive(claim)
+                && !outlastsClaim(command)
                 && !(isWill && wills.isDue(claim.epoch(), command.node()))) {
             return new Result.Refused(command.origin()
                     + " is fenced (expected: a claim that is live, or its will due to " + command.node() + ")");
         }
-        if (command.numbered() && isWill && isSuperseded(message, claim.epoch())) {
+        if (command.numbered() && isWill && last != null && isSuperseded(command, claim.epoch(), last)) {
             return new Result.Retained(0);
         }
         return replaceLast(command, last, claim.epoch());
+    }
+
+    /** Subscribers get such a message also if its client has connected again meanwhile. */
+    boolean outlastsClaim(Command.Retain command) {
+        Precedence precedence = command.precedence();
+        if (precedence == null
+                || precedence.rule() != Precedence.Rule.AT_MOST_ONCE
+                || transaction.node(command.node()) == null) {
+            return false;
+        }
+        LastWrite last = last(command.message());
+        long epoch = Objects.requireNonNull(command.claim()).epoch();
+        return last == null
+                || (last.kind() != LastWrite.Kind.WILL && last.epoch() == epoch)
+                || (last.publisher() == null
+                                || last.publisher().equals(command.message().publisher())
+                        ? last.epoch() < epoch
+                        : last.atMillis() <= command.atMillis());
+    }
+
+    private Result putOfService(Command.Retain command, @Nullable LastWrite last) {
+        Precedence precedence = command.precedence();
+        boolean isLatest = last == null
+                || command.atMillis() >= last.atMillis()
+                || (precedence != null
+                        && precedence.rule() == Precedence.Rule.DELIVERED_SERVICE
+                        && last.kind() != LastWrite.Kind.SERVICE);
+        return isLatest && charge(command) == null
+                ? replace(command, last, command.atMillis(), 0, LastWrite.Kind.SERVICE)
+                : Result.DONE;
     }
 
     /** A message or removal that is here is the same or newer, because the former home takes no further ones. */
@@ -80,7 +113,7 @@ record RetainedRows(StateTransaction transaction, SessionRows sessions, DueWillR
             return Result.DONE;
         }
         if (message.payload().isEmpty()) {
-            remember(topic, copy.atMillis());
+            remember(topic, LastWrite.byUnknown(copy.atMillis()));
         } else {
             long deletedAt = copy.leftMillis() == 0 ? 0 : transaction.nowMillis + copy.leftMillis();
             set(topic, RetainedRow.of(message, copy.atMillis(), message.revision(), copy.epoch(), deletedAt));
@@ -127,47 +160,77 @@ record RetainedRows(StateTransaction transaction, SessionRows sessions, DueWillR
         return refusal;
     }
 
-    private Result replaceLast(Command.Retain command, long last, long epoch) {
+    private Result replaceLast(Command.Retain command, @Nullable LastWrite last, long epoch) {
         Result refusal = charge(command);
         if (refusal != null) {
             return refusal;
         }
         // always later than the replaced message, but not in the future, where no backend message
         // could replace it
-        long atMillis = Math.max(Math.min(command.atMillis(), transaction.systemMillis()), last + 1);
-        // epochs and revisions share one sequence, which is stored as long as there are claims
-        long revision = command.numbered() ? transaction.head.nextEpoch() : 0;
-        replace(command, atMillis, revision, command.numbered() ? epoch : 0);
-        return command.numbered() ? new Result.Retained(revision) : Result.DONE;
+        long atMillis = Math.max(
+                Math.min(command.atMillis(), transaction.systemMillis()),
+                (last == null ? RetainedRow.UNKNOWN : last.atMillis()) + 1);
+        LastWrite.Kind kind =
+                command.origin() instanceof Origin.OfWill ? LastWrite.Kind.WILL : LastWrite.Kind.PUBLISHED;
+        return replace(command, last, atMillis, command.numbered() ? epoch : 0, kind);
     }
 
-    /** Whether the client of a will has retained a message in the same topic under a later claim. */
-    private boolean isSuperseded(Message will, long epoch) {
-        RetainedRow present =
-                transaction.get(Table.RETAINED, Keys.of(will.topic().value()));
-        return present != null && present.epoch() > epoch && Objects.equals(present.publisher(), will.publisher());
+    /** A will replaces no message of its client's later connections, nor one that its {@link Precedence} yields to. */
+    private boolean isSuperseded(Command.Retain will, long epoch, LastWrite last) {
+        ClientId writer = last.publisher();
+        if (last.epoch() == epoch
+                || (writer != null && writer.equals(will.message().publisher()))) {
+            return last.epoch() > epoch;
+        }
+        Precedence precedence = will.precedence();
+        if (precedence == null
+                || last.kind() == null
+                || last.kind() == LastWrite.Kind.WILL
+                || last.atMillis() < precedence.endedAtMillis()) {
+            return false;
+        }
+        return precedence.rule() == Precedence.Rule.HELD_WILL
+                || (precedence.rule() == Precedence.Rule.WILL
+                        && last.epoch() > epoch
+                        && writer != null
+                        && hasWill(writer, will.message()));
     }
 
-    /** The time of the current message, or of its removal. */
-    private long last(Message message) {
+    private boolean hasWill(ClientId client, Message message) {
+        ClaimRow claim = sessions.claims().latest(client);
+        Will will = claim == null ? null : claim.will();
+        return will != null
+                && will.topic().equals(message.topic())
+                && Arrays.equals(will.payload().bytes(), message.payload().bytes());
+    }
+
+    private @Nullable LastWrite last(Message message) {
         byte[] topic = Keys.of(message.topic().value());
         RetainedRow row = transaction.get(Table.RETAINED, topic);
         if (row != null) {
-            return row.atMillis();
+            return LastWrite.of(row);
         }
         byte[] removed = transaction.get(Table.REMOVED, Keys.join(Keys.BY_TOPIC, topic));
-        return removed == null ? RetainedRow.UNKNOWN : Keys.number(removed, 0);
+        return removed == null ? null : LastWrite.ofRemoval(removed);
     }
 
-    private void replace(Command.Retain command, long atMillis, long revision, long epoch) {
+    private Result replace(
+            Command.Retain command, @Nullable LastWrite last, long atMillis, long epoch, LastWrite.Kind kind) {
         Message message = command.message();
+        boolean isOrdered = command.precedence() != null;
+        // epochs and revisions share one sequence, which is stored as long as there are claims
+        long revision = command.numbered() || isOrdered ? transaction.head.nextEpoch() : 0;
+        LastWrite write = new LastWrite(atMillis, epoch, message.publisher(), isOrdered ? kind : null);
         byte[] topic = Keys.of(message.topic().value());
         if (message.payload().isEmpty()) {
-            remember(topic, atMillis);
+            remember(topic, write);
         } else {
             deleteRemoval(topic);
         }
-        set(topic, RetainedRow.of(message, atMillis, revision, epoch, deletedAt(command)));
+        set(topic, RetainedRow.of(message, write, revision, deletedAt(command)));
+        return revision == 0
+                ? Result.DONE
+                : new Result.Retained(revision, isOrdered && last != null && !last.isStoredBefore(write));
     }
 
     /** Adds the remaining lifetime to the clock of the state, which can differ from that of the expiry time. */
@@ -190,7 +253,7 @@ record RetainedRows(StateTransaction transaction, SessionRows sessions, DueWillR
     }
 
     private void expire(byte[] topic, RetainedRow row) {
-        remember(topic, row.atMillis());
+        remember(topic, LastWrite.byUnknown(row.atMillis()));
         delete(topic, row);
         new QuotaRows(transaction).release(QuotaKind.RETAINED_BYTES, Keys.text(topic));
         index.remove(topic);
@@ -242,12 +305,9 @@ record RetainedRows(StateTransaction transaction, SessionRows sessions, DueWillR
     }
 
     /** Remembers the removal of a message for an hour, instead of an earlier one. */
-    private void remember(byte[] topic, long atMillis) {
+    private void remember(byte[] topic, LastWrite removal) {
         deleteRemoval(topic);
-        transaction.put(
-                Table.REMOVED,
-                Keys.join(Keys.BY_TOPIC, topic),
-                Keys.join(Keys.of(atMillis), Keys.of(transaction.nowMillis)));
+        transaction.put(Table.REMOVED, Keys.join(Keys.BY_TOPIC, topic), removal.asRemoval(transaction.nowMillis));
         transaction.put(Table.REMOVED, Keys.join(Keys.BY_TIME, Keys.of(transaction.nowMillis), topic), Table.NONE);
         deleteOldRemovals(DELETED_PER_REMOVAL);
     }
@@ -256,6 +316,7 @@ record RetainedRows(StateTransaction transaction, SessionRows sessions, DueWillR
         RetainedRow before = transaction.get(Table.RETAINED, topic);
         if (before != null) {
             delete(topic, before);
+            replaced.add(row.revision(), before);
         }
         if (before == null && !row.payload().isEmpty()) {
             index.add(topic);

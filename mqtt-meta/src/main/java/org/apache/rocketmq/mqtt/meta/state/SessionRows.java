@@ -200,10 +200,34 @@ record SessionRows(
 
     /** Makes a node responsible for publishing the will of a claim, which has one. */
     private DueWill makeDue(ClientId client, ClaimRow row, String node, boolean mustTell) {
-        DueWill due = new DueWill(new Claim(client, row.epoch()), Objects.requireNonNull(row.will()), row.holder());
+        DueWill due = new DueWill(
+                new Claim(client, row.epoch()), Objects.requireNonNull(row.will()), row.holder(), heldSince(row));
         wills.add(new DueWillRow(node, mustTell, due));
         counted.quotas().publishing(client, Long.toString(row.epoch()), row.user());
         return due;
+    }
+
+    /** See {@link DueWill#heldSinceMillis}. The delay that a client has asked for does not count. */
+    private long heldSince(ClaimRow row) {
+        Will will = row.will();
+        if (will == null || !will.retain() || !transaction.head.uses(Feature.FORMAT_5)) {
+            return 0;
+        }
+        long ended = 0;
+        if (row.transit() instanceof Transit.Drained drained) {
+            ended = drained.sinceMillis();
+        } else if (row.isParked()) {
+            ended = row.endedAt();
+        } else if (row.node() != null) {
+            ended = NodeRemains.lastRenewal(transaction, row.node());
+        }
+        long asked = row.delaysWill()
+                ? Math.min(
+                                will.delaySeconds(),
+                                row.expirySeconds() == ClaimRequest.LONGEST ? Long.MAX_VALUE : row.expirySeconds())
+                        * 1_000
+                : 0;
+        return ended == 0 ? 0 : ended + asked + transaction.head.clockLag;
     }
 
     /** @param filters get a route to the node of the claim */

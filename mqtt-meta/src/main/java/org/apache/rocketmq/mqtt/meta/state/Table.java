@@ -89,7 +89,19 @@ record Table<R>(String name, Codec<R> rows) {
             retained(absent(0L), absent(0L), absent(0L), absent(PublishProperties.NONE), absent(0L)),
             retained(I64, absent(0L), absent(0L), absent(PublishProperties.NONE), absent(0L)),
             retained(I64, I64, I64, absent(PublishProperties.NONE), absent(0L)),
-            retained(I64, I64, I64, MetaCodec.PROPERTIES, I64));
+            retained(I64, I64, I64, MetaCodec.PROPERTIES, I64),
+            record(
+                    RetainedRow.class,
+                    I64,
+                    I64,
+                    I64,
+                    MetaCodec.PAYLOAD,
+                    MetaCodec.QOS,
+                    FLAG,
+                    MetaCodec.CLIENT.optional(),
+                    MetaCodec.PROPERTIES,
+                    I64,
+                    LastWrite.Kind.CODEC));
 
     /**
      * Topic, and also removal time and topic, for recently removed retained messages. The first byte of the key tells
@@ -111,7 +123,8 @@ record Table<R>(String name, Codec<R> rows) {
             "due",
             record(DueWillRow.class, TEXT, FLAG, MetaCodec.DUE_WILL),
             record(DueWillRow.class, TEXT, FLAG, MetaCodec.DUE_WILL_5),
-            record(DueWillRow.class, TEXT, FLAG, MetaCodec.DUE_WILL_BY));
+            record(DueWillRow.class, TEXT, FLAG, MetaCodec.DUE_WILL_BY),
+            record(DueWillRow.class, TEXT, FLAG, MetaCodec.HELD_WILL));
 
     /** Node, whether it must be told, and epoch, for each due will. See {@link DueWillRows#UNTRIED}. */
     static final Table<byte[]> DUE_OF = new Table<>("due-of", Codec.BYTES);
@@ -160,6 +173,7 @@ record Table<R>(String name, Codec<R> rows) {
                 FLAG,
                 MetaCodec.CLIENT.optional(),
                 properties,
-                deletedAt);
+                deletedAt,
+                absent(LastWrite.Kind.PUBLISHED));
     }
 }

@@ -94,7 +94,10 @@ record TransitRows(
     Result delayWill(Command.DelayWill command) {
         ClaimRow row = claims.live(command.claim());
         if (row != null && command.millis() > 0) {
-            claims.put(command.claim().client(), row.with(new Transit.Drained(command.millis())));
+            claims.put(
+                    command.claim().client(),
+                    row.with(new Transit.Drained(
+                            command.millis(), transaction.head.uses(Feature.FORMAT_5) ? transaction.nowMillis : 0)));
         }
         return Result.DONE;
     }

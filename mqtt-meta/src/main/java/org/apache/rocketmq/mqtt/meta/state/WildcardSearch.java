@@ -22,6 +22,7 @@ public final class WildcardSearch implements AutoCloseable {
 
     private final Query.FindRetained query;
     private final StateHeader head;
+    private final ReplacedRetained replaced;
     private final Predicate<Runnable> ifOpen;
     private final RetainedScan filter;
     private final byte[] prefix;
@@ -34,7 +35,13 @@ public final class WildcardSearch implements AutoCloseable {
     private @Nullable Answer answer;
 
     /** @param ifOpen runs a call and returns true, unless the state is closed */
-    WildcardSearch(Storage storage, Query.FindRetained query, StateHeader head, Predicate<Runnable> ifOpen) {
+    WildcardSearch(
+            Storage storage,
+            Query.FindRetained query,
+            StateHeader head,
+            ReplacedRetained replaced,
+            Predicate<Runnable> ifOpen) {
+        this.replaced = replaced;
 
         this.query = query;
         this.head = head;
@@ -83,7 +90,8 @@ public final class WildcardSearch implements AutoCloseable {
             } else if (!found.isEmpty() && bytes >= query.maxBytes()) {
                 break;
             } else {
-                RetainedRow row = candidates.row(topic);
+                RetainedRow present = candidates.row(topic);
+                RetainedRow row = query.asOf() == 0 ? present : replaced.at(query.asOf(), present);
                 if (head.isTooOld(topic, row)) {
                     misses++;
                 } else {

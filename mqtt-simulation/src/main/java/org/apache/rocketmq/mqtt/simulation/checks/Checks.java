@@ -34,6 +34,7 @@ public final class Checks {
         new LossCheck(history, excuses, verdict).run();
         new RepeatCheck(history, excuses, verdict).run();
         new OrderCheck(history, excuses, verdict).run();
+        new CauseCheck(history, excuses, verdict).run();
         new PacketOrderCheck(history, excuses, verdict).run();
         new DeadLetterCheck(history, excuses, verdict).run();
         new JobCheck(history, excuses, verdict).run();

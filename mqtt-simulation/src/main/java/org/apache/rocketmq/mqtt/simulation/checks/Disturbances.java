@@ -60,6 +60,11 @@ record Disturbances(List<Disturbance> all) {
     boolean hitLease(int gateway, long from, long to) {
         return hit(gateway, from, to, GATEWAY_CRASHED, GATEWAY_PAUSED, META_CUT);
     }
+
+    boolean isHealthy(long from, long to) {
+        return !hit(ANY, from, to, Disturbance.Kind.values());
+    }
+
     /** Whether a gateway was out of reach for the others. */
     boolean hitCluster(long from, long to) {
         return hitLease(ANY, from, to) || hit(ANY, from, to, PEER_CUT, GATEWAY_STOPPED);

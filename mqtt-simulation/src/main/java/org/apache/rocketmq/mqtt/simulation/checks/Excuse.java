@@ -64,6 +64,8 @@ enum Excuse {
     WINDOW_FULL,
     /** The client is slowed at {@code maxUnansweredPublishes} (limits.md). */
     TOO_MANY_REQUESTS,
+    /** A subscriber that got a message before it was stored can get it again, if a broker fails or the lease is in doubt. */
+    DELIVERED_BEFORE_STORED,
     /** Publishers are slowed at {@code overloadStoreLatencyMs} (limits.md). */
     PUBLISHER_SLOWED,
     /** A message of QoS 1 that its publisher sends again is a new message [MQTT-4.3.2-2]. */

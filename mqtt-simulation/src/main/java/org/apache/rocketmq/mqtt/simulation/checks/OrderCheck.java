@@ -73,9 +73,7 @@ record OrderCheck(History history, Excuses excuses, Verdict verdict) {
     /** Messages keep their order only if this is equal. */
     static String scope(Message message, Limits limits) {
         boolean isOfService = message.origin == Message.Origin.SERVICE;
-        if (isOfService && message.isPrivate()) {
-            return message.topic;
-        }
+
         String[] levels = message.topic.split("/", -1);
         Set<String> brokerBy = limits.brokers() > 1 ? limits.brokerBy() : Set.of();
         return (isOfService || brokerBy.contains("firstLevel") ? levels[0] : "")

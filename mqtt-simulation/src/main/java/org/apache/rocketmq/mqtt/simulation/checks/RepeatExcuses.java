@@ -39,7 +39,20 @@ record RepeatExcuses(Limits limits, Disturbances faults, Causes causes) {
     /** For a second arrival that is not the resend of an unacknowledged message. */
     Optional<Excuse> repeat(Delivery first, Delivery second, boolean shared) {
         return secondCopy(second)
+                .or(() -> Excuse.DELIVERED_BEFORE_STORED.when(wasOfferedAtFault(first)))
                 .or(() -> first.qos == 2 && second.qos == 2 ? Optional.empty() : progressLost(first, second, shared));
+    }
+
+    /** A service's message came before its copy, and its gateway then lost the broker or its sure lease. */
+    private boolean wasOfferedAtFault(Delivery first) {
+        Message message = first.message;
+        return message.origin == Message.Origin.SERVICE
+                && message.qos == 1
+                && first.qos == 1
+                && message.writes.stream().filter(at -> at < first.at).count() == 1
+                && first.at < message.firstStored() + WRITE
+                && faults.during(first.connection, first.at, first.at + WRITE, BROKER_FAILED, META_CUT, GATEWAY_PAUSED)
+                        .anyMatch(fault -> fault.to() > first.at);
     }
 
     /** For a message that may be in a queue twice. */

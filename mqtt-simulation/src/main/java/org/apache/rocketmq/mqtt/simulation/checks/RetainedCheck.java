@@ -113,6 +113,11 @@ record RetainedCheck(History history, Excuses excuses, Verdict verdict) {
 
     private boolean replaces(Message later, Message write) {
         if (write.origin == Message.Origin.SERVICE || later.origin == Message.Origin.SERVICE) {
+            if (write.origin == Message.Origin.SERVICE
+                    && later.origin != Message.Origin.SERVICE
+                    && write.writes.stream().anyMatch(copied -> copied > later.sent)) {
+                return false; // subscribers get it after the other
+            }
             // Wall clocks decide, in whole milliseconds.
             return write.acknowledged + SECOND / 100 < later.sent
                     && excuses.causes().clocks(write.sent, later.acknowledged).isEmpty();

@@ -44,6 +44,7 @@ record SubscriptionCheck(History history, Excuses excuses, Verdict verdict) {
                 () -> delivery + " for " + matching.get(0));
         if (message.qos == 0
                 && message.isDirect()
+                && !delivery.retained
                 && message.stored.size() == 1
                 && matching.get(0).type == Subscription.Type.PLAIN) {
             verdict.check(

@@ -71,6 +71,14 @@ public sealed interface Action {
         }
     }
 
+    /** From now on, the client answers each message at once. */
+    record Answer(Profile client, Content content) implements Action {
+        @Override
+        public String toString() {
+            return client + " answers each message to " + content;
+        }
+    }
+
     record Unsubscribe(Profile client, String filter) implements Action {
         @Override
         public String toString() {

@@ -61,6 +61,8 @@ public final class Clients {
                             () -> subscribe.then().forEach(this::perform));
         } else if (action instanceof Action.Unsubscribe unsubscribe) {
             ((Device) client(unsubscribe.client())).unsubscribe(unsubscribe.filter());
+        } else if (action instanceof Action.Answer answer) {
+            ((Device) client(answer.client())).answer = answer.content();
         } else if (action instanceof Action.Publish publish) {
             client(publish.client()).publish(publish.content());
         } else if (action instanceof Action.PublishJobs jobs) {

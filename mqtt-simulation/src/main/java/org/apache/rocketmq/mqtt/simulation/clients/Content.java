@@ -48,6 +48,8 @@ public record Content(List<String> topics, int qos, Option option, int amount) {
         message.retain = option == Option.RETAIN || option == Option.RETAIN_AND_DISCARD || message.empty;
         message.mustBeDiscarded = option == Option.DISCARD || option == Option.RETAIN_AND_DISCARD;
         message.wantsReceipt = option == Option.RECEIPT;
+        message.namesQueues =
+                option == Option.NAMED_QUEUE || option == Option.NAMED_QUEUES || option == Option.NAMED_OTHER_QUEUE;
         message.rejected = option == Option.REJECT;
         message.requeued = option == Option.REQUEUE;
         message.expirySeconds = option == Option.EXPIRY ? amount : 0;

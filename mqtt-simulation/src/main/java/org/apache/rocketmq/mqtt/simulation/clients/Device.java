@@ -33,6 +33,9 @@ final class Device extends Client<MqttLink> {
     private @Nullable State state;
     private @Nullable MqttLink lastAccepted;
     private boolean eager;
+    /** See {@link Action.Answer}. */
+    @Nullable
+    Content answer;
     /** Until a CONNACK accepts it. */
     private boolean wantsCleanStart;
     /** A CONNECT without an answer can arrive at any later time. If it changes the session, the client resumes none again. */
@@ -140,7 +143,12 @@ final class Device extends Client<MqttLink> {
         switch (packet.fixedHeader().messageType()) {
             case CONNACK ->
                 accepted(link, ((MqttConnAckMessage) packet).variableHeader().isSessionPresent());
-            case PUBLISH -> state().inbox().receive(link, (MqttPublishMessage) packet);
+            case PUBLISH -> {
+                state().inbox().receive(link, (MqttPublishMessage) packet);
+                if (answer != null) {
+                    publish(answer);
+                }
+            }
             case PUBREL -> state().inbox().release(link, Packets.packetId(packet));
             default -> state().outbox().answer(link, packet);
         }

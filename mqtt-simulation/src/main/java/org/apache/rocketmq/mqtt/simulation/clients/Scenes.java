@@ -3,12 +3,15 @@ package org.apache.rocketmq.mqtt.simulation.clients;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.simulation.clients.Action.Leave.SessionEnd;
 import org.apache.rocketmq.mqtt.simulation.clients.Content.Option;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.Connection.End;
+import org.apache.rocketmq.mqtt.simulation.history.Message;
 import org.apache.rocketmq.mqtt.simulation.history.Profile;
 import org.apache.rocketmq.mqtt.simulation.history.Profile.Protocol;
 
@@ -18,10 +21,12 @@ import org.apache.rocketmq.mqtt.simulation.history.Profile.Protocol;
  */
 public final class Scenes {
 
+    public static final int RULE_MILLIS = 2_500;
+
     private static final int ADDRESSES = 4;
     private static final int STREAM_MESSAGES = 12;
     /** A fault excuses nothing this long after its end. */
-    private static final int RECOVERED_MILLIS = 6_500;
+    public static final int RECOVERED_MILLIS = 6_500;
 
     private final RandomGenerator random;
     private final long length;
@@ -50,6 +55,103 @@ public final class Scenes {
             long from = random.nextLong(1_000, length / 3);
             deadLink(from, from + random.nextLong(retryInterval, 4 * retryInterval));
         }
+    }
+
+    /** Adds a scene for a rule that holds on a healthy system. It lasts {@value #RULE_MILLIS} ms. */
+    public void addRule(long from) {
+        switch (random.nextInt(6)) {
+            case 0 -> writersOfOneTopic(from);
+            case 1 -> shortWake(from);
+            case 2 -> longList(from);
+            case 3 -> answers(from);
+            case 4 -> directAndSubscribed(from);
+            default -> idleMembers(from);
+        }
+    }
+
+    private void writersOfOneTopic(long from) {
+        String topic = newTopic();
+        List<String> scene =
+                IntStream.range(0, 8).mapToObj(i -> topic + "/r/" + i).toList();
+        add(from, new Action.Subscribe(anywhere(), topic + "/#", 1, List.of()));
+        Profile first = anywhere();
+        Profile second = anywhere();
+        add(from, new Action.Together(List.of(new Action.Connect(first), new Action.Connect(second))));
+        for (long time = from + 500; time < from + 1_000; time += 400) {
+            Content other =
+                    new Content(List.of(scene.get(7), scene.get(5), scene.get(0)), pick(0, 1, 2), Option.RETAIN, 0);
+            add(time, new Action.Publish(first, new Content(scene, pick(0, 1, 2), Option.RETAIN, 0)));
+            add(time + random.nextInt(-2, 4), oneIn(3) ? new Action.Send(other) : new Action.Publish(second, other));
+        }
+        add(from + 2_200, new Action.Subscribe(anywhere(), topic + "/#", 1, List.of()));
+    }
+
+    private void shortWake(long from) {
+        Profile sensor = persistentClient();
+        String topic = subscribe(from + 1_000, sensor);
+        add(from + 500, new Action.Leave(sensor, End.DISCONNECTED, 1_000, random.nextInt(ADDRESSES)));
+        add(from + 800, publish(anywhere(), topic, qos()));
+        add(from + 900, publish(sensor, newTopic(), qos()));
+    }
+
+    private void longList(long from) {
+        String topic = newTopic();
+        Profile writer = anywhere();
+        Profile reader = new Profile("s" + names++, Protocol.MQTT5, random.nextInt(ADDRESSES), 0, 30, 4, 0, 0);
+        add(
+                from,
+                new Action.Publish(
+                        writer,
+                        new Content(
+                                IntStream.range(0, 45)
+                                        .mapToObj(i -> topic + "/r/" + i)
+                                        .toList(),
+                                1,
+                                Option.RETAIN,
+                                0)));
+        add(from + 1_000, new Action.Subscribe(reader, topic + "/#", 1, List.of(publish(writer, topic, pick(0, 1)))));
+    }
+
+    private void answers(long from) {
+        String topic = newTopic();
+        Profile device = anywhere();
+        Profile app = client(oneIn(3) ? random.nextInt(ADDRESSES) : device.home());
+        Profile recorder = anywhere();
+        int qos = pick(0, 1, 1, 1, 2);
+        add(from, new Action.Answer(device, Content.of(topic + "/r/state", qos)));
+        add(from, new Action.Subscribe(device, topic + "/r/set", 2, List.of()));
+        for (String filter : oneIn(2) ? List.of("/#") : List.of("/+/set", "/+/state")) {
+            add(from, new Action.Subscribe(recorder, topic + filter, 2, List.of()));
+        }
+        Content command = Content.of(topic + "/r/set", qos);
+        Action send = oneIn(3) ? new Action.Send(command) : new Action.Publish(app, command);
+        for (long time = from + 500; time < from + 2_200; time += 300) {
+            add(time, send);
+        }
+    }
+
+    private void directAndSubscribed(long from) {
+        Profile device = anywhere();
+        List<String> topics = List.of("a/" + device.name(), "a/p2p/" + device.name());
+        Content commands =
+                new Content(random.ints(12, 0, 2).mapToObj(topics::get).toList(), qos(), Option.NONE, 0);
+        add(from, new Action.Subscribe(device, topics.get(0), 2, List.of(new Action.Send(commands))));
+        add(from + 1_000, new Action.Send(commands));
+    }
+
+    private void idleMembers(long from) {
+        String topic = newTopic() + Message.JOB_FOR_EACH_MEMBER;
+        String filter = "$share/s" + names + "/" + topic;
+        for (int i = 0; i < 4; i++) {
+            add(from, new Action.Subscribe(anywhere(), filter, 1, List.of()));
+        }
+        Action batch = new Action.Publish(anywhere(), new Content(Collections.nCopies(4, topic), 1, Option.NONE, 0));
+        add(from + 1_000, batch);
+        add(from + 2_000, batch);
+    }
+
+    private Profile anywhere() {
+        return client(random.nextInt(ADDRESSES));
     }
 
     /** @param gateway the one that the fault hits, or {@link Connection#UNKNOWN_GATEWAY} */

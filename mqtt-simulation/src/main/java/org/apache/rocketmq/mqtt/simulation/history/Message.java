@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /** One application message. Its payload begins with its number. */
 public final class Message {
+    /** The end of topics whose messages come in batches, as many as their group has members. */
+    public static final String JOB_FOR_EACH_MEMBER = "/r/jobs";
+
     public enum Origin {
         CLIENT,
         WILL,
@@ -51,6 +54,8 @@ public final class Message {
     public boolean empty;
 
     public boolean wantsReceipt;
+    /** A service has named its light queues. */
+    public boolean namesQueues;
     /** AMQP consumers reject it for good. */
     public boolean rejected;
     /** AMQP consumers give it back, unless it is marked as redelivered. */

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.common.internal.Precedence;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
@@ -73,6 +74,7 @@ final class Owners {
             return isLatest(park.claim());
         } else if (command instanceof Command.Retain retain && retain.origin() instanceof Origin.Published published) {
             return result instanceof Result.Elsewhere
+                    || (retain.precedence() != null && retain.precedence().rule() == Precedence.Rule.AT_MOST_ONCE)
                     || Homes.ofEpoch(published.claim().epoch()) != group
                     || isLatest(published.claim());
         } else if (command instanceof Command.ReleaseSession release) {

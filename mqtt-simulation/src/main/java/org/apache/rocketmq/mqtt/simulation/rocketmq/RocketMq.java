@@ -17,6 +17,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageDecoder;
+import org.apache.rocketmq.mqtt.ds.format.Namespaces;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.apache.rocketmq.mqtt.simulation.kernel.Machine;
 import org.apache.rocketmq.mqtt.simulation.kernel.World;
@@ -172,7 +173,8 @@ public final class RocketMq {
                     .filter(each -> burst == null
                             || each.offset() >= lost.offset()
                             || !burst.equals(Reference.idIn(each.message)))
-                    .filter(each -> !INTERNAL_TOPICS.contains(each.topic()) || INTERNAL_TOPICS.contains(lost.topic()))
+                    .filter(each -> !INTERNAL_TOPICS.contains(Namespaces.local(each.topic()))
+                            || INTERNAL_TOPICS.contains(Namespaces.local(lost.topic())))
                     .filter(each -> Arrays.equals(each.body(), lost.body()))
                     .toList();
             if (copies.isEmpty()) {

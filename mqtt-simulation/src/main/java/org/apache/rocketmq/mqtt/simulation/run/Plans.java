@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.simulation.clients.ClientStep;
 import org.apache.rocketmq.mqtt.simulation.clients.JobLoad;
@@ -93,6 +94,7 @@ public final class Plans {
                 .mapToLong(fault -> fault.at().plus(fault.lasts()).minus(BEGIN).toMillis())
                 .max()
                 .ifPresent(scenes::addAfterFaults);
+        timesForRules(seed, millis, faults).forEach(scenes::addRule);
         load.addAll(scenes.steps());
         for (Fault fault : faults) {
             Duration from = fault.at().minus(BEGIN);
@@ -160,5 +162,19 @@ public final class Plans {
                 .findFirst()
                 .map(simpler -> withSimplestVariant(simpler, fails))
                 .orElse(plan);
+    }
+
+    /** One time at random, and two without a fault if there are any. */
+    private static LongStream timesForRules(long seed, long millis, List<Fault> faults) {
+        SeededRandom random = new SeededRandom(seed, "rules");
+        return LongStream.concat(
+                LongStream.of(random.nextLong(millis)),
+                random.longs(20, 0, millis)
+                        .filter(time -> faults.stream().allMatch(fault -> {
+                            long from = fault.at().minus(BEGIN).toMillis();
+                            return time + Scenes.RULE_MILLIS < from
+                                    || time > from + fault.lasts().toMillis() + Scenes.RECOVERED_MILLIS;
+                        }))
+                        .limit(2));
     }
 }

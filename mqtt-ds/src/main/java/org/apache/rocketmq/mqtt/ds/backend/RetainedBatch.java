@@ -1,0 +1,161 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.backend;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.internal.Precedence;
+import org.apache.rocketmq.mqtt.common.internal.RetainedOrder;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The retained messages of an {@link OpenBatch}. Like those of devices, they are retained first, and then enter the light
+ * queues in the {@link RetainedOrder}. One step of the {@link QueueDispatcher} at a time owns it.
+ */
+final class RetainedBatch {
+    private final RetainedMessageWriter writer;
+    /** In their order. A {@link MessageExt} equals only itself. */
+    private final Map<MessageExt, Item> items = new LinkedHashMap<>();
+
+    private static final class Item {
+        final Message message;
+        final boolean again;
+        boolean hasReceivers;
+
+        @Nullable
+        Dispatch routed;
+
+        RetainedOrder.@Nullable Write write;
+        long revision;
+
+        Item(Message message, boolean again) {
+            this.message = message;
+            this.again = again;
+        }
+
+        void finish() {
+            if (write != null) {
+                write.finish();
+            }
+        }
+    }
+
+    /** @param turn null for the first part, unless that follows another writer too */
+    private record Part(@Nullable CompletionStage<Void> turn, List<Dispatch> messages, List<Item> items) {}
+
+    RetainedBatch(RetainedMessageWriter writer) {
+        this.writer = writer;
+    }
+
+    void add(MessageExt stored, Message message, boolean again) {
+        items.put(stored, new Item(message, again));
+    }
+
+    boolean has(MessageExt stored) {
+        return items.containsKey(stored);
+    }
+
+    /** The message repeats an earlier send. */
+    void remove(MessageExt stored) {
+        items.remove(stored);
+    }
+
+    void onDispatch(Dispatch dispatch, boolean isForFilters) {
+        Item item = Objects.requireNonNull(items.get(dispatch.stored()));
+        item.hasReceivers |= !dispatch.queues().isEmpty();
+        if (isForFilters
+                && item.routed == null
+                && MessageCodec.queueNames(dispatch.stored()).isEmpty()) {
+            item.routed = dispatch;
+        }
+    }
+
+    /**
+     * Returns the batch with the revisions. Fails if the assignment ends before.
+     *
+     * @param routes asked again, because a new subscriber may have read the retained messages meanwhile
+     */
+    CompletionStage<List<Dispatch>> retain(
+            List<Dispatch> batch, ShardAssignment assignment, Function<TopicName, Set<QueueName>> routes) {
+        CompletionStage<Void> retained = items.isEmpty()
+                ? CompletableFuture.completedStage(null)
+                : writer.writes.run(items.values().iterator().next().message, assignment, repeated -> putAll());
+        return retained.thenApply(done -> batch.stream()
+                .map(each -> withRevision(each, routes))
+                .filter(each -> each.again() || !each.queues().isEmpty())
+                .toList());
+    }
+
+    /** After a failure all are repeated, so that they keep their order. */
+    private CompletionStage<Void> putAll() {
+        List<CompletionStage<Void>> puts = new ArrayList<>();
+        items.forEach((stored, item) -> {
+            item.finish();
+            item.write = writer.order.newWrite(item.message.topic(), this);
+            Precedence.Rule rule =
+                    item.hasReceivers && !item.again ? Precedence.Rule.DELIVERED_SERVICE : Precedence.Rule.SERVICE;
+            puts.add(writer.put(item.write, item.message, stored.getStoreTimestamp(), rule)
+                    .thenAccept(revision -> item.revision = revision));
+        });
+        return Stages.all(puts);
+    }
+
+    private Dispatch withRevision(Dispatch dispatch, Function<TopicName, Set<QueueName>> routes) {
+        Item item = items.get(dispatch.stored());
+        if (item == null) {
+            return dispatch;
+        }
+        Set<QueueName> lacking = new LinkedHashSet<>(dispatch.queues());
+        if (dispatch.equals(item.routed)) {
+            lacking.addAll(routes.apply(item.message.topic()));
+        }
+        return dispatch.retainedAs(item.revision, lacking);
+    }
+
+    /**
+     * Adds the messages in parts, each up to one that waits for another writer. That writer may wait for an earlier part.
+     *
+     * @param afterOther runs before a part whose subscribers must read it
+     */
+    CompletionStage<Void> inTurns(
+            List<Dispatch> messages, Runnable afterOther, Function<List<Dispatch>, CompletionStage<Void>> add) {
+        Map<MessageExt, Item> undelivered = new LinkedHashMap<>(items);
+        List<Part> parts = new ArrayList<>();
+        for (Dispatch each : messages) {
+            Item item = undelivered.remove(each.stored());
+            CompletionStage<Void> turn = item == null || item.write == null ? null : item.write.turn();
+            if (parts.isEmpty() || turn != null) {
+                parts.add(new Part(turn, new ArrayList<>(), new ArrayList<>()));
+            }
+            parts.get(parts.size() - 1).messages.add(each);
+            if (item != null) {
+                parts.get(parts.size() - 1).items.add(item);
+            }
+        }
+        undelivered.values().forEach(Item::finish);
+        return Stages.inTurn(
+                parts,
+                part -> (part.turn == null
+                                ? CompletableFuture.<Void>completedStage(null)
+                                : part.turn.thenRun(afterOther))
+                        .thenCompose(ready -> add.apply(part.messages))
+                        .thenRun(() -> part.items.forEach(Item::finish)));
+    }
+
+    void finish() {
+        items.values().forEach(Item::finish);
+    }
+}
