@@ -5,7 +5,10 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +18,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.message.MessageQueue;
@@ -359,6 +363,58 @@ final class RestartTest {
         assertThat(back.payloads())
                 .containsExactlyElementsOf(
                         IntStream.range(0, 12).mapToObj(i -> "once " + i).toList());
+    }
+
+    /** RocketMQ's checksum covers only the body, so it keeps a record whose last properties were never written. */
+    @Test
+    @Execution(ExecutionMode.CONCURRENT)
+    @Tag("slow")
+    void storesAMessageAgainThatAKilledBrokerHasWrittenInPart() throws Exception {
+        EmbeddedProcess broker = open.add(new EmbeddedProcess(folder));
+        broker.start();
+        DataServer first = server(broker.namesrvAddr(), metadata);
+        TopicFilter filter = new TopicFilter(topic + "/#");
+        routes.add(filter);
+        StartPoint from =
+                first.queues().startPoint(filter).toCompletableFuture().get(20, SECONDS);
+        appendOnce(first, 0, false).get(20, SECONDS);
+        broker.kill();
+        first.close();
+        eraseBehindUniqueKey("once 0");
+
+        broker.start();
+        DataServer second = server(broker.namesrvAddr(), metadata);
+        appendOnce(second, 0, true).get(20, SECONDS);
+        appendOnce(second, 1, false).get(20, SECONDS);
+
+        Subscriber back = open.add(Subscriber.resuming(filter, from, second));
+        await().atMost(20, SECONDS).until(() -> back.payloads().contains("once 1"));
+        assertThat(back.payloads()).containsExactly("once 0", "once 1");
+    }
+
+    /** Also deletes the light queues, which the broker fills only after the write. */
+    private void eraseBehindUniqueKey(String payload) throws IOException {
+        List<Path> files;
+        try (Stream<Path> all = Files.walk(folder)) {
+            files = all.filter(Files::isRegularFile).sorted().toList();
+        }
+        for (Path file : files) {
+            if (file.toString().contains("%LMQ%")) {
+                Files.delete(file);
+            }
+        }
+        Path first = files.stream()
+                .filter(file -> file.getParent().endsWith("commitlog"))
+                .findFirst()
+                .orElseThrow();
+        try (RandomAccessFile log = new RandomAccessFile(first.toFile(), "rw")) {
+            byte[] bytes = new byte[256 << 10];
+            log.readFully(bytes);
+            String text = new String(bytes, StandardCharsets.ISO_8859_1);
+            int from = text.indexOf('\2', text.indexOf("UNIQ_KEY", text.indexOf(payload))) + 1;
+            log.seek(from);
+            log.write(new byte[text.indexOf('\0', from) - from]);
+        }
     }
 
     @Test

@@ -192,8 +192,17 @@ public final class EncodedMessages extends AbstractList<MessageExt> {
         return bytes;
     }
 
+    /**
+     * A broker that is killed during a write keeps the record if only properties are missing: its checksum covers the body. It has
+     * not confirmed that message, and a search must not take it for stored.
+     */
+    private static boolean isTorn(ByteBuffer one) {
+        return one.getShort(one.limit() - Short.BYTES) == 0
+                && !propertiesOf(one).isEmpty();
+    }
+
     private MessageExt decode(ByteBuffer one) {
-        MessageExt message = MessageDecoder.decode(one.duplicate(), true, true, true);
+        MessageExt message = isTorn(one) ? null : MessageDecoder.decode(one.duplicate(), true, true, true);
         if (message == null) {
             message = withoutTopic(one);
         }
