@@ -58,6 +58,14 @@ final class RetainedDeduplicator {
         return cameLive(message) || put(awaited, message);
     }
 
+    boolean isOutdated(Message message) {
+        return message.revision() > 0 && live.getOrDefault(message.topic(), 0L) > message.revision();
+    }
+
+    boolean knowsAllLive() {
+        return live.size() < MAX_TOPICS;
+    }
+
     boolean cameLive(Message message) {
         return live.getOrDefault(message.topic(), 0L) >= message.revision();
     }

@@ -111,7 +111,7 @@ final class RetainedQuery {
 
     /** The revision whose values the next page may have, because all later ones follow live; otherwise 0. */
     long asOf() {
-        return isUnbroken ? revision : 0;
+        return isUnbroken && deduplicator != null && deduplicator.knowsAllLive() ? revision : 0;
     }
 
     void beginRead() {
@@ -217,6 +217,9 @@ final class RetainedQuery {
     }
 
     private boolean comesLive(Message message) {
+        if (deduplicator != null && deduplicator.isOutdated(message)) {
+            return true; // an overlapping filter has delivered a later one
+        }
         if (deduplicator == null || message.revision() <= revision || subscription.withholds(message)) {
             return false;
         } else if (revision == 0) {

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
@@ -72,7 +73,8 @@ final class MergingReader {
     private int failures;
     private boolean warned;
 
-    private record Job(ReaderJob terms, List<RecreationCheck> recreations) {
+    /** @param lowest for each queue, the first offset that it has needed. Earlier batches were for another job */
+    private record Job(ReaderJob terms, List<RecreationCheck> recreations, AtomicLongArray lowest) {
         BackendMessageHandler handler() {
             return terms.handler();
         }
@@ -162,13 +164,18 @@ final class MergingReader {
     }
 
     private Job newJob(ReaderJob terms) {
-        indexes().forEach(i -> terms.checkpoints().get(i).firstUnsafe = () -> recent.firstWithUnsafeCopy(i));
+        AtomicLongArray lowest =
+                new AtomicLongArray(indexes().mapToLong(i -> Long.MAX_VALUE).toArray());
+        indexes()
+                .forEach(i -> terms.checkpoints().get(i).firstUnsafe =
+                        () -> Math.max(lowest.get(i), recent.firstWithUnsafeCopy(i)));
         return new Job(
                 terms,
                 indexes()
                         .mapToObj(i -> new RecreationCheck(
                                 sources.get(i), broker, terms.checkpoints().get(i), this::goBack))
-                        .toList());
+                        .toList(),
+                lowest);
     }
 
     /** The messages of one handler must not overtake those of another that is about to start. */
@@ -352,20 +359,21 @@ final class MergingReader {
         long[][] starts = new long[found.size()][queues.size()];
         long[] offsets = new long[queues.size()];
         long[] ends = new long[queues.size()];
+        long[] repeatedFrom = new long[queues.size()]; // by all jobs that have had these messages
         Arrays.fill(offsets, Long.MAX_VALUE);
         for (int job = 0; job < starts.length; job++) {
             for (int i = 0; i < offsets.length; i++) {
                 Found each = found.get(job).get(i).join();
                 starts[job][i] = each.offset();
+                if (each.offset() > jobs.get(job).lowest.accumulateAndGet(i, each.offset(), Math::min)) {
+                    repeatedFrom[i] = Math.max(repeatedFrom[i], each.offset());
+                }
                 offsets[i] = Math.min(offsets[i], each.offset());
                 ends[i] = Math.max(ends[i], each.end());
             }
         }
         begin(base, starts, offsets, ends);
-        recent.forgetFrom(indexes()
-                .mapToLong(i ->
-                        Arrays.stream(starts).mapToLong(ofJob -> ofJob[i]).max().orElseThrow())
-                .toArray());
+        recent.forgetFrom(repeatedFrom);
     }
 
     /** With a new handler: the broker may have lost what the last one knew. */
@@ -398,7 +406,7 @@ final class MergingReader {
             return source.end().thenApply(end -> new Found(0, end));
         }
         long changed = broker.firstChangeSince(saved);
-        long at = Math.min(Broker.uncounted(saved), recent.firstWithLostCopy(queue));
+        long at = Math.min(Broker.uncounted(saved), Math.max(job.lowest.get(queue), recent.firstWithLostCopy(queue)));
         if (changed != Broker.NOWHERE) {
             return source.firstAtOrAfter(changed)
                     .thenApply(first -> new Found(Math.min(at, first.offset()), first.end()));

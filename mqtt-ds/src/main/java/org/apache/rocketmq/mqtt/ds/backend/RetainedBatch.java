@@ -39,6 +39,10 @@ final class RetainedBatch {
         Dispatch routed;
 
         RetainedOrder.@Nullable Write write;
+
+        @Nullable
+        CompletionStage<Void> turn;
+
         long revision;
 
         Item(Message message, boolean again) {
@@ -104,11 +108,16 @@ final class RetainedBatch {
         List<CompletionStage<Void>> puts = new ArrayList<>();
         items.forEach((stored, item) -> {
             item.finish();
-            item.write = writer.order.newWrite(item.message.topic(), this);
+            RetainedOrder.Write write = writer.order.newWrite(item.message.topic(), this);
+            item.write = write;
             Precedence.Rule rule =
                     item.hasReceivers && !item.again ? Precedence.Rule.DELIVERED_SERVICE : Precedence.Rule.SERVICE;
-            puts.add(writer.put(item.write, item.message, stored.getStoreTimestamp(), rule)
-                    .thenAccept(revision -> item.revision = revision));
+            puts.add(writer.put(write, item.message, stored.getStoreTimestamp(), rule)
+                    .thenAccept(
+                            revision -> { // a repetition follows, or yields to, the first attempt
+                                item.revision = Math.max(item.revision, revision);
+                                item.turn = write.turn() == null ? item.turn : write.turn();
+                            }));
         });
         return Stages.all(puts);
     }
@@ -136,7 +145,7 @@ final class RetainedBatch {
         List<Part> parts = new ArrayList<>();
         for (Dispatch each : messages) {
             Item item = undelivered.remove(each.stored());
-            CompletionStage<Void> turn = item == null || item.write == null ? null : item.write.turn();
+            CompletionStage<Void> turn = item == null ? null : item.turn;
             if (parts.isEmpty() || turn != null) {
                 parts.add(new Part(turn, new ArrayList<>(), new ArrayList<>()));
             }

@@ -24,6 +24,9 @@ record LastWrite(
     /** A removal's row begins with its two times. */
     private static final int WRITER_AT = 2 * Long.BYTES;
 
+    /** After this time, a retained message is stored or has failed. */
+    private static final long SETTLED_MILLIS = 60_000;
+
     /** The order is stored. */
     enum Kind {
         /** Also each message from before format 5. */
@@ -58,9 +61,13 @@ record LastWrite(
         return kind == null ? times : Keys.join(times, Keys.of(epoch), Kind.CODEC.encode(kind));
     }
 
-    /** Whether the next write is stored after this one in any case: by one connection, one reader, or after its client's will. */
+    /**
+     * Whether the next write is stored after this one in any case: by one connection or reader, after its client's will, or much
+     * later. The time of a service's message does not tell when it was retained.
+     */
     boolean isStoredBefore(LastWrite next) {
         return (epoch != 0 && epoch == next.epoch)
+                || (kind != Kind.SERVICE && next.atMillis - atMillis > SETTLED_MILLIS)
                 || (kind == Kind.SERVICE && next.kind == Kind.SERVICE)
                 || (kind == Kind.WILL
                         && next.kind == Kind.PUBLISHED

@@ -81,10 +81,10 @@ record RetainedRows(
         long epoch = Objects.requireNonNull(command.claim()).epoch();
         return last == null
                 || (last.kind() != LastWrite.Kind.WILL && last.epoch() == epoch)
-                || (last.publisher() == null
-                                || last.publisher().equals(command.message().publisher())
+                || (last.publisher() != null
+                                && last.publisher().equals(command.message().publisher())
                         ? last.epoch() < epoch
-                        : last.atMillis() <= command.atMillis());
+                        : last.atMillis() <= command.atMillis() && (last.publisher() != null || last.epoch() < epoch));
     }
 
     private Result putOfService(Command.Retain command, @Nullable LastWrite last) {
