@@ -79,12 +79,15 @@ record RetainedRows(
         }
         LastWrite last = last(command.message());
         long epoch = Objects.requireNonNull(command.claim()).epoch();
-        return last == null
-                || (last.kind() != LastWrite.Kind.WILL && last.epoch() == epoch)
-                || (last.publisher() != null
-                                && last.publisher().equals(command.message().publisher())
-                        ? last.epoch() < epoch
-                        : last.atMillis() <= command.atMillis() && (last.publisher() != null || last.epoch() < epoch));
+        if (last == null || last.epoch() == epoch) {
+            return last == null || last.kind() != LastWrite.Kind.WILL;
+        }
+        ClientId writer = last.publisher();
+        if (writer != null && writer.equals(command.message().publisher())) {
+            return last.epoch() < epoch;
+        }
+        // A removal does not name its client.
+        return last.atMillis() <= command.atMillis() && (writer != null || last.epoch() < epoch);
     }
 
     private Result putOfService(Command.Retain command, @Nullable LastWrite last) {
