@@ -56,7 +56,7 @@ record ConnectionCheck(History history, Excuses excuses, Verdict verdict) {
             verdict.check(
                     "answer-late",
                     until - request.sent <= (request.isPing() ? SECOND : Checks.PROMPT),
-                    excuse,
+                    () -> excuse.get().or(() -> excuses.delays().behindOtherWriter(request, until)),
                     () -> "The " + request + " waited until " + Times.text(until));
             if (request.packet.equals("PUBLISH")
                     && request.sent > connection.accepted

@@ -10,10 +10,12 @@ import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.META_C
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.PEER_CUT;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 
+import java.util.List;
 import java.util.Optional;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.Delivery;
 import org.apache.rocketmq.mqtt.simulation.history.Message;
+import org.apache.rocketmq.mqtt.simulation.history.Request;
 import org.apache.rocketmq.mqtt.simulation.history.Session;
 import org.apache.rocketmq.mqtt.simulation.history.Subscription;
 
@@ -67,6 +69,23 @@ record DelayExcuses(Disturbances faults, Causes causes) {
                         message.empty && faults.hit(ANY, message.sent, time, BROKER_FAILED)))
                 .or(() -> causes.noWorker(message.sent, message.acknowledged + Checks.PROMPT)
                         .flatMap(reason -> causes.noWorker(time - Checks.PROMPT, time)));
+    }
+
+    /** For a packet that is, or follows, a retained message whose topic has had another writer. */
+    Optional<Excuse> behindOtherWriter(Request request, long until) {
+        List<Message> retained = causes.history().messages.stream()
+                .filter(each -> each.retain && each.sent < until)
+                .toList();
+        return Excuse.AWAITS_OTHER_WRITER.when(!request.isPing()
+                && until - request.sent < 11 * SECOND
+                && faults.hitCluster(request.sent, until)
+                && retained.stream()
+                        .filter(own -> own.acknowledged > request.sent
+                                && own.attempts.stream()
+                                        .anyMatch(attempt -> attempt.connection() == request.connection))
+                        .anyMatch(own -> retained.stream()
+                                .anyMatch(other ->
+                                        other.topic.equals(own.topic) && !other.isSentOnlyOn(request.connection))));
     }
 
     /** For a step that takes only milliseconds in a healthy cluster. */

@@ -66,6 +66,8 @@ enum Excuse {
     TOO_MANY_REQUESTS,
     /** A subscriber that got a message before it was stored can get it again, if a broker fails or the lease is in doubt. */
     DELIVERED_BEFORE_STORED,
+    /** The writer of a retained topic waits up to 10 s for a gateway that does not confirm the one before. */
+    AWAITS_OTHER_WRITER,
     /** Publishers are slowed at {@code overloadStoreLatencyMs} (limits.md). */
     PUBLISHER_SLOWED,
     /** A message of QoS 1 that its publisher sends again is a new message [MQTT-4.3.2-2]. */
