@@ -189,6 +189,9 @@ record CauseCheck(History history, Excuses excuses, Verdict verdict) {
     }
 
     private void idleMembersFirst(List<Message> jobs) {
+        if (jobs.get(jobs.size() - 1).sent - jobs.get(0).sent <= SECOND / 2) {
+            return; // the publisher was away, and has sent its batches together
+        }
         Map<Connection, Delivery> last = new HashMap<>();
         for (Message job : jobs) {
             for (Delivery delivery : job.deliveries) {

@@ -78,6 +78,11 @@ record Causes(History history, Limits limits, Disturbances faults) {
                 faults.hitRocketMq(gateway, from, to) || faults.hit(gateway, since, to, BROKER_FAILED));
     }
 
+    /** Messages wait for about a second when a broker gets its boundary (existing-cluster.md). */
+    long pauseForBoundary(long from, long to) {
+        return faults.during(ANY, from, to, BOUNDARY_CHOSEN).anyMatch(choice -> choice.to() >= from) ? SECOND : 0;
+    }
+
     /** Messages wait for the lease of a gateway that has died or is cut off while a boundary is announced. */
     Optional<Excuse> boundaryUnknown(long from, long to) {
         return Excuse.BOUNDARY_UNKNOWN.when(faults.during(ANY, from, to, BOUNDARY_CHOSEN)

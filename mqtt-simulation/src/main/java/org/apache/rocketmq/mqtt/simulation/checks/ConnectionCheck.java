@@ -63,7 +63,7 @@ record ConnectionCheck(History history, Excuses excuses, Verdict verdict) {
                     && until - request.sent <= Checks.PROMPT) {
                 verdict.check(
                         "publish-late",
-                        until - request.sent < SECOND,
+                        until - request.sent < SECOND + excuses.causes().pauseForBoundary(request.sent, until),
                         () -> excuses.delays().slow(connection, request.sent, until),
                         () -> "The " + request + " waited until " + Times.text(until) + " in a healthy cluster");
             }
