@@ -198,7 +198,7 @@ public final class EncodedMessages extends AbstractList<MessageExt> {
      */
     private static boolean isTorn(ByteBuffer one) {
         return one.getShort(one.limit() - Short.BYTES) == 0
-                && !propertiesOf(one).isEmpty();
+                && propertiesOf(one).endsWith("\0\0");
     }
 
     private MessageExt decode(ByteBuffer one) {
