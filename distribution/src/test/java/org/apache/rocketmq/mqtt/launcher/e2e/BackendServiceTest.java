@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt3.Mqtt3BlockingClient;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -149,6 +150,37 @@ final class BackendServiceTest {
         } finally {
             SdkClients.inBackground(service::shutdown);
         }
+        device.disconnect();
+    }
+
+    /** The reader of the topic is still busy with them when the filter comes. */
+    @Test
+    void theFirstSubscriberGetsAllValuesThatAServiceHasJustRetained(GatewayUnderTest gateway) throws Exception {
+        String first = GatewayUnderTest.fresh();
+        MqttClient device = gateway.paho();
+        List<String> received = new CopyOnWriteArrayList<>();
+        device.setCallback(new Collecting(received));
+        device.publish(first + "/created", bytes(""), 1, false);
+        DefaultMQProducer service = new DefaultMQProducer("service-" + UUID.randomUUID(), RocketMqUnderTest.service());
+        service.setNamesrvAddr(gateway.nameServer());
+        service.setSendMsgTimeout(30_000);
+        service.start();
+        List<String> all = new ArrayList<>();
+        try {
+            for (int i = 0; i < 50; i++) {
+                Message message = new Message(first, bytes("value"));
+                message.putUserProperty("originMqttTopic", first + "/" + i);
+                message.putUserProperty("retain", "true");
+                service.send(message);
+                all.add(first + "/" + i + " value");
+            }
+        } finally {
+            SdkClients.inBackground(service::shutdown);
+        }
+
+        device.subscribe(first + "/+", 1);
+
+        await().atMost(60, SECONDS).untilAsserted(() -> assertThat(received).containsExactlyInAnyOrderElementsOf(all));
         device.disconnect();
     }
 

@@ -48,13 +48,33 @@ final class RetainedQuery {
     /** Whether a live message has overtaken a read. Then they wait for the further reads, until one fails. */
     private boolean wasOvertaken;
 
+    private final Pause pause;
     private boolean pausing;
     /** Whether no live message has passed since the first page. */
     private boolean isUnbroken;
 
     private @Nullable RetainedDeduplicator deduplicator;
 
+    /** The filters of one SUBSCRIBE go live together, because a client may take the first live message for the end of all lists. */
+    static final class Pause {
+        private final Queue<QueueSubscription> finished = new ArrayDeque<>(0);
+        private int running;
+
+        private void end(QueueSubscription subscription) {
+            finished.add(subscription);
+            running--;
+            while (running == 0 && !finished.isEmpty()) {
+                finished.remove().resume();
+            }
+        }
+    }
+
     RetainedQuery(QueueSubscription subscription, TopicFilter filter, RetainedStore store) {
+        this(subscription, filter, store, new Pause());
+    }
+
+    RetainedQuery(QueueSubscription subscription, TopicFilter filter, RetainedStore store, Pause pause) {
+        this.pause = pause;
         this.subscription = subscription;
         this.filter = filter;
         this.store = store;
@@ -173,6 +193,7 @@ final class RetainedQuery {
     void pauseLive() {
         if (!pausing) {
             pausing = true;
+            pause.running++;
             subscription.pause();
         }
     }
@@ -181,7 +202,7 @@ final class RetainedQuery {
         isUnbroken = false;
         if (pausing) {
             pausing = false;
-            subscription.resume();
+            pause.end(subscription);
         }
     }
 

@@ -105,6 +105,7 @@ public final class RetainedSender extends MessageSource {
 
         private final RetainedStore store;
         private final List<RetainedQuery> queries = new ArrayList<>(1);
+        private final RetainedQuery.Pause pause = new RetainedQuery.Pause();
         /** Null before the start and after the end. */
         private @Nullable Runnable onDone;
 
@@ -122,7 +123,7 @@ public final class RetainedSender extends MessageSource {
         /** To be called before {@link #start}. */
         public void add(QueueSubscription subscription, TopicFilter filter) {
             if (!subscription.isClosed()) {
-                queries.add(new RetainedQuery(subscription, filter, store));
+                queries.add(new RetainedQuery(subscription, filter, store, pause));
             }
         }
 

@@ -67,6 +67,20 @@ final class RetainedPrefetchTest {
     }
 
     @Test
+    void sendsTheListsOfAllFiltersBeforeALiveMessageOfOne() {
+        for (int i = 1; i <= 5; i++) {
+            retain("config/" + i, "m", 1);
+        }
+        client.send(frame(0x82, number(1), text("config/#"), bytes(1), text("sensor"), bytes(0)));
+        retain("sensor", "live", 0);
+        assertThat(client.received()).hasSize(5).noneMatch(packet -> packet.contains("live"));
+
+        client.send(frame(0x40, number(1)), frame(0x40, number(2)));
+
+        assertThat(client.received()).containsExactly("PUBLISH q1 id=5 retain config/5 m", "PUBLISH q0 sensor live");
+    }
+
+    @Test
     void readsRetainedMessagesAfterTheStartPointIsKnown() {
         fakes.starts.shut();
         client.send(subscribe(1, "a", 0));

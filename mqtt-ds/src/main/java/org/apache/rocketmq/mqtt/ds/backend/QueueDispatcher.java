@@ -60,6 +60,9 @@ final class QueueDispatcher implements QueueHandler {
     /** When the broker has stored the first message of this reader; 0 before it. */
     private volatile long firstStoredAtMillis;
 
+    /** Never decreases, as a broker's times can: DLedger takes them outside the lock of its log. */
+    private long retainedAtMillis;
+
     /** For the messages that are being added. */
     private Dispatch.Finder finder = Dispatch.Finder.ROUTED;
 
@@ -124,7 +127,8 @@ final class QueueDispatcher implements QueueHandler {
         }
         OpenBatch open = openBatch();
         open.retained = open.retained == null ? new RetainedBatch(writer) : open.retained;
-        open.retained.add(stored, message, again);
+        retainedAtMillis = Math.max(retainedAtMillis, stored.getStoreTimestamp());
+        open.retained.add(stored, message, retainedAtMillis, again);
         open.awaited.complete(null);
         return open.done;
     }
@@ -261,9 +265,8 @@ final class QueueDispatcher implements QueueHandler {
         ended.end()
                 .exceptionallyCompose(this::unlessSkipped)
                 .thenCompose(before -> retained == null
-                        ? needed(all)
-                        : retained.retain(all, assignment, store::routedTo).thenCompose(this::needed))
-                .thenCompose(this::withoutRepeats)
+                        ? needed(all).thenCompose(this::withoutRepeats)
+                        : retainNew(retained, all).thenCompose(this::needed))
                 .thenCompose(needed -> retained == null
                         ? addAll(needed)
                         : retained.inTurns(needed, () -> run = store.newRun(), this::addAll))
@@ -275,6 +278,16 @@ final class QueueDispatcher implements QueueHandler {
                     finish(ended.done, fault);
                     all.forEach(each -> finish(each.done(), fault));
                 });
+    }
+
+    /** A repeated send is not delivered, so it must not be retained either. */
+    private CompletionStage<List<Dispatch>> retainNew(RetainedBatch retained, List<Dispatch> all) {
+        return withoutRepeats(all).thenCompose(fresh -> {
+            if (fresh.size() < all.size()) {
+                all.stream().filter(each -> !fresh.contains(each)).forEach(each -> retained.remove(each.stored()));
+            }
+            return retained.retain(fresh, assignment, store::routedTo);
+        });
     }
 
     private CompletionStage<Void> addAll(List<Dispatch> messages) {

@@ -32,6 +32,7 @@ final class RetainedBatch {
 
     private static final class Item {
         final Message message;
+        final long atMillis;
         final boolean again;
         boolean hasReceivers;
 
@@ -45,7 +46,8 @@ final class RetainedBatch {
 
         long revision;
 
-        Item(Message message, boolean again) {
+        Item(Message message, long atMillis, boolean again) {
+            this.atMillis = atMillis;
             this.message = message;
             this.again = again;
         }
@@ -64,8 +66,8 @@ final class RetainedBatch {
         this.writer = writer;
     }
 
-    void add(MessageExt stored, Message message, boolean again) {
-        items.put(stored, new Item(message, again));
+    void add(MessageExt stored, Message message, long atMillis, boolean again) {
+        items.put(stored, new Item(message, atMillis, again));
     }
 
     boolean has(MessageExt stored) {
@@ -106,13 +108,13 @@ final class RetainedBatch {
     /** After a failure all are repeated, so that they keep their order. */
     private CompletionStage<Void> putAll() {
         List<CompletionStage<Void>> puts = new ArrayList<>();
-        items.forEach((stored, item) -> {
+        items.values().forEach(item -> {
             item.finish();
             RetainedOrder.Write write = writer.order.newWrite(item.message.topic(), this);
             item.write = write;
             Precedence.Rule rule =
                     item.hasReceivers && !item.again ? Precedence.Rule.DELIVERED_SERVICE : Precedence.Rule.SERVICE;
-            puts.add(writer.put(write, item.message, stored.getStoreTimestamp(), rule)
+            puts.add(writer.put(write, item.message, item.atMillis, rule)
                     .thenAccept(
                             revision -> { // a repetition follows, or yields to, the first attempt
                                 item.revision = Math.max(item.revision, revision);
@@ -128,7 +130,7 @@ final class RetainedBatch {
             return dispatch;
         }
         Set<QueueName> lacking = new LinkedHashSet<>(dispatch.queues());
-        if (dispatch.equals(item.routed)) {
+        if (item.revision > 0 && dispatch.equals(item.routed)) {
             lacking.addAll(routes.apply(item.message.topic()));
         }
         return dispatch.retainedAs(item.revision, lacking);

@@ -17,12 +17,14 @@ import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.sysflag.MessageSysFlag;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.internal.RetainedOrder;
+import org.apache.rocketmq.mqtt.common.internal.RetainedOrder.Put;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
+import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.apache.rocketmq.mqtt.ds.DelayedTasks;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
@@ -55,6 +57,8 @@ final class QueueDispatcherTest {
     private final InMemoryRoutes routes = new InMemoryRoutes();
     private final Checkpoint checkpoint = new Checkpoint();
     private final List<Checkpoint> checkpoints = new ArrayList<>(List.of(checkpoint));
+    private final List<Long> retainedAt = new ArrayList<>();
+    private long subscribedAt = START;
     private int count;
     /** Null unless the reader also handles messages to single clients. */
     private @Nullable Checkpoint direct;
@@ -551,6 +555,51 @@ final class QueueDispatcherTest {
         assertThat(received("t/+")).containsExactly("step", "step");
     }
 
+    @Test
+    void theFirstSubscriberGetsOnlyThoseEarlierMessagesThatAreRetainedAfterIt() {
+        direct = new Checkpoint();
+        withRetain(send("t/a", 10));
+        withRetain(send("t/outdated", 10));
+        send("t/a");
+        subscribedAt = send("t/a", 10).getCommitLogOffset();
+        subscribe("t/+");
+        start();
+        dispatch();
+
+        assertThat(received("t/+")).containsExactly("0", "3");
+    }
+
+    @Test
+    void retainsInTheOrderOfTheLogIfItsTimesGoBack() {
+        direct = new Checkpoint();
+        withRetain(send("t/a", 10)).setStoreTimestamp(101);
+        withRetain(send("t/a", 10)).setStoreTimestamp(100);
+        start();
+        dispatch();
+
+        assertThat(retainedAt).containsExactly(101L, 101L);
+    }
+
+    @Test
+    void doesNotRetainARepeatThatOnlyTheIndexKnows() {
+        direct = new Checkpoint();
+        start();
+        withRetain(sendOnce("t/a", "on", 0));
+        withRetain(send("t/a", 10));
+        dispatch();
+        subscribe("t/a");
+        withRetain(sendOnce("t/a", "on", 1));
+        dispatch();
+
+        assertThat(received("t/a")).isEmpty();
+        assertThat(retainedAt).hasSize(2);
+    }
+
+    private static MessageExt withRetain(MessageExt message) {
+        message.putUserProperty(MessageProperties.RETAIN, "true");
+        return message;
+    }
+
     private MessageExt sendOnce(String topic, String body, long bornAtMillis) {
         MessageExt message = send(topic, 0);
         message.setBody(body.getBytes(StandardCharsets.UTF_8));
@@ -613,8 +662,13 @@ final class QueueDispatcherTest {
                 terms,
                 new SharedReaders((topic, has) -> direct != null, topic -> CompletableFuture.completedStage(null)));
         if (direct != null) {
-            RetainedOrder order =
-                    new RetainedOrder((message, origin, precedence) -> new CompletableFuture<>(), broker.host());
+            RetainedOrder order = new RetainedOrder(
+                    (message, origin, precedence) -> {
+                        retainedAt.add(((Origin.Backend) origin).storedAtMillis());
+                        return CompletableFuture.completedStage(
+                                new Put(message.topic().value().equals("t/outdated") ? 0 : retainedAt.size(), false));
+                    },
+                    broker.host());
             DirectMessageHandler other = new DirectMessageHandler(
                     handler.topics(),
                     queues,
@@ -634,7 +688,7 @@ final class QueueDispatcherTest {
                                 .map(id -> new QueueAddress(broker, "t", id))
                                 .toList(),
                         new ReaderJob(
-                                handler, queueIds.stream().map(checkpoints::get).toList(), START),
+                                handler, queueIds.stream().map(checkpoints::get).toList(), subscribedAt),
                         context);
     }
 

@@ -8,6 +8,7 @@ import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.History;
 import org.apache.rocketmq.mqtt.simulation.history.LeaseEnd;
@@ -56,6 +57,10 @@ record WillCheck(History history, Excuses excuses, Verdict verdict) {
                         () -> excuses.connections().endUnseen(connection),
                         published);
             }
+            return;
+        }
+        if (isOutdated(connection, will)) {
+            verdict.check("will-replaces-newer", stored == NEVER, published);
             return;
         }
         long delay = Math.min(connection.client.willDelaySeconds(), connection.client.sessionSeconds()) * SECOND;
@@ -108,6 +113,28 @@ record WillCheck(History history, Excuses excuses, Verdict verdict) {
             }
         }
     }
+    /** Whether another writer has retained a message while the will waited for a drain, or for the lease of a dead gateway. */
+    private boolean isOutdated(Connection connection, Message will) {
+        long held = connection.isToldOfStop
+                ? excuses.limits().drainWillDelay().toNanos()
+                : excuses.causes().lease() / 2;
+        long from = connection.isToldOfStop
+                ? connection.ended
+                : excuses.causes()
+                        .crashOf(connection, connection.ended + SECOND)
+                        .map(Disturbance::from)
+                        .orElse(NEVER);
+        return will.retain
+                && from != NEVER
+                && excuses.limits().features().contains(Feature.FORMAT_5)
+                && history.messages.stream()
+                        .anyMatch(newer -> newer.retain
+                                && newer.topic.equals(will.topic)
+                                && !newer.publisher.equals(will.publisher)
+                                && newer.sent > from
+                                && newer.acknowledged < Math.min(from + held, returned(connection)));
+    }
+
     /** Whether its will may wait for {@code drainWillDelaySeconds}. */
     private boolean mayBeDrained(Connection connection, long until) {
         return !excuses.limits().drainWillDelay().isZero()
