@@ -90,6 +90,9 @@ tests:
       - {series: 'mqtt_meta_entry_retries_total{job="mqtt-gateway",instance="one"}', values: '0+10x30'}
       - {series: 'mqtt_meta_member_ready{job="mqtt-meta",instance="two"}', values: '0x30'}
       - {series: 'mqtt_meta_members_differing{job="mqtt-meta",instance="two"}', values: '1x30'}
+      - {series: 'mqtt_meta_disk_low{job="mqtt-gateway",instance="one"}', values: '1x30'}
+      - {series: 'mqtt_meta_disk_full{job="mqtt-gateway",instance="one"}', values: '1x30'}
+      - {series: 'mqtt_topics_closed_in_use{job="mqtt-gateway",instance="one"}', values: '1x30'}
       - {series: 'mqtt_meta_damages{job="mqtt-meta",instance="two"}', values: '1x30'}
       - {series: 'mqtt_meta_latency_seconds_bucket{job="mqtt-gateway",instance="one",le="1"}', values: '0x30'}
       - {series: 'mqtt_meta_latency_seconds_bucket{job="mqtt-gateway",instance="one",le="2.5"}', values: '0+10x30'}
@@ -136,6 +139,9 @@ tests:
           - {labels: '{alertname="MqttMemberNotReady"}', value: 1}
           - {labels: '{alertname="MqttMetadataDiffers"}', value: 1}
           - {labels: '{alertname="MqttMetadataDamaged"}', value: 1}
+          - {labels: '{alertname="MqttDiskLow"}', value: 1}
+          - {labels: '{alertname="MqttDiskFull"}', value: 1}
+          - {labels: '{alertname="MqttTopicClosed"}', value: 1}
           - {labels: '{alertname="MqttMetadataSlow"}', value: 1}
           - {labels: '{alertname="MqttCertificateExpires"}', value: 1}
           - {labels: '{alertname="MqttFileRefused"}', value: 1}

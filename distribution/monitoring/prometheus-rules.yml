@@ -343,6 +343,30 @@ groups:
           description: '{{ $labels.instance }} has found damage ({{ $value }}). Check its disk; its /status names the file and the remedy.'
           help: docs/operation/operation.md#alerts
 
+      - alert: MqttDiskLow
+        expr: mqtt_meta_disk_low > 0
+        labels: {severity: warning}
+        annotations:
+          summary: The disk of the metadata fills
+          description: 'Free or add space at {{ $labels.instance }}, before new data is refused.'
+          help: docs/operation/operation.md#alerts
+
+      - alert: MqttDiskFull
+        expr: mqtt_meta_disk_full > 0
+        labels: {severity: critical}
+        annotations:
+          summary: The disk of the metadata is full
+          description: '{{ $labels.instance }} has no room for new sessions and retained topics. Free or add space.'
+          help: docs/operation/operation.md#alerts
+
+      - alert: MqttTopicClosed
+        expr: mqtt_topics_closed_in_use > 0
+        labels: {severity: warning}
+        annotations:
+          summary: Devices and services do not hear each other
+          description: 'Devices of {{ $labels.instance }} use closed topics ({{ $value }}). mqttctl status names them; run mqttctl topics open NAME.'
+          help: docs/operation/operation.md#alerts
+
       - alert: MqttMetadataSlow
         expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(mqtt_meta_latency_seconds_bucket[5m]))) > 1
         for: 10m

@@ -21,7 +21,6 @@ import org.apache.rocketmq.mqtt.launcher.config.Settings;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
 import org.apache.rocketmq.mqtt.meta.client.Metadata;
 import org.apache.rocketmq.mqtt.meta.member.GroupSurvey;
-import org.apache.rocketmq.mqtt.meta.member.SecretCertificate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -79,7 +78,7 @@ final class ClusterNode implements AutoCloseable {
         this.settings = settings;
         this.nodes = nodes;
         this.host = host;
-        this.tls = settings.metadata().tls().orElseGet(() -> derivedTls(settings, nodes));
+        this.tls = tlsOf(settings, nodes);
         this.search = new NodeSearch(nodes);
         this.survey = new GroupSurvey(nodes.addresses(), tls, host);
         this.pages = new WaitingPages(settings, () -> Optional.ofNullable(member), host::nanos);
@@ -89,10 +88,10 @@ final class ClusterNode implements AutoCloseable {
         this.reachableAt = begin;
     }
 
-    private static TlsFiles derivedTls(Settings settings, NodeList nodes) {
+    private static TlsFiles tlsOf(Settings settings, NodeList nodes) {
         Path folder = settings.metadata().nodeDirectory().resolve("meta-tls");
         try {
-            return SecretCertificate.write(folder, nodes.secret(), nodes.addresses());
+            return nodes.tls(folder, settings.metadata().tls());
         } catch (IOException e) {
             throw StartException.folder(folder + ": cannot be written to: " + e, e);
         }
@@ -243,6 +242,23 @@ final class ClusterNode implements AutoCloseable {
     /** For the connections to the members. */
     TlsFiles tls() {
         return tls;
+    }
+
+    /** The own entry in the list, in the syntax of {@code nodeName}, with its port only if that tells nodes apart. */
+    Optional<String> name() {
+        if (!(role instanceof NodeSearch.Node node)) {
+            return Optional.empty();
+        }
+        String own = MetaSettings.host(node.self());
+        boolean isShared = nodes.addresses().stream()
+                        .map(MetaSettings::host)
+                        .filter(own::equals)
+                        .count()
+                > 1;
+        return Optional.of((isShared ? node.self() : own)
+                        .replaceAll("[\\[\\]]", "")
+                        .replaceAll("[^\\w.-]", "-"))
+                .filter(name -> name.length() <= 100);
     }
 
     /** For operators. */

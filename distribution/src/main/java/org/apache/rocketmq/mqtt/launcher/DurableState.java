@@ -56,7 +56,9 @@ record DurableState(
         LocalMember member = null;
         Metadata metadata = null;
         try {
-            String name = choice.nodeName().isEmpty() ? keptName(nodeFolder, host) : choice.nodeName();
+            String name = choice.nodeName().isEmpty()
+                    ? keptName(nodeFolder, node.flatMap(ClusterNode::name), host)
+                    : choice.nodeName();
             String peerAddress = bind.apply(name);
             if (choice.isInside()) {
                 Launch.step(where(choice));
@@ -118,8 +120,8 @@ record DurableState(
                                 .collect(Collectors.joining("; "));
     }
 
-    /** The name from the last start, or a new unique name. */
-    private static String keptName(DataFolder folder, Host host) throws IOException {
+    /** The name from the last start. Otherwise that of the node, which is the same with a new disk, or a new unique name. */
+    private static String keptName(DataFolder folder, Optional<String> ofNode, Host host) throws IOException {
         Path file = folder.path().resolve("name");
         if (Files.exists(file)) {
             String name = Files.readString(file).strip();
@@ -127,6 +129,9 @@ record DurableState(
                 throw StartException.folder(file + ": empty (expected: a name, or no such file)", null);
             }
             return name;
+        }
+        if (ofNode.isPresent()) {
+            return ofNode.get();
         }
         String made = "gateway-" + host.newUuid();
         AtomicFile.write(file, (made + System.lineSeparator()).getBytes(StandardCharsets.UTF_8));

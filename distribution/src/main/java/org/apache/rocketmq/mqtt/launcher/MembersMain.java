@@ -19,7 +19,6 @@ import org.apache.rocketmq.mqtt.launcher.config.MemberSettings;
 import org.apache.rocketmq.mqtt.launcher.config.NodeList;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
 import org.apache.rocketmq.mqtt.meta.member.MembershipAdmin;
-import org.apache.rocketmq.mqtt.meta.member.SecretCertificate;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.FileSystemUtils;
 import picocli.CommandLine.Command;
@@ -141,13 +140,12 @@ final class MembersMain implements Callable<Integer> {
 
     private MembershipAdmin admin() throws IOException {
         GroupSettings group = group();
-        if (group.tls().isPresent() || group.nodes().isEmpty()) {
+        if (group.nodes().isEmpty()) {
             return admin(group, group.tls().orElse(null));
         }
         Path folder = Files.createTempDirectory("members"); // the user of this command may not own the node's folders
         try {
-            return admin(
-                    group, SecretCertificate.write(folder, group.nodes().get().secret(), group.members()));
+            return admin(group, group.nodes().get().tls(folder, group.tls()));
         } finally {
             FileSystemUtils.deleteRecursively(folder);
         }

@@ -25,6 +25,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
 import org.apache.rocketmq.mqtt.common.file.AtomicFile;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.launcher.config.HomeFiles;
 import org.apache.rocketmq.mqtt.meta.member.MemberFiles;
 import org.springframework.util.FileSystemUtils;
@@ -59,6 +60,7 @@ final class Restore {
         try (ZipFile zip = new ZipFile(file.toFile())) {
             Restore restore = new Restore(zip, folders.home);
             restore.verify();
+            restore.checkFormat();
             if (metadataOnly) {
                 restore.restoreMetadataOnly(HomeFiles.load(folders.configuration, folders.home, environment));
             } else {
@@ -85,6 +87,22 @@ final class Restore {
                     throw new ZipException(entry + " is damaged");
                 }
             }
+        }
+    }
+
+    private void checkFormat() throws IOException {
+        ZipEntry group = zip.getEntry(Backup.META + "group");
+        if (group == null) {
+            return;
+        }
+        Path folder = Files.createTempDirectory("restore");
+        try {
+            write(group, folder.resolve("group"));
+            MemberFiles.checkFormat(folder);
+        } catch (IOException e) {
+            throw new IOException(zip.getName() + ": " + GatewayException.plainText(e), e);
+        } finally {
+            FileSystemUtils.deleteRecursively(folder);
         }
     }
 
@@ -129,6 +147,9 @@ final class Restore {
             if (node != null) {
                 entries(Backup.NODE)
                         .forEach((name, entry) -> files.put(node.path().resolve(name), entry));
+                if (named.isOfNodes()) { // all nodes may get this backup, and need different names
+                    files.remove(node.path().resolve("name"));
+                }
             }
             if (meta != null) {
                 replaceMetadata(meta.path());
@@ -148,6 +169,13 @@ final class Restore {
 
     /** Moves the old metadata into a subfolder, because the folder itself may be a mount point. */
     private void replaceMetadata(Path folder) throws IOException {
+        long bytes = entries(Backup.META).values().stream()
+                .mapToLong(ZipEntry::getSize)
+                .sum();
+        long free = Files.getFileStore(folder).getUsableSpace();
+        if (free < bytes) {
+            throw new IOException(folder + ": " + free + " bytes are free (expected: more than " + bytes + ")");
+        }
         Path replaced = folder.resolve(suffix);
         try (Stream<Path> present = Files.list(folder)) {
             for (Path old : present.filter(MemberFiles::isOwn).toList()) {
@@ -158,6 +186,7 @@ final class Restore {
         for (Map.Entry<String, ZipEntry> each : entries(Backup.META).entrySet()) {
             write(each.getValue(), folder.resolve(each.getKey()));
         }
+        giveToOwner(Files.createFile(folder.resolve(MemberFiles.RESTORED)));
         restored(folder, replaced);
     }
 

@@ -30,6 +30,8 @@ final class RestoreMain implements Callable<Integer> {
     public Integer call() throws IOException {
         Restore.run(file, folders, System.getenv(), metadataOnly)
                 .forEach(line -> System.out.println("restored " + line));
+        System.out.println(
+                "RocketMQ topics that are younger than the backup may be closed to devices now. After the start, open each with: mqttctl topics open NAME");
         return 0;
     }
 }

@@ -3,6 +3,8 @@ package org.apache.rocketmq.mqtt.launcher;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.ds.DataServer;
 import org.apache.rocketmq.mqtt.ds.capability.Finding;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
@@ -48,6 +50,16 @@ record RocketMqHealth(DataServer dataServer, List<String> nameServers) implement
         return dataServer.findings();
     }
 
+    @Override
+    public List<String> closedTopicsInUse() {
+        return dataServer.closedTopicsInUse();
+    }
+
+    @Override
+    public Optional<CompletionStage<Void>> openTopic(String topic) {
+        return dataServer.openTopic(topic);
+    }
+
     /** A line for each broker, then a line for each problem. */
     @Override
     public List<String> details() {
@@ -56,6 +68,7 @@ record RocketMqHealth(DataServer dataServer, List<String> nameServers) implement
         dataServer.problems().forEach(problem -> lines.add((problem.isError() ? "ERROR " : "WARN ") + problem.text()));
         dataServer.findings().forEach(finding -> lines.add(finding.level() + " " + finding.text()));
         dataServer.topicWarning().ifPresent(warning -> lines.add("WARN " + warning));
+        closedTopicsInUse().forEach(problem -> lines.add("WARN " + problem));
         return lines;
     }
 }

@@ -2,6 +2,8 @@
 package org.apache.rocketmq.mqtt.launcher;
 
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.api.report.SystemSource;
 import org.apache.rocketmq.mqtt.ds.capability.Finding;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
@@ -37,6 +39,15 @@ interface StorageHealth {
 
     default List<BrokerProblem> problems() {
         return List.of();
+    }
+
+    default List<String> closedTopicsInUse() {
+        return List.of();
+    }
+
+    /** See {@link SystemSource#openTopic}. */
+    default Optional<CompletionStage<Void>> openTopic(String topic) {
+        return Optional.empty();
     }
 
     default List<Finding> findings() {

@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.api.GatewayReport;
@@ -139,7 +140,18 @@ record SystemReport(
                         .toList());
     }
 
+    @Override
+    public Optional<CompletionStage<Void>> openTopic(String topic) {
+        return storage.openTopic(topic);
+    }
+
     Stream<GatewayReport.Warning> warnings() {
+        return Stream.concat(
+                ofWebhook(),
+                storage.closedTopicsInUse().stream().map(text -> new GatewayReport.Warning("topic", text)));
+    }
+
+    private Stream<GatewayReport.Warning> ofWebhook() {
         return Stream.ofNullable(webhook())
                 .filter(webhook -> webhook.lagMillis() >= WEBHOOK_IS_LATE.toMillis())
                 .map(webhook -> new GatewayReport.Warning(

@@ -108,8 +108,10 @@ final class ClusterResource {
 
     /** All gateways listen at 0.0.0.0 and have generated names, so operators need more to tell them apart. */
     private GatewayReport located(GatewayReport gateway) {
-        return gateway.at(
-                calls.nodes().find(gateway.name()).map(Node::peerAddress).orElse(""));
+        return gateway.at(calls.nodes()
+                .find(gateway.name())
+                .map(Node::peerAddress)
+                .orElseGet(() -> calls.lost().addressOf(gateway.name())));
     }
 
     private String name(Request request) {
@@ -128,8 +130,8 @@ final class ClusterResource {
     private CompletionStage<GatewayReport> gateway(Request request) {
         Optional<Unreached> failure = failure(request.path("name"));
         if (failure.isPresent()) {
-            return CompletableFuture.completedStage(GatewayReport.unreached(
-                    failure.get().gateway(), failure.get().reason()));
+            return CompletableFuture.completedStage(located(GatewayReport.unreached(
+                    failure.get().gateway(), failure.get().reason())));
         }
         String name = name(request);
         return report.ask(name, new NoDetails())

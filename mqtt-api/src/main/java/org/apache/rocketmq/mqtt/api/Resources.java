@@ -41,6 +41,7 @@ import org.apache.rocketmq.mqtt.api.resource.InflightReader;
 import org.apache.rocketmq.mqtt.api.resource.KnownPersons;
 import org.apache.rocketmq.mqtt.api.resource.MessageList;
 import org.apache.rocketmq.mqtt.api.resource.MessageResource;
+import org.apache.rocketmq.mqtt.api.resource.OpenTopicResource;
 import org.apache.rocketmq.mqtt.api.resource.OperatorResource;
 import org.apache.rocketmq.mqtt.api.resource.PositionResource;
 import org.apache.rocketmq.mqtt.api.resource.PublishChecks;
@@ -136,6 +137,7 @@ final class Resources {
         routes.addAll(new SystemResource(ports.insight().system(), charts, calls).routes());
         routes.addAll(new ChartResource(charts, calls).routes());
         routes.addAll(new BrokerResource(ports.forgetBroker(), calls).routes());
+        routes.addAll(new OpenTopicResource(ports.insight().system(), calls).routes());
     }
 
     private void addClients() {

@@ -155,7 +155,7 @@ final class TenantIsolationTest extends TwoGateways {
 
     private static final String OF_CLUSTER = """
             GET /overview, GET /gateways, GET /gateways/{name}, PUT /gateways/{name}/draining,
-            DELETE /gateways/{name}/draining, DELETE /brokers/{name}, GET /charts, GET /cluster, GET /listeners,
+            DELETE /gateways/{name}/draining, DELETE /brokers/{name}, PUT /open-topics/{name}, GET /charts, GET /cluster, GET /listeners,
             GET /fronts, DELETE /fronts/{name},
             GET /settings, GET /tenants, PUT /tenants/{name}, DELETE /tenants/{name},
             PUT /tenants/{name}/suspension, DELETE /tenants/{name}/suspension,

@@ -362,6 +362,7 @@ public final class DataServer implements AutoCloseable {
                 dispatcher,
                 scheduler,
                 meters);
+        meters.gauge("mqtt_topics_closed_in_use", () -> closedTopicsInUse().size());
     }
 
     /** Only gateways read this topic, and they skip the messages of a trial. */
@@ -665,6 +666,16 @@ public final class DataServer implements AutoCloseable {
     /** For the launcher: what is wrong with each broker now. Its settings are in {@link #findings}. */
     public List<BrokerProblem> problems() {
         return health.problems();
+    }
+
+    /** See {@code OpenTopics.problems}. */
+    public List<String> closedTopicsInUse() {
+        return cluster.openTopics().problems(backend::isSubscribed);
+    }
+
+    /** Lets devices reach a topic. Empty if the name is of no topic that they may ever reach. */
+    public Optional<CompletionStage<Void>> openTopic(String topic) {
+        return Optional.of(topic).filter(parents::isOpen).map(topics::open);
     }
 
     /** See {@code OpenTopics.warning}. */

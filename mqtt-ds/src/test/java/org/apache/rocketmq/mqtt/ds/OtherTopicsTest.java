@@ -99,6 +99,41 @@ final class OtherTopicsTest {
     }
 
     @Test
+    void aClosedTopicInUseIsAProblemUntilItIsOpened() throws Exception {
+        done(other.openTopics().start(access));
+        done(other.start(60_000));
+        send(name, "old");
+        try (DataServer server = start()) {
+            assertThat(server.closedTopicsInUse()).isEmpty();
+            try (Subscriber subscriber = Subscriber.to(name + "/#", routes, server)) {
+                send(name, "command");
+                assertThat(server.closedTopicsInUse())
+                        .singleElement()
+                        .asString()
+                        .contains("mqttctl topics open " + name);
+
+                done(server.openTopic(name).orElseThrow());
+                Message reading = new Message(
+                        new TopicName(name + "/1"),
+                        Payload.ofUtf8("reading"),
+                        Qos.AT_LEAST_ONCE,
+                        false,
+                        new ClientId("device"));
+                done(server.store().appendOnce(reading, name, true, () -> true));
+
+                assertThat(server.closedTopicsInUse()).isEmpty();
+                await().atMost(30, TimeUnit.SECONDS).untilAsserted(() -> {
+                    assertThat(subscriber.payloads()).containsExactlyInAnyOrder("command", "reading");
+                    assertThat(messagesIn(name)).isEqualTo(3);
+                });
+            }
+            assertThat(done(other.openTopics().allows(name))).isTrue();
+            assertThat(server.openTopic("SCHEDULE_TOPIC_XXXX")).isEmpty();
+            assertThat(server.openTopic("a/#")).isEmpty();
+        }
+    }
+
+    @Test
     void anUpgradeClosesNothingUntilTheOperatorDoes() throws Exception {
         done(metadata.saveIf(Map.of(), Map.of("broker/a/mark", 1L, CreatedTopics.PREFIX + "earlier", 1L)));
         OpenTopics topics = other.openTopics();

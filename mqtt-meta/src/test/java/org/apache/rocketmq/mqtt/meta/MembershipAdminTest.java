@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,6 +32,7 @@ import org.apache.rocketmq.mqtt.meta.client.Metadata;
 import org.apache.rocketmq.mqtt.meta.command.Answer.StatusCounts;
 import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.member.GroupSurvey;
+import org.apache.rocketmq.mqtt.meta.member.MemberFiles;
 import org.apache.rocketmq.mqtt.meta.member.MembershipAdmin;
 import org.apache.rocketmq.mqtt.meta.member.MetaMember;
 import org.apache.rocketmq.mqtt.meta.member.SecretCertificate;
@@ -254,6 +256,65 @@ final class MembershipAdminTest {
         Awaitility.await()
                 .atMost(Duration.ofSeconds(30))
                 .until(() -> survey.run().lacksMajority());
+    }
+
+    @Test
+    void aBackupContinuesOnOtherHostsAndInASingleGateway() throws Exception {
+        startIn("old", d, d);
+        try (Metadata node = node(d)) {
+            store(node, 0, 10);
+        }
+        stop(d);
+        for (String folder : List.of("a", "b", "c", "single", "copy")) {
+            restore("old", folder);
+        }
+        Files.delete(directory.resolve("copy").resolve(MemberFiles.RESTORED));
+        assertThatThrownBy(() -> startIn("copy", a, a, b, c))
+                .hasMessageContainingAll("is a copy from one of " + d, "members reset");
+
+        startIn("a", a, a, b, c);
+        startIn("b", b, c, b, a);
+        awaitStored(10, a, b);
+        startIn("c", c, a, b, c);
+        awaitStored(10, c);
+        stop(a);
+        startIn("a", a, a, b, c);
+
+        checkSessions(node(a, b, c), 10);
+        try (Metadata single = singleGateway("single")) {
+            checkSessions(single, 10);
+        }
+    }
+
+    private void restore(String from, String to) throws IOException {
+        try (MemberFiles backup = MemberFiles.open(directory.resolve(from))) {
+            for (Map.Entry<Path, InputStream> file : backup.contents().entrySet()) {
+                Path copy = directory.resolve(to).resolve(file.getKey());
+                Files.createDirectories(copy.getParent());
+                Files.copy(file.getValue(), copy);
+            }
+        }
+        Files.createFile(directory.resolve(to).resolve(MemberFiles.RESTORED));
+    }
+
+    @Test
+    void membersAcceptBothSecretsDuringAChange() throws Exception {
+        startNode("a", a, secrets("old", "new"));
+        startNode("b", b, secrets("new", "old"));
+        startNode("c", c, secrets("new", "old"));
+        awaitStored(0, a, b, c);
+
+        assertThat(new GroupSurvey(List.of(a), secrets("third", "old"), Host.system())
+                        .run()
+                        .silent())
+                .containsExactly(a);
+    }
+
+    private TlsFiles secrets(String own, String other) throws IOException {
+        List<String> all = List.of(a, b, c);
+        TlsFiles derived = SecretCertificate.write(directory.resolve(own), own, all);
+        return new TlsFiles(
+                derived.certificate(), derived.key(), SecretCertificate.trustAlso(derived, other, all, List.of()));
     }
 
     private void storeInSingleGateway(String folder, int count) throws Exception {

@@ -36,8 +36,14 @@ final class ClusterKeys {
                             Syntax.longTextOrNone(SECRET_LENGTH).parser()))
             .describe(
                     "Secret that all gateways of the cluster share, such as the output of `openssl rand -hex 32`; needed with `metaAddr` or `clusterNodes`.");
+    static final Key<String> OTHER_SECRET = GATEWAYS.secret("otherClusterSecret", SECRET.syntax())
+            .describe("Secret that is accepted too while `clusterSecret` changes; see docs/operation/recovery.md.");
+    static final Key<Boolean> TLS_OPTIONAL = GATEWAYS.key("clusterTlsOptional", "false", Syntax.flag())
+            .describe(
+                    "Whether others may connect with or without certificates while `metaTls`, `peerTls` or `frontTls` changes; see docs/reference/tls.md.");
     static final Key<String> NODE_NAME = GATEWAYS.key("nodeName", "", Syntax.nodeName())
-            .describe("Unique name of this gateway; empty: generated at the first start and kept in `nodeDirectory`.");
+            .describe(
+                    "Unique name of this gateway; empty: its entry in `clusterNodes`, or generated at the first start and kept in `nodeDirectory`.");
     static final Key<HostAndPort> PEER_ADDRESS = GATEWAYS.key("peerAddress", "", Syntax.hostAndPortOrNone())
             .describe(
                     "Where other gateways reach this one; empty: `csRpcPort` at the address that faces the metadata members.");

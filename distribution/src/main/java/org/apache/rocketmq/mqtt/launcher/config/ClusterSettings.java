@@ -4,7 +4,7 @@ package org.apache.rocketmq.mqtt.launcher.config;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
-import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
+import org.apache.rocketmq.mqtt.cs.peer.AlsoAccepted;
 import org.apache.rocketmq.mqtt.cs.peer.PeerSettings;
 
 /** Reads how this gateway and the other gateways of its cluster reach each other. */
@@ -14,12 +14,16 @@ final class ClusterSettings {
 
     /** Empty if this gateway is alone. */
     static Optional<PeerSettings> of(Validation checked) {
-        Optional<TlsFiles> tls = ClusterTls.ofPeers(checked);
+        ClusterTls.Choice tls = ClusterTls.ofPeers(checked);
         List<String> members = members(checked);
         if (members.isEmpty()) {
             return Optional.empty();
         }
         String secret = secret(checked);
+        if (!tls.accepted().equals(AlsoAccepted.NOTHING)) {
+            checked.warn(
+                    "otherClusterSecret or clusterTlsOptional is set (expected: only until all nodes have the new settings)");
+        }
         Optional<String> advertised = advertised(checked, members);
         return secret.isEmpty() || advertised.isEmpty()
                 ? Optional.empty()
@@ -28,7 +32,8 @@ final class ClusterSettings {
                                 checked.get(ClusterKeys.PEER_PORT),
                                 advertised.get(),
                                 secret,
-                                tls.orElse(null))
+                                tls.used().orElse(null))
+                        .with(tls.accepted())
                         .withLease(checked.get(MetaKeys.NODE_LEASE)));
     }
 
@@ -52,6 +57,11 @@ final class ClusterSettings {
             checked.missing(ClusterKeys.SECRET, expected);
         } else if (secret.length() < least) {
             checked.fault(ClusterKeys.SECRET, "(secret)", expected);
+        }
+        if (checked.find(ClusterKeys.OTHER_SECRET)
+                .filter(other -> other.length() < least)
+                .isPresent()) {
+            checked.fault(ClusterKeys.OTHER_SECRET, "(secret)", expected);
         }
         return secret;
     }

@@ -8,6 +8,7 @@ import java.util.Optional;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.tls.Pem;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
+import org.apache.rocketmq.mqtt.cs.peer.AlsoAccepted;
 import org.apache.rocketmq.mqtt.ds.broker.ClusterAccess;
 
 /** The files for TLS to other processes and for the monitoring pages. */
@@ -15,15 +16,25 @@ final class ClusterTls {
 
     private ClusterTls() {}
 
+    /** @param used for own connections; empty: without certificates */
+    record Choice(Optional<TlsFiles> used, AlsoAccepted accepted) {}
+
     /** Between members, and from gateways to members. */
-    static Optional<TlsFiles> ofMetadata(Validation checked) {
-        return files(checked, MetaKeys.TLS, MetaKeys.TLS_CERTIFICATE, MetaKeys.TLS_KEY, MetaKeys.TLS_TRUST);
+    static Choice ofMetadata(Validation checked) {
+        return choice(
+                checked,
+                ClusterKeys.OTHER_SECRET,
+                MetaKeys.TLS,
+                MetaKeys.TLS_CERTIFICATE,
+                MetaKeys.TLS_KEY,
+                MetaKeys.TLS_TRUST);
     }
 
     /** Between gateways. The files for the metadata replace those that are not set. */
-    static Optional<TlsFiles> ofPeers(Validation checked) {
-        return files(
+    static Choice ofPeers(Validation checked) {
+        return choice(
                 checked,
+                ClusterKeys.OTHER_SECRET,
                 ClusterKeys.PEER_TLS,
                 first(checked, ClusterKeys.PEER_TLS_CERTIFICATE, MetaKeys.TLS_CERTIFICATE),
                 first(checked, ClusterKeys.PEER_TLS_KEY, MetaKeys.TLS_KEY),
@@ -31,8 +42,30 @@ final class ClusterTls {
     }
 
     /** Between fronts and gateways. */
-    static Optional<TlsFiles> ofFronts(Validation checked) {
-        return files(checked, FrontKeys.TLS, FrontKeys.TLS_CERTIFICATE, FrontKeys.TLS_KEY, FrontKeys.TLS_TRUST);
+    static Choice ofFronts(Validation checked) {
+        return choice(
+                checked,
+                FrontKeys.OTHER_SECRET,
+                FrontKeys.TLS,
+                FrontKeys.TLS_CERTIFICATE,
+                FrontKeys.TLS_KEY,
+                FrontKeys.TLS_TRUST);
+    }
+
+    private static Choice choice(
+            Validation checked,
+            Key<String> secret,
+            Key<Boolean> enabled,
+            Key<String> certificate,
+            Key<String> key,
+            Key<String> trust) {
+        boolean isOptional = checked.get(ClusterKeys.TLS_OPTIONAL)
+                && checked.find(certificate).isPresent();
+        Optional<TlsFiles> files =
+                files(checked, isOptional ? ClusterKeys.TLS_OPTIONAL : enabled, certificate, key, trust);
+        return new Choice(
+                files.filter(found -> checked.get(enabled)),
+                new AlsoAccepted(checked.get(secret), isOptional ? files.orElse(null) : null));
     }
 
     /** For HTTPS. Clients show no certificate, so no authority is needed. */
@@ -73,7 +106,7 @@ final class ClusterTls {
     }
 
     private static Key<String> first(Validation checked, Key<String> own, Key<String> other) {
-        return checked.get(ClusterKeys.PEER_TLS)
+        return (checked.get(ClusterKeys.PEER_TLS) || checked.get(ClusterKeys.TLS_OPTIONAL))
                         && checked.find(own).isEmpty()
                         && checked.find(other).isPresent()
                 ? other

@@ -17,6 +17,8 @@ final class FrontKeys {
             .describe("Address on which that port listens; empty: `bindAddress`.");
     static final Key<String> SECRET = FRONTS.secret("frontSecret", Syntax.longTextOrNone(16))
             .describe("Secret that all fronts and their gateways share.");
+    static final Key<String> OTHER_SECRET = FRONTS.secret("otherFrontSecret", SECRET.syntax())
+            .describe("Secret that gateways accept too while `frontSecret` changes.");
     static final Key<List<String>> GATEWAYS = FRONTS.key("frontGateways", "", Syntax.addressesOrNone())
             .describe(
                     "Gateways of the front, with their `frontLinkPort`; each address of a name counts. A gateway that reads this key leaves the ports for MQTT to the front.");

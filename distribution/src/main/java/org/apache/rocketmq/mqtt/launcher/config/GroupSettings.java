@@ -21,7 +21,7 @@ public record GroupSettings(List<String> members, Optional<TlsFiles> tls, Option
     /** @throws ConfigurationException with all faults */
     public static GroupSettings load(Path directory, Path home, Map<String, String> environment) {
         Validation checked = new Validation(directory, home, environment);
-        Optional<TlsFiles> tls = ClusterTls.ofMetadata(checked);
+        Optional<TlsFiles> tls = ClusterTls.ofMetadata(checked).used();
         Set<String> members = new LinkedHashSet<>();
         Optional<NodeList> nodes = NodeList.of(checked);
         checked.find(MetaKeys.SELF).filter(self -> nodes.isEmpty()).ifPresent(members::add);

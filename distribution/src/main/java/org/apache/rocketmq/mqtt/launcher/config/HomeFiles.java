@@ -12,8 +12,9 @@ import java.util.TreeMap;
  * The folders and files that the configuration names, for backups. They need not exist.
  *
  * @param files by the name of their key
+ * @param isOfNodes whether {@code clusterNodes} is set
  */
-public record HomeFiles(Path metaDirectory, Path nodeDirectory, SortedMap<String, Path> files) {
+public record HomeFiles(Path metaDirectory, Path nodeDirectory, SortedMap<String, Path> files, boolean isOfNodes) {
 
     private static final List<String> PATHS =
             List.of(Syntax.path().expectation(), Syntax.pathOrNone().expectation());
@@ -31,6 +32,6 @@ public record HomeFiles(Path metaDirectory, Path nodeDirectory, SortedMap<String
         }
         Path meta = Objects.requireNonNull(files.remove(MetaKeys.DIRECTORY.name()));
         Path node = Objects.requireNonNull(files.remove(ClusterKeys.NODE_DIRECTORY.name()));
-        return new HomeFiles(meta, node, files);
+        return new HomeFiles(meta, node, files, !values.get(ClusterKeys.NODES).isEmpty());
     }
 }

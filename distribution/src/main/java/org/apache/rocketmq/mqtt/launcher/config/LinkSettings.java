@@ -5,7 +5,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.OptionalInt;
-import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.cs.link.LinkSecurity;
 
 /** Where and how a gateway accepts the links of fronts. */
@@ -31,13 +30,13 @@ public record LinkSettings(InetSocketAddress address, LinkSecurity security) {
 
     /** For both ends of a link. Empty after a fault. */
     static Optional<LinkSecurity> security(Validation checked) {
-        Optional<TlsFiles> tls = ClusterTls.ofFronts(checked);
+        ClusterTls.Choice tls = ClusterTls.ofFronts(checked);
         Optional<String> secret = checked.find(FrontKeys.SECRET);
         if (secret.isEmpty()) {
             checked.missing(
                     FrontKeys.SECRET,
                     FrontKeys.SECRET.syntax().expectation() + ", the same for all fronts and their gateways");
         }
-        return secret.map(text -> new LinkSecurity(text, tls.orElse(null)));
+        return secret.map(text -> new LinkSecurity(text, tls.used().orElse(null), tls.accepted()));
     }
 }

@@ -29,7 +29,12 @@ public record MemberSettings(MetaSettings member, AdminSettings admin, ListenSet
             checked.fault(MetaKeys.SELF, self, "one of membersAddress, " + String.join(",", group));
         }
         AdminSettings admin = AdminSettings.of(checked, MetaKeys.EXPORTER_ADDRESS, MetaKeys.EXPORTER_PORT);
-        Optional<TlsFiles> tls = ClusterTls.ofMetadata(checked);
+        Optional<TlsFiles> tls = ClusterTls.ofMetadata(checked).used();
+        if (checked.get(ClusterKeys.TLS_OPTIONAL)) {
+            checked.warn(
+                    checked.where(ClusterKeys.TLS_OPTIONAL)
+                            + ": has no effect on a separate member (expected: stop all members and gateways to change metaTls)");
+        }
         SecretFiles.check(checked, List.of());
         checked.finish();
         if (tls.isEmpty() && !isLoopback(self)) {

@@ -1,12 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher.config;
 
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.apache.rocketmq.mqtt.common.tls.Pem;
+import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
+import org.apache.rocketmq.mqtt.cs.peer.AlsoAccepted;
 import org.apache.rocketmq.mqtt.cs.peer.PeerSettings;
+import org.apache.rocketmq.mqtt.meta.member.SecretCertificate;
 
 /**
  * The nodes of a cluster, each of which is a gateway that contains a metadata member.
@@ -23,7 +29,18 @@ public record NodeList(
         String secret,
         Path directory,
         String setting,
-        boolean hasPeerAddress) {
+        boolean hasPeerAddress,
+        AlsoAccepted accepted) {
+
+    public NodeList(
+            List<String> addresses,
+            Optional<String> self,
+            String secret,
+            Path directory,
+            String setting,
+            boolean hasPeerAddress) {
+        this(addresses, self, secret, directory, setting, hasPeerAddress, AlsoAccepted.NOTHING);
+    }
 
     /** Empty without {@code clusterNodes}. */
     static Optional<NodeList> of(Validation checked) {
@@ -49,7 +66,27 @@ public record NodeList(
                 ClusterSettings.secret(checked),
                 checked.resolve(checked.get(MetaKeys.DIRECTORY)),
                 checked.setting(ClusterKeys.NODES),
-                !checked.get(ClusterKeys.PEER_ADDRESS).host().isEmpty()));
+                !checked.get(ClusterKeys.PEER_ADDRESS).host().isEmpty(),
+                ClusterTls.ofMetadata(checked).accepted()));
+    }
+
+    /**
+     * The files for connections to and between the members. Writes those that derive from secrets to a folder.
+     *
+     * @param configured those of {@code metaTls}
+     */
+    public TlsFiles tls(Path folder, Optional<TlsFiles> configured) throws IOException {
+        TlsFiles optional = accepted.optionalTls();
+        if (configured.isPresent() && optional == null) {
+            return configured.get();
+        }
+        TlsFiles derived = SecretCertificate.write(folder, secret, addresses);
+        TlsFiles own = configured.orElse(derived);
+        List<X509Certificate> authorities = optional == null ? List.of() : Pem.certificates(optional.trust());
+        return new TlsFiles(
+                own.certificate(),
+                own.key(),
+                SecretCertificate.trustAlso(derived, accepted.secret(), addresses, authorities));
     }
 
     /** Finds the own address again. A node may have read its settings before the names of the others had addresses. */

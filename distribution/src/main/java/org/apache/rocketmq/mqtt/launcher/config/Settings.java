@@ -200,7 +200,7 @@ public record Settings(
         checkQueueChoice(checked);
         ClusterAccess.Tls brokerTls = ClusterTls.ofBrokers(checked);
         AdminSettings admin = AdminSettings.of(checked, AdminKeys.ADDRESS, AdminKeys.PORT);
-        Optional<TlsFiles> metaTls = ClusterTls.ofMetadata(checked);
+        Optional<TlsFiles> metaTls = ClusterTls.ofMetadata(checked).used();
         Optional<LinkSettings> fronts = LinkSettings.of(checked);
         boolean isTrial =
                 !environment.getOrDefault(ConfigurationReader.EMBEDDED, "").isEmpty();

@@ -9,7 +9,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Checks how the values of several keys fit together, and whether files and addresses exist. It collects all faults, so
@@ -22,7 +21,7 @@ final class Validation {
     /** Base of relative paths in the configuration. */
     private final Path home;
 
-    private final Set<String> faults = new LinkedHashSet<>();
+    private final List<String> faults = new ArrayList<>();
     private final List<String> warnings;
 
     /** @throws ConfigurationException with all values that are not allowed */
@@ -129,7 +128,7 @@ final class Validation {
 
     void finish() {
         if (!faults.isEmpty()) {
-            List<String> all = new ArrayList<>(faults);
+            List<String> all = new ArrayList<>(new LinkedHashSet<>(faults));
             all.addAll(values.doubts());
             throw new ConfigurationException(all);
         }

@@ -30,7 +30,9 @@ public final class LostGateways {
     // guarded by this object
     private Set<Node> known = Set.of();
     private final Set<Node> stopping = new HashSet<>();
-    private final Map<String, Instant> failedAt = new TreeMap<>();
+    private final Map<String, Failure> failedAt = new TreeMap<>();
+
+    private record Failure(Instant at, String address) {}
 
     LostGateways(Nodes nodes, InstantSource clock) {
         this.nodes = nodes;
@@ -44,7 +46,7 @@ public final class LostGateways {
             if (!living.contains(node)) { // also after a restart, which changes the incarnation
                 latestMillis = clock.millis();
                 if (!stopping.remove(node) && !node.name().equals(nodes.self())) {
-                    failedAt.put(node.name(), clock.instant());
+                    failedAt.put(node.name(), new Failure(clock.instant(), node.peerAddress()));
                 }
             }
         }
@@ -55,7 +57,7 @@ public final class LostGateways {
 
     private void forgetOld() {
         Instant earliest = clock.instant().minus(NAMED_FOR);
-        failedAt.values().removeIf(at -> at.isBefore(earliest));
+        failedAt.values().removeIf(failure -> failure.at.isBefore(earliest));
     }
 
     /** A gateway has announced its stop, so its end is no failure. */
@@ -71,8 +73,14 @@ public final class LostGateways {
                 .map(each -> new Unreached(
                         each.getKey(),
                         "it crashed or was cut off, and left the cluster at "
-                                + each.getValue().truncatedTo(ChronoUnit.SECONDS)))
+                                + each.getValue().at.truncatedTo(ChronoUnit.SECONDS)))
                 .toList();
+    }
+
+    /** Where other gateways reached one that has failed; empty for any other name. */
+    public synchronized String addressOf(String name) {
+        Failure failure = failedAt.get(name);
+        return failure == null ? "" : failure.address;
     }
 
     /** When a gateway last left, in milliseconds since 1970; 0: none since this gateway started. */

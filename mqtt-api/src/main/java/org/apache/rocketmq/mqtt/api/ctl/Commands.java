@@ -197,6 +197,13 @@ final class Commands {
                             "deletes a group; members that are connected continue with new messages")
                     .with("DELETE")
                     .confirmed("Delete ID, with its waiting messages?"),
+            Command.show(
+                            "topics open",
+                            List.of("NAME"),
+                            "/open-topics/{name}",
+                            List.of("reason"),
+                            "lets devices reach a RocketMQ topic that no gateway has created, or that is younger than a backup")
+                    .with("PUT"),
             Command.list(
                     "topics",
                     List.of(),

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.api.report;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,11 @@ public interface SystemSource {
     Webhook webhook();
 
     CompletionStage<List<Member>> members();
+
+    /** Lets devices reach a topic of RocketMQ. Empty if they may never reach one of this name. */
+    default Optional<CompletionStage<Void>> openTopic(String topic) {
+        return Optional.empty();
+    }
 
     /**
      * Totals since the start.

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.link;
 
 import io.netty.channel.Channel;
 import io.netty.handler.codec.CorruptedFrameException;
+import java.util.Optional;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.cs.peer.PeerHandshake;
 import org.apache.rocketmq.mqtt.cs.peer.PeerTls;
@@ -13,16 +14,16 @@ final class LinkHandshake {
     private static final String LABEL = "rocketmq-mqtt front";
 
     private final boolean isFront;
-    private final String secret;
+    private final LinkSecurity security;
     private final LinkFrame.Hello own;
     private final Channel channel;
     private final LinkOutput output;
     private @Nullable PeerHandshake proofs;
     private boolean complete;
 
-    LinkHandshake(boolean isFront, String secret, Payload nonce, Channel channel, LinkOutput output) {
+    LinkHandshake(boolean isFront, LinkSecurity security, Payload nonce, Channel channel, LinkOutput output) {
         this.isFront = isFront;
-        this.secret = secret;
+        this.security = security;
         this.own = new LinkFrame.Hello(LinkFrame.VERSION, nonce);
         this.channel = channel;
         this.output = output;
@@ -38,16 +39,21 @@ final class LinkHandshake {
     boolean read(LinkFrame frame) {
         if (proofs == null && frame instanceof LinkFrame.Hello other) {
             proofs = isFront ? proofsOf(own, other) : proofsOf(other, own);
-            output.send(isFront ? new LinkFrame.Proof(proofs.callerProof(secret)) : own);
+            output.send(isFront ? new LinkFrame.Proof(proofs.callerProof(security.secret())) : own);
             return true;
         }
         if (proofs == null || !(frame instanceof LinkFrame.Proof proof)) {
             throw new CorruptedFrameException("unexpected frame in the handshake");
         }
-        complete =
-                PeerHandshake.isSame(isFront ? proofs.calledProof(secret) : proofs.callerProof(secret), proof.hmac());
-        if (!isFront) { // an empty proof tells the front why the link closes
-            output.send(new LinkFrame.Proof(complete ? proofs.calledProof(secret) : Payload.EMPTY));
+        PeerHandshake known = proofs;
+        if (isFront) {
+            complete = PeerHandshake.isSame(known.calledProof(security.secret()), proof.hmac());
+        } else {
+            Optional<String> secret = security.accepted()
+                    .secretOf(security.secret(), each -> PeerHandshake.isSame(known.callerProof(each), proof.hmac()));
+            complete = secret.isPresent();
+            // an empty proof tells the front why the link closes
+            output.send(new LinkFrame.Proof(secret.map(known::calledProof).orElse(Payload.EMPTY)));
         }
         return complete;
     }

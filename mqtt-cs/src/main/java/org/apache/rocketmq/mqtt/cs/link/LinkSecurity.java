@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.cs.link;
 
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
+import org.apache.rocketmq.mqtt.cs.peer.AlsoAccepted;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,7 +11,11 @@ import org.jspecify.annotations.Nullable;
  * @param secret the same on all fronts and gateways
  * @param tls own certificate and trusted authorities; null: without TLS
  */
-public record LinkSecurity(String secret, @Nullable TlsFiles tls) {
+public record LinkSecurity(String secret, @Nullable TlsFiles tls, AlsoAccepted accepted) {
+
+    public LinkSecurity(String secret, @Nullable TlsFiles tls) {
+        this(secret, tls, AlsoAccepted.NOTHING);
+    }
     /** Omits the secret. */
     @Override
     public String toString() {

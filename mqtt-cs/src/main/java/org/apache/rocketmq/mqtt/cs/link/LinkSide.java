@@ -21,7 +21,7 @@ public final class LinkSide {
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(512 << 10, 1 << 20);
 
     private final boolean isFront;
-    private final String secret;
+    private final LinkSecurity security;
     private final @Nullable PeerTls tls;
     private final RandomGenerator random;
     private final EventLog failures;
@@ -30,8 +30,8 @@ public final class LinkSide {
     private LinkSide(Host host, boolean isFront, LinkSecurity security, Meters meters) {
         this.random = host.secrets();
         this.isFront = isFront;
-        this.secret = security.secret();
-        this.tls = security.tls() == null ? null : new PeerTls(security.tls());
+        this.security = security;
+        this.tls = PeerTls.of(security.tls(), security.accepted());
         this.failures = new EventLog(LoggerFactory.getLogger(LinkSide.class), Level.WARN, host::nanos)
                 .with(LinkFailure.class, reason -> meters.counter("mqtt_link_failures", "reason", reason));
     }
@@ -49,13 +49,13 @@ public final class LinkSide {
         channel.config().setAllocator(PooledByteBufAllocator.DEFAULT).setWriteBufferWaterMark(WATER_MARK);
         channel.config().setOption(ChannelOption.TCP_NODELAY, true);
         if (tls != null) {
-            channel.pipeline().addLast(tls.newHandler(channel, isFront));
+            tls.addTo(channel, isFront);
         }
         channel.pipeline().addLast(link);
     }
 
     LinkHandshake newHandshake(Channel channel, LinkOutput output) {
-        return new LinkHandshake(isFront, secret, PeerHandshake.nonce(random), channel, output);
+        return new LinkHandshake(isFront, security, PeerHandshake.nonce(random), channel, output);
     }
 
     void failed(LinkFailure reason, Object remote, String detail) {

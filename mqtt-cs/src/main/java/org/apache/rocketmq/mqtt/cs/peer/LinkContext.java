@@ -39,7 +39,7 @@ record LinkContext(
             @Override
             protected void initChannel(Channel channel) {
                 if (tls != null) {
-                    channel.pipeline().addLast(tls.newHandler(channel, isCaller));
+                    tls.addTo(channel, isCaller);
                 }
                 PeerFrameDecoder decoder = new PeerFrameDecoder(meters.bytesIn);
                 channel.pipeline().addLast(decoder, lastHandler.apply(channel, decoder));

@@ -74,7 +74,7 @@ public final class PeerConnections implements Peers, AutoCloseable {
         this.settings = settings;
         this.resolver = host.newThread("mqtt-peer-names");
         this.meters = new PeerMeters(host, meters);
-        this.tls = settings.tls() == null ? null : new PeerTls(settings.tls());
+        this.tls = PeerTls.of(settings.tls(), settings.accepted());
     }
 
     /**

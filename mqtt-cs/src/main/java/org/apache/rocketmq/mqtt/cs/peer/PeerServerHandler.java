@@ -86,8 +86,13 @@ final class PeerServerHandler extends PeerHandler {
 
     private void onProof(PeerFrame.Proof proof) {
         PeerHandshake complete = Objects.requireNonNull(handshake);
-        String secret = context.settings().secret();
-        if (!PeerHandshake.isSame(complete.callerProof(secret), proof.proof())) {
+        String secret = context.settings()
+                .accepted()
+                .secretOf(
+                        context.settings().secret(),
+                        each -> PeerHandshake.isSame(complete.callerProof(each), proof.proof()))
+                .orElse(null);
+        if (secret == null) {
             refuse(Rejection.SECRET, "has another cluster secret");
             return;
         }

@@ -27,10 +27,24 @@ public record PeerSettings(
         Duration silence,
         Duration handshakeTimeout,
         @Nullable TlsFiles tls,
-        Duration lease) {
+        Duration lease,
+        AlsoAccepted accepted) {
 
     public PeerSettings {
         lease = lease.compareTo(silence) < 0 ? silence : lease;
+    }
+
+    public PeerSettings(
+            String host,
+            int port,
+            String advertised,
+            String secret,
+            Duration askTimeout,
+            Duration silence,
+            Duration handshakeTimeout,
+            @Nullable TlsFiles tls,
+            Duration lease) {
+        this(host, port, advertised, secret, askTimeout, silence, handshakeTimeout, tls, lease, AlsoAccepted.NOTHING);
     }
 
     public PeerSettings(
@@ -59,11 +73,18 @@ public record PeerSettings(
     }
 
     public PeerSettings withLease(Duration time) {
-        return new PeerSettings(host, port, advertised, secret, askTimeout, silence, handshakeTimeout, tls, time);
+        return new PeerSettings(
+                host, port, advertised, secret, askTimeout, silence, handshakeTimeout, tls, time, accepted);
     }
 
     public PeerSettings withAdvertised(String address) {
-        return new PeerSettings(host, port, address, secret, askTimeout, silence, handshakeTimeout, tls, lease);
+        return new PeerSettings(
+                host, port, address, secret, askTimeout, silence, handshakeTimeout, tls, lease, accepted);
+    }
+
+    public PeerSettings with(AlsoAccepted other) {
+        return new PeerSettings(
+                host, port, advertised, secret, askTimeout, silence, handshakeTimeout, tls, lease, other);
     }
 
     /** Omits the secret. */

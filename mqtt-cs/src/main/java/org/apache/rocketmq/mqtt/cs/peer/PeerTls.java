@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.cs.peer;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.NotSslRecordException;
+import io.netty.handler.ssl.OptionalSslHandler;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
@@ -21,6 +22,7 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Sha256;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.common.tls.TlsIdentity;
+import org.jspecify.annotations.Nullable;
 
 /**
  * TLS 1.3 between gateways; both sides have a certificate. Host names are not checked. A gateway proves its name with the
@@ -32,9 +34,22 @@ public final class PeerTls {
     final TlsIdentity identity;
     private final SslContext client;
     private final SslContext server;
+    private final boolean callsWithTls;
+    private final boolean isOptional;
 
-    /** @throws GatewayException FATAL, with the name of the file that is not valid */
-    public PeerTls(TlsFiles files) {
+    /**
+     * Null if no connection uses TLS.
+     *
+     * @throws GatewayException FATAL, with the name of the file that is not valid
+     */
+    public static @Nullable PeerTls of(@Nullable TlsFiles own, AlsoAccepted accepted) {
+        TlsFiles files = own == null ? accepted.optionalTls() : own;
+        return files == null ? null : new PeerTls(files, own != null, accepted.optionalTls() != null);
+    }
+
+    private PeerTls(TlsFiles files, boolean callsWithTls, boolean isOptional) {
+        this.callsWithTls = callsWithTls;
+        this.isOptional = isOptional;
         this.identity = TlsIdentity.of(files);
         try {
             this.client = common(SslContextBuilder.forClient().keyManager(identity.own()))
@@ -54,8 +69,13 @@ public final class PeerTls {
                 .protocols("TLSv1.3");
     }
 
-    public SslHandler newHandler(Channel channel, boolean isCaller) {
-        return (isCaller ? client : server).newHandler(channel.alloc());
+    public void addTo(Channel channel, boolean isCaller) {
+        if (!isCaller) {
+            channel.pipeline()
+                    .addLast(isOptional ? new OptionalSslHandler(server) : server.newHandler(channel.alloc()));
+        } else if (callsWithTls) {
+            channel.pipeline().addLast(client.newHandler(channel.alloc()));
+        }
     }
 
     /** Whether one side does not accept the certificate of the other, or does not use TLS. */

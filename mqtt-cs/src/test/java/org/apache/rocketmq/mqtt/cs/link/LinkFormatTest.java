@@ -111,7 +111,8 @@ final class LinkFormatTest {
     @Test
     void aFrontAuthenticatesWithAGatewayOfALaterVersion() {
         EmbeddedChannel channel = new EmbeddedChannel();
-        LinkHandshake front = new LinkHandshake(true, "secret", Payload.ofUtf8("F"), channel, new LinkOutput(channel));
+        LinkHandshake front = new LinkHandshake(
+                true, new LinkSecurity("secret", null), Payload.ofUtf8("F"), channel, new LinkOutput(channel));
 
         front.read(new LinkFrame.Hello(2, Payload.ofUtf8("G")));
         front.read(new LinkFrame.Proof(Payload.of(

@@ -31,6 +31,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Connections between gateways over TLS. */
 final class PeerTlsTest {
@@ -205,6 +207,29 @@ final class PeerTlsTest {
         assertThat(one.isLinked("two"))
                 .as("connections that stand are left alone")
                 .isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true,true", "true,false", "false,true", "false,false"})
+    void acceptsTheOtherSecretAndOptionalTlsDuringAChange(boolean callerHasTls, boolean calledHasTls) throws Exception {
+        TlsFiles files = authority.issue("two");
+        PeerSettings changed = new PeerSettings(
+                        "127.0.0.1", 0, "127.0.0.1", "the new secret", calledHasTls ? files : null)
+                .with(new AlsoAccepted(SECRET, files));
+        PeerConnections two = new PeerConnections(Host.system(), Network.system(), changed, meters2);
+        open.add(two);
+        two.serve(Service.TAKEOVER, (caller, request) -> CompletableFuture.completedStage(Payload.ofUtf8(caller)));
+        PeerConnections one = node(meters, callerHasTls ? authority.issue("one") : null);
+        one.bind("one");
+        view.add("two", two.bind("two"), 1);
+        one.follow(view);
+
+        await().until(() -> one.isLinked("two"));
+        assertThat(one.ask("two", Service.TAKEOVER, Payload.EMPTY)
+                        .toCompletableFuture()
+                        .get()
+                        .utf8())
+                .isEqualTo("one");
     }
 
     @Test

@@ -126,6 +126,11 @@ public final class BackendReader implements RouteListener, AutoCloseable {
         });
     }
 
+    /** Whether a filter in the cluster has this topic as its first level. */
+    public boolean isSubscribed(String topic) {
+        return levels.demandOf(topic) != null;
+    }
+
     public ServiceReceipts receipts() {
         return receipts;
     }

@@ -151,7 +151,7 @@ public final class Cluster implements AutoCloseable {
         choice = new ClusterChoice(access.cluster());
         routes = new TopicRoutes(nameServer, brokers, choice, calls);
         createdTopics = new CreatedTopics(bookmarks);
-        openTopics = new OpenTopics(bookmarks, routes);
+        openTopics = new OpenTopics(bookmarks, routes, host::nanos);
         commitLogs = new CommitLogTracker(calls, nameServer, brokers, scheduler, store, () -> listener);
         budgets = new LightQueueBudgets(
                 brokers,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -8,7 +9,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -37,14 +39,20 @@ public final class OpenTopics {
     /** 1 if {@link Others#CLOSED_IF_NEW} found a new installation, otherwise 0. */
     private static final String WAS_NEW = "topic-others-closed";
 
+    /** Some devices publish once a day. */
+    private static final Duration USE_COUNTS_FOR = Duration.ofHours(25);
+
     private final Bookmarks bookmarks;
     private final TopicRoutes routes;
     private final Set<String> own = ConcurrentHashMap.newKeySet();
-    private final Map<String, AtomicBoolean> closed = new ConcurrentHashMap<>(); // to whether a use was logged
+    private final Set<String> closed = ConcurrentHashMap.newKeySet();
+    private final Map<String, Long> usedAtNanos = new ConcurrentHashMap<>();
+    private final LongSupplier clock;
     private volatile TopicAccess access = TopicAccess.ALL;
     private volatile boolean closesOthers;
 
-    OpenTopics(Bookmarks bookmarks, TopicRoutes routes) {
+    OpenTopics(Bookmarks bookmarks, TopicRoutes routes, LongSupplier clock) {
+        this.clock = clock;
         this.bookmarks = bookmarks;
         this.routes = routes;
     }
@@ -85,7 +93,7 @@ public final class OpenTopics {
 
     /** Whether the topic is known to exist and to be closed. */
     public boolean isClosed(String topic) {
-        return closed.containsKey(topic) && !own.contains(topic);
+        return closed.contains(topic) && !own.contains(topic);
     }
 
     /** The key of the configuration that an operator has to change so that devices reach the topic. */
@@ -97,13 +105,30 @@ public final class OpenTopics {
 
     /** A client uses this first level. Warns once for each closed topic. */
     public void onUse(String topic) {
-        AtomicBoolean isLogged = closed.get(topic);
-        if (isLogged != null && !isLogged.getAndSet(true)) {
-            LOG.warn(
-                    "topic={} is closed, since no gateway created it: clients with this first level use the default topic"
-                            + " (expected: listed in openTopics, if it is for devices)",
-                    topic);
+        if (isClosed(topic) && usedAtNanos.put(topic, clock.getAsLong()) == null) {
+            LOG.warn(problem(topic));
         }
+    }
+
+    /** For each closed topic whose name clients use as a first level: the effect and the remedy. */
+    public List<String> problems(Predicate<String> isSubscribed) {
+        usedAtNanos.values().removeIf(at -> clock.getAsLong() - at > USE_COUNTS_FOR.toNanos());
+        return closed.stream()
+                .filter(topic -> isClosed(topic) && (usedAtNanos.containsKey(topic) || isSubscribed.test(topic)))
+                .sorted()
+                .map(OpenTopics::problem)
+                .toList();
+    }
+
+    private static String problem(String topic) {
+        return "topic " + topic
+                + " is closed: messages of devices go to the default topic, and those of services are not read. If it is for devices, run: mqttctl topics open "
+                + topic + "; otherwise list it in closedTopics";
+    }
+
+    /** Opens a topic for all gateways, also one that does not exist yet. The others learn it with their next refresh. */
+    public CompletionStage<Void> open(String topic) {
+        return bookmarks.saveIf(Map.of(), Map.of(MARK + topic, 1L)).thenAccept(marked -> own.add(topic));
     }
 
     /** Like {@link TopicRoutes#queues}, but empty for a closed topic. */
@@ -126,7 +151,7 @@ public final class OpenTopics {
     /** Forgets deleted topics, and decides on new ones while the metadata answers. Never fails. */
     public CompletionStage<Void> refresh() {
         Set<String> listed = routes.listed();
-        closed.keySet().retainAll(listed);
+        closed.retainAll(listed);
         return learn(listed).exceptionally(fault -> {
             LOG.debug("the topics of gateways cannot be loaded: {}", fault.toString());
             return null;
@@ -144,7 +169,7 @@ public final class OpenTopics {
                     own.add(topic);
                     closed.remove(topic);
                 } else {
-                    closed.putIfAbsent(topic, new AtomicBoolean());
+                    closed.add(topic);
                 }
             }
         });

@@ -119,6 +119,11 @@ public final class TopicDirectory {
                 && !creations.refuses(topic);
     }
 
+    /** See {@code OpenTopics.open}. The next message goes to that topic. */
+    public CompletionStage<Void> open(String topic) {
+        return cluster.openTopics().open(topic).thenRun(() -> missing.remove(topic));
+    }
+
     /** Lets the next refresh look for deleted topics. */
     void needRoom() {
         needsRoom.set(true);
@@ -350,6 +355,7 @@ public final class TopicDirectory {
             remembered.clear();
         }
         remembered.add(topic);
+        cluster.openTopics().onUse(topic);
         if (warned.compareAndSet(false, true)) {
             LOG.warn("{}; topic={} stores its messages and those of other missing topics", why, defaultBeside(topic));
         } else {
@@ -559,7 +565,9 @@ public final class TopicDirectory {
     private void requireNotClosed(String topic) {
         if (cluster.openTopics().isClosed(topic)) {
             throw new GatewayException(
-                    Category.REFUSED, "topic " + topic + ": not created by a gateway (expected: listed in openTopics)");
+                    Category.REFUSED,
+                    "topic " + topic
+                            + ": not created by a gateway (expected: listed in openTopics, or mqttctl topics open)");
         }
     }
 

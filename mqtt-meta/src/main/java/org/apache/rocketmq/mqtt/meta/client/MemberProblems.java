@@ -29,6 +29,9 @@ final class MemberProblems {
                         + "member that differs an empty data folder");
             } else if (member.role().equals(Answer.Member.JOINING)) {
                 problems.add(name + " receives the metadata and has no vote yet: keep all other members running");
+            } else if (member.role().endsWith(Answer.Member.LOW_DISK)) {
+                problems.add(
+                        name + " has little room on its disk: free or add space, and on its host see meta.sh status");
             } else if (member.silentMillis() > SILENT_MILLIS) {
                 problems.add(name + " does not answer the leader: start it, or on its host see " + STATUS);
             }

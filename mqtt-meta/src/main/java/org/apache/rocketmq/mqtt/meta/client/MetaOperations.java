@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.client;
 
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -63,15 +62,22 @@ final class MetaOperations {
     }
 
     private CompletionStage<Outcome> accepted(CompletionStage<Outcome> sent, Category refusal) {
-        return sent.thenCompose(outcome -> outcome.result() instanceof Result.Refused refused
-                ? CompletableFuture.failedStage(new GatewayException(refusal, refused.why()))
-                : outcome.result() instanceof Result.OverQuota over
-                        ? refused(over)
-                        : CompletableFuture.completedStage(outcome));
+        return sent.thenApply(outcome -> {
+            checkLimits(outcome.result());
+            if (outcome.result() instanceof Result.Refused refused) {
+                throw new GatewayException(refusal, refused.why());
+            }
+            return outcome;
+        });
     }
 
-    <T> CompletionStage<T> refused(Result.OverQuota result) {
-        return CompletableFuture.failedStage(quotaLog.refused(result.refused()));
+    /** Throws if a quota is used up, or the disk is full. */
+    void checkLimits(Result result) {
+        if (result instanceof Result.OverQuota over) {
+            throw quotaLog.refused(over.refused());
+        } else if (result.equals(Result.DISK_FULL)) {
+            throw GatewayException.overQuota("disk", Result.DISK_FULL.why());
+        }
     }
 
     CompletionStage<Answer> ask(Query query) {

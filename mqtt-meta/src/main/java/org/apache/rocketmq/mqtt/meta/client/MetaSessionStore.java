@@ -149,9 +149,7 @@ final class MetaSessionStore
                         .exceptionallyCompose(fault -> giveUp(claimed.outcome(), fault))
                         .thenCompose(here -> withTaken(claimed.outcome()));
             }
-            if (outcome.result() instanceof Result.OverQuota over) {
-                return groups.root().meta().refused(over);
-            }
+            groups.root().meta().checkLimits(outcome.result());
             if (outcome.result() instanceof Result.Moving) {
                 return CompletableFuture.failedStage(
                         new GatewayException(Category.RETRY, client + " is moving to another gateway; try again"));

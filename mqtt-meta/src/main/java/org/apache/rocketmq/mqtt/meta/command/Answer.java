@@ -159,7 +159,7 @@ public sealed interface Answer {
     /**
      * A member of the group, and the time since the leader last heard from it.
      *
-     * @param role its role in the Raft library, or {@link #JOINING}; may end with {@link #DIFFERS}
+     * @param role its role in the Raft library, or {@link #JOINING}; may end with {@link #LOW_DISK} and {@link #DIFFERS}
      */
     record Member(String address, String role, long silentMillis) {
 
@@ -168,6 +168,8 @@ public sealed interface Answer {
 
         /** Its checksum is not that of the leader; for the leader, not that of most members. */
         public static final String DIFFERS = ", differs";
+
+        public static final String LOW_DISK = ", disk fills";
     }
 
     /** A live gateway node and the time since its lease was renewed. */

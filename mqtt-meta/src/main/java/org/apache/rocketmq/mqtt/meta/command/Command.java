@@ -276,6 +276,9 @@ public sealed interface Command {
      */
     record Restored(long backupTerm) implements Command {}
 
+    /** While disks are full, the leader adds it to each entry like {@link SetClockLag}. New data then gets {@link Result#DISK_FULL}. */
+    record RefuseGrowth() implements Command {}
+
     /**
      * Counts the shapes of the next filters of a {@linkplain RouteShapes group}. Returns {@link Result.StillEnding} until the
      * group has its summary, which it then keeps.

@@ -265,6 +265,7 @@ public final class MetaCodec {
                             .list())
             .add(57, Command.RemoveTenant.class, TEXT, TENANT, record(Result.Remaining.class, SMALL, PAYLOAD))
             .add(58, Command.PassWill.class, TEXT, CLAIM)
+            .add(59, Command.RefuseGrowth.class)
             .versionedCodec();
 
     private static final Codec<Result> RESULT = result(DUE_WILL, absent(Claimed.UNKNOWN), false);

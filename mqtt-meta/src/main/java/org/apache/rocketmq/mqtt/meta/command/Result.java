@@ -17,6 +17,9 @@ public sealed interface Result {
 
     Done DONE = new Done();
 
+    /** Clients see it as a quota. */
+    Refused DISK_FULL = new Refused("the disk of the metadata is full (expected: try again when it has room)");
+
     record Done() implements Result {}
 
     /** @param dueWills see {@link OwnedSessions.Granted} */

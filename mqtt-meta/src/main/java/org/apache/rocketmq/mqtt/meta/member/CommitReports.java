@@ -2,8 +2,6 @@
 package org.apache.rocketmq.mqtt.meta.member;
 
 import java.util.function.LongSupplier;
-import org.apache.ratis.conf.Parameters;
-import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
@@ -20,12 +18,6 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 final class CommitReports implements ServerInterceptor {
 
     private volatile LongSupplier committed = () -> -1;
-
-    /** Adds this correction to the parameters of a server, and returns them. */
-    Parameters addTo(Parameters parameters) {
-        GrpcConfigKeys.Server.setServicesCustomizer(parameters, (server, services) -> server.intercept(this));
-        return parameters;
-    }
 
     void begin(RaftServer.Division division) {
         committed = () -> division.getRaftLog().getLastCommittedIndex();

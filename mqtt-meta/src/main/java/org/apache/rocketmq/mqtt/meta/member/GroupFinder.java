@@ -67,6 +67,7 @@ final class GroupFinder {
         Optional<GroupFile> found = read();
         if (found.isPresent()) {
             found.get().save(directory);
+            Files.deleteIfExists(directory.resolve(MemberFiles.RESTORED));
             if (!new FolderCheck(
                             directory,
                             self,
@@ -128,8 +129,29 @@ final class GroupFinder {
             LOG.info("the metadata of a gateway becomes a group of its own member={} directory={}", self, directory);
             return Optional.of(new GroupFile(log.get().moveToNewGroup(self).id(), List.of(self), configured));
         }
-        check(id, kept.map(GroupFile::configured).orElse(List.of()), stored);
-        return Optional.of(new GroupFile(id, first, configured));
+        List<String> before = kept.map(GroupFile::configured).orElse(List.of());
+        if (isBackupOfOtherHosts(before, stored)) {
+            LOG.info("the backup of the members {} continues with {}", stored, configured);
+            return Optional.of(
+                    new GroupFile(log.get().moveToRestoredGroup(configured).id(), configured, configured));
+        }
+        check(id, before, stored);
+        if (!first.isEmpty() && !first.contains(self) && !stored.contains(self)) {
+            throw refused(
+                    directory + " is a copy from one of " + String.join(",", stored) + ", but this is " + self
+                            + " (expected: an empty folder, or a restore of a backup; if those members are lost, run meta.sh members reset on one new host)");
+        }
+        // A backup may be that of another member, which was among the first.
+        return Optional.of(new GroupFile(id, first.contains(self) ? first : List.of(), configured));
+    }
+
+    /** A list that was outdated already at the backup changes nothing. */
+    private boolean isBackupOfOtherHosts(List<String> before, List<String> stored) {
+        Set<String> now = Set.copyOf(configured);
+        return Files.exists(directory.resolve(MemberFiles.RESTORED))
+                && !now.equals(Set.copyOf(stored))
+                && !stored.equals(List.of(RaftMembers.ALONE))
+                && !now.equals(Set.copyOf(before));
     }
 
     private Optional<GroupFile> withoutLog(Optional<GroupFile> kept) throws IOException {

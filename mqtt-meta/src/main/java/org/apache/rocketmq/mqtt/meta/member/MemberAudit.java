@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -20,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks for damage while a member runs: compares its checksums with those of the others, and reads its log again from
+ * Looks for damage while a member runs: compares its checksums with those of the others, watches the disks, and reads its log again from
  * time to time. Owns the thread {@code mqtt-meta-audit}; any thread reads the findings.
  */
 final class MemberAudit implements AutoCloseable {
@@ -30,6 +32,8 @@ final class MemberAudit implements AutoCloseable {
     private static final long FIRST_PAUSE_MILLIS = 200;
     private static final long MAX_PAUSE_MILLIS = 10_000;
     private static final long LOG_PAUSE_MILLIS = 600_000;
+    private static final long DISK_PAUSE_MILLIS = 250;
+    private static final long OTHER_DISKS_PAUSE_MILLIS = 2_000;
 
     final Comparisons comparisons = new Comparisons();
 
@@ -37,6 +41,7 @@ final class MemberAudit implements AutoCloseable {
     private final Path directory;
     private final String self;
     private final StateChecksums checksums;
+    private final DiskRoom disk;
     private final GroupAdminClient groupAdmin;
 
     /** Whether a comparison waits for the thread, which a member that does not answer can block. */
@@ -44,7 +49,14 @@ final class MemberAudit implements AutoCloseable {
 
     private volatile @Nullable String logDamage;
 
-    MemberAudit(MetaSettings settings, StateChecksums checksums, GroupAdminClient groupAdmin, Host host) {
+    /** Of the followers that answer, while this member leads. */
+    private volatile Map<String, DiskRoom.Level> otherDisks = Map.of();
+
+    private volatile int voters = 1;
+
+    MemberAudit(
+            MetaSettings settings, StateChecksums checksums, DiskRoom disk, GroupAdminClient groupAdmin, Host host) {
+        this.disk = disk;
         this.thread = host.newScheduler("mqtt-meta-audit");
         this.directory = settings.directory();
         this.self = RaftMembers.self(settings);
@@ -62,6 +74,43 @@ final class MemberAudit implements AutoCloseable {
             }
         });
         thread.every(LOG_PAUSE_MILLIS, () -> readLog(division.getGroup().getGroupId()));
+        thread.every(OTHER_DISKS_PAUSE_MILLIS, () -> askForDisks(division));
+    }
+
+    void watchDisk() {
+        thread.every(DISK_PAUSE_MILLIS, disk::check);
+    }
+
+    private void askForDisks(RaftServer.Division division) {
+        List<String> members = RaftMembers.names(division.getRaftConf().getCurrentPeers());
+        RaftConnections connections = new RaftConnections(division, self);
+        Map<String, DiskRoom.Level> found = new HashMap<>();
+        for (String member : members) {
+            try {
+                if (!connections.isSilent(member)) {
+                    found.put(
+                            member,
+                            DiskRoom.levelIn(
+                                    groupAdmin.query(member, division.getGroup().getGroupId(), DiskRoom.QUERY)));
+                }
+            } catch (IOException e) {
+                LOG.debug("the disk of member={} is not known", member, e);
+            }
+        }
+        voters = members.size();
+        otherDisks = found;
+    }
+
+    DiskRoom.Level diskOf(String member) {
+        return member.equals(self) ? disk.level() : otherDisks.getOrDefault(member, DiskRoom.Level.AMPLE);
+    }
+
+    /** Whether a majority needs a member with a full disk. For the leader. */
+    boolean lacksRoom() {
+        Map<String, DiskRoom.Level> others = otherDisks;
+        long full = others.values().stream().filter(DiskRoom.Level::isFull).count()
+                + (disk.level().isFull() ? 1 : 0);
+        return full > 0 && others.size() + 1 - full <= voters / 2;
     }
 
     /** Asks members that are not done yet again, until this member has a newer checksum. */

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -23,6 +24,9 @@ import org.apache.rocketmq.mqtt.meta.state.DataFormat;
  * deletes them.
  */
 public final class MemberFiles implements AutoCloseable {
+
+    /** A restore adds this file. The next start then takes its members from the configuration, and deletes the file. */
+    public static final String RESTORED = "restored";
 
     private static final int ATTEMPTS = 20;
 
@@ -111,6 +115,11 @@ public final class MemberFiles implements AutoCloseable {
                 && !name.matches(".*(/in_use\\.lock|\\.tmp|\\.unfinished.*|/tmp/.*)");
     }
 
+    /** Fails if a later release has written the file {@code group} in a folder. */
+    public static void checkFormat(Path directory) throws IOException {
+        Optional<GroupFile> unused = GroupFile.load(directory);
+    }
+
     /** Whether a folder has metadata, or belongs to a member that receives it. */
     public static boolean hasMetadata(Path directory) {
         return Stream.of(GroupFile.FILE, JoinFile.FILE, "state")
@@ -121,7 +130,7 @@ public final class MemberFiles implements AutoCloseable {
     /** Whether a member has written this entry of its folder. The folder may also contain files of others. */
     public static boolean isOwn(Path entry) {
         String name = String.valueOf(entry.getFileName());
-        return List.of("raft", GroupFile.FILE, SystemTimes.FILE, JoinFile.FILE, DamagedFiles.FOLDER)
+        return List.of("raft", RESTORED, GroupFile.FILE, SystemTimes.FILE, JoinFile.FILE, DamagedFiles.FOLDER)
                         .contains(name)
                 || name.matches("state(\\..*)?");
     }

@@ -16,16 +16,18 @@ final class MemberHealth {
     private final MetaSettings settings;
     private final MetaStateMachine machine;
     private final Leadership leadership;
+    private final MemberAudit audit;
     private final Comparisons comparisons;
 
     private long commitSeen = Long.MAX_VALUE; // guarded by this
     private volatile boolean hadCaughtUp;
 
-    MemberHealth(MetaSettings settings, MetaStateMachine machine, Leadership leadership, Comparisons comparisons) {
+    MemberHealth(MetaSettings settings, MetaStateMachine machine, Leadership leadership, MemberAudit audit) {
         this.settings = settings;
         this.machine = machine;
         this.leadership = leadership;
-        this.comparisons = comparisons;
+        this.audit = audit;
+        this.comparisons = audit.comparisons;
     }
 
     /** The reason why the member is not ready, with the remedy. */
@@ -83,6 +85,13 @@ final class MemberHealth {
                 .orElse(Long.MAX_VALUE);
     }
 
+    /** A node reports its own disk. */
+    private String diskOf(Answer.Member member) {
+        return settings.isOfNode() || settings.isAlone() || audit.diskOf(member.address()) == DiskRoom.Level.AMPLE
+                ? ""
+                : Answer.Member.LOW_DISK;
+    }
+
     /** The members as this one knows them, with the leader first. */
     List<Answer.Member> members(RaftServer.Division division) {
         List<String> voters = RaftMembers.everyName(division.getRaftConf());
@@ -91,7 +100,9 @@ final class MemberHealth {
                 .map(member -> new Answer.Member(
                         member.address(),
                         voters.contains(member.address())
-                                ? member.role() + (differing.contains(member.address()) ? Answer.Member.DIFFERS : "")
+                                ? member.role()
+                                        + diskOf(member)
+                                        + (differing.contains(member.address()) ? Answer.Member.DIFFERS : "")
                                 : Answer.Member.JOINING,
                         member.silentMillis()))
                 .toList();

@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.protocol.ClientId;
@@ -49,6 +50,7 @@ import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.MetaCodec;
 import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.command.Reply;
+import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -80,6 +82,7 @@ public final class MetaMember implements AutoCloseable {
     private final RaftPeerId id;
     private final RaftServer server;
     private final @Nullable TlsIdentity identity;
+    private final DiskRoom disk;
     private final MemberAudit audit;
     private final MemberHealth health;
     private final LeaderExpiry expiry;
@@ -101,11 +104,16 @@ public final class MetaMember implements AutoCloseable {
 
     /** Creates the directory, but opens no port. Fails with category FATAL if the settings do not match the data. */
     public MetaMember(MetaSettings settings, Host host) throws IOException {
+        this(settings, host, DiskRoom.of(settings.directory()));
+    }
+
+    MetaMember(MetaSettings settings, Host host, DiskRoom disk) throws IOException {
+        this.disk = disk;
         this.host = host;
         this.scheduler = host.newScheduler("mqtt-meta-member");
         this.names = host.newScheduler("mqtt-meta-names");
         this.settings = settings;
-        Files.createDirectories(settings.directory());
+        disk.check();
         this.times = new SystemTimes(settings.directory(), host::millis);
         this.machine = new MetaStateMachine(
                 settings.directory(),
@@ -118,8 +126,9 @@ public final class MetaMember implements AutoCloseable {
         this.id = RaftMembers.peerId(RaftMembers.self(settings));
         this.identity = settings.tls() == null ? null : TlsIdentity.of(settings.tls());
         GroupAdminClient groupAdmin = new GroupAdminClient(RaftSetup.tls(identity), ANSWER_PATIENCE, host);
-        this.audit = new MemberAudit(settings, machine.checksums, groupAdmin, host);
-        this.health = new MemberHealth(settings, machine, replica.leadership, audit.comparisons);
+        this.audit = new MemberAudit(settings, machine.checksums, disk, groupAdmin, host);
+        machine.heed(disk, audit::lacksRoom);
+        this.health = new MemberHealth(settings, machine, replica.leadership, audit);
         this.expiry = new LeaderExpiry(replica, this::submit, settings.timing(), scheduler, host);
         GroupFinder finder = new GroupFinder(settings, groupAdmin, host);
         Optional<GroupFile> record = finder.findInFolder();
@@ -131,11 +140,14 @@ public final class MetaMember implements AutoCloseable {
         if (!settings.listenHost().isEmpty()) {
             GrpcConfigKeys.Server.setHost(properties, settings.listenHost());
         }
+        Parameters parameters = RaftSetup.tls(identity);
+        GrpcConfigKeys.Server.setServicesCustomizer(
+                parameters, (grpc, services) -> grpc.intercept(commitReports).intercept(new FullDiskGuard(disk)));
         RaftServer.Builder builder = RaftServer.newBuilder()
                 .setServerId(id)
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .setProperties(properties)
-                .setParameters(commitReports.addTo(RaftSetup.tls(identity)))
+                .setParameters(parameters)
                 .setStateMachine(machine);
         if (record.isPresent()) {
             this.group = record.get().id();
@@ -161,6 +173,9 @@ public final class MetaMember implements AutoCloseable {
                 "mqtt_meta_members_differing",
                 () -> audit.comparisons.differing().size());
         meters.gauge("mqtt_meta_damages", () -> audit.damages().size());
+        meters.gauge("mqtt_meta_disk_free_bytes", disk::room);
+        meters.gauge("mqtt_meta_disk_low", () -> disk.level() == DiskRoom.Level.AMPLE ? 0 : 1);
+        meters.gauge("mqtt_meta_disk_full", () -> disk.level().isFull() ? 1 : 0);
         expiry.measure(meters);
     }
 
@@ -184,7 +199,8 @@ public final class MetaMember implements AutoCloseable {
             thread.execute(join);
             thread.shutdown();
         }
-        scheduler.every(expiry.pauseMillis(), this::handOverIfOutvoted);
+        scheduler.every(expiry.pauseMillis(), this::handOverIfUnfit);
+        audit.watchDisk();
         scheduler.every(expiry.pauseMillis(), this::requestChecksums);
         expiry.start();
         scheduler.every(expiry.pauseMillis(), this::observeTime);
@@ -269,6 +285,9 @@ public final class MetaMember implements AutoCloseable {
 
     /** The reason why this member is not ready, for operators; empty if it is ready. */
     public Optional<String> obstacle() {
+        if (disk.level() == DiskRoom.Level.EXHAUSTED) {
+            return Optional.of("its disk is full");
+        }
         Optional<String> joining = join == null ? Optional.empty() : join.obstacle();
         try {
             return joining.isPresent() ? joining : health.obstacle(division());
@@ -279,7 +298,11 @@ public final class MetaMember implements AutoCloseable {
 
     /** What an operator must deal with, even if this member is ready. Each text has the cause and the remedy. */
     public List<String> problems() {
-        return Stream.of(audit.comparisons.problem().stream(), audit.damages().stream(), missingNodes().stream())
+        return Stream.of(
+                        audit.comparisons.problem().stream(),
+                        disk.problem().stream(),
+                        audit.damages().stream(),
+                        missingNodes().stream())
                 .flatMap(texts -> texts)
                 .toList();
     }
@@ -354,6 +377,9 @@ public final class MetaMember implements AutoCloseable {
 
     /** Appends an entry to the log if this member leads. Fails with category RETRY if the result is unknown. */
     public CompletionStage<Reply> submit(byte[] entry) {
+        if (disk.isExhausted()) {
+            return CompletableFuture.failedStage(new GatewayException(Category.RETRY, Result.DISK_FULL.why()));
+        }
         RaftClientRequest request = RaftClientRequest.newBuilder()
                 .setClientId(callerId)
                 .setServerId(id)
@@ -417,9 +443,9 @@ public final class MetaMember implements AutoCloseable {
         }
     }
 
-    /** A member with other tables than the majority can win an election at any time, because only its log counts. */
-    private void handOverIfOutvoted() {
-        if (audit.comparisons.isOutvoted()) {
+    /** A member with a full disk, or other tables than the majority, can win an election at any time, because only its log counts. */
+    private void handOverIfUnfit() {
+        if (audit.comparisons.isOutvoted() || disk.level() == DiskRoom.Level.EXHAUSTED) {
             handOver();
         }
     }

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -62,6 +63,8 @@ final class MetaStateMachine extends BaseStateMachine implements Replica.Owner {
 
     private final Consumer<Throwable> failure;
 
+    private volatile @Nullable DiskRoom disk;
+    private volatile BooleanSupplier lacksRoom = () -> false;
     private volatile long backupTerm;
 
     private volatile boolean removed;
@@ -92,6 +95,17 @@ final class MetaStateMachine extends BaseStateMachine implements Replica.Owner {
         this.live = new LiveState(directory, replica::routesChanged);
         this.times = times;
         this.failure = failure;
+    }
+
+    /** To be called before the start. */
+    void heed(DiskRoom own, BooleanSupplier groupLacksRoom) {
+        disk = own;
+        lacksRoom = groupLacksRoom;
+    }
+
+    @Override
+    public boolean lacksRoom() {
+        return lacksRoom.getAsBoolean();
     }
 
     /** Sets the source of the members in answers about the cluster. */
@@ -273,7 +287,11 @@ final class MetaStateMachine extends BaseStateMachine implements Replica.Owner {
     @Override
     public long takeSnapshot() throws IOException {
         MetaState state = live.state();
-        if (!snapshots.isDue(state.appliedIndex(), state.clockMillis())) {
+        DiskRoom room = disk;
+        boolean isDue = room != null && room.level().isFull()
+                ? snapshots.freesRoom(state.clockMillis())
+                : snapshots.isDue(state.appliedIndex(), state.clockMillis());
+        if (!isDue || (room != null && room.isExhausted())) {
             return -1;
         }
         try {
@@ -320,6 +338,10 @@ final class MetaStateMachine extends BaseStateMachine implements Replica.Owner {
     public Answer complete(Query query, Answer ofState) {
         if (query.equals(StateChecksums.QUERY)) {
             return checksums.answer();
+        }
+        DiskRoom room = disk;
+        if (room != null && query.equals(DiskRoom.QUERY)) {
+            return room.answer();
         }
         if (query.equals(MemberFeatures.QUERY)) {
             return MemberFeatures.answer();

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.meta.member;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -134,18 +135,27 @@ final class RaftLogFolder {
 
     /** Moves the log to a new group with one member. The former members do not know its id, so they have no part. */
     RaftLogFolder moveToNewGroup(String name) throws IOException {
-        Path moved = root.resolveSibling(RaftGroupId.randomId().getUuid().toString());
-        Files.move(root, moved);
-        RaftLogFolder newGroup = new RaftLogFolder(moved);
-        newGroup.writeSingleMember(name);
+        return moveTo(RaftGroupId.randomId().getUuid(), List.of(name));
+    }
+
+    /** The same for members that each have a copy of a backup. Only equal copies get the same id. */
+    RaftLogFolder moveToRestoredGroup(List<String> names) throws IOException {
+        List<String> sorted = names.stream().sorted().toList();
+        String copy = root.getFileName() + " " + term() + " " + lastIndex() + " " + sorted;
+        return moveTo(UUID.nameUUIDFromBytes(copy.getBytes(StandardCharsets.UTF_8)), sorted);
+    }
+
+    private RaftLogFolder moveTo(UUID id, List<String> names) throws IOException {
+        RaftLogFolder newGroup = new RaftLogFolder(Files.move(root, root.resolveSibling(id.toString())));
+        newGroup.writeMembers(names);
         return newGroup;
     }
 
-    /** Writes a configuration with one member. The library uses and logs it, because its index is the highest. */
-    private void writeSingleMember(String name) throws IOException {
+    /** The library uses and logs this configuration, because its index is the highest. */
+    private void writeMembers(List<String> names) throws IOException {
         long next = lastIndex() + 1;
-        RaftConfiguration only = ServerImplUtils.newRaftConfiguration(
-                List.of(RaftMembers.peer(name)), List.of(), next, List.of(), List.of());
+        RaftConfiguration only =
+                ServerImplUtils.newRaftConfiguration(RaftMembers.peers(names), List.of(), next, List.of(), List.of());
         AtomicFile.write(
                 configurationFile(),
                 LogProtoUtils.toLogEntryProto(only, term(), next).toByteArray());

@@ -2,12 +2,14 @@
 package org.apache.rocketmq.mqtt.meta.member;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.rocketmq.mqtt.common.internal.Codec;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
@@ -41,6 +43,11 @@ public final class Replica implements AutoCloseable {
         /** The term of the backup that the member's files are from; 0 if they are from none. */
         default long backupTerm() {
             return 0;
+        }
+
+        /** Whether the disks of the group are too full for new data. */
+        default boolean lacksRoom() {
+            return false;
         }
     }
 
@@ -96,20 +103,26 @@ public final class Replica implements AutoCloseable {
 
     /**
      * Adds the time to an entry, before the leader appends it. The first entries after a time without a leader also get
-     * the new lag of that clock, because their commands may need it. Those after a restore tell of that.
+     * the new lag of that clock, because their commands may need it. Entries also tell of a restore, and of full disks.
      *
      * @throws IllegalArgumentException if the entry is invalid
      */
     public byte[] stamped(ByteBuffer entry) {
         byte[] stamped = MetaCodec.stamped(entry, clockMillis());
-        Optional<Command> restore = newRestore();
-        Optional<Command> lag = newClockLag();
-        if (restore.isEmpty() && lag.isEmpty()) {
+        List<Command> added = new ArrayList<>(0); // the last one takes effect first
+        if (owner.lacksRoom() && state().uses(Feature.FORMAT_5)) {
+            added.add(new Command.RefuseGrowth());
+        }
+        newRestore().ifPresent(added::add);
+        newClockLag().ifPresent(added::add);
+        if (added.isEmpty()) {
             return stamped;
         }
         Entry decoded = MetaCodec.ENTRY.decode(stamped);
-        Entry restored = restore.map(decoded::with).orElse(decoded);
-        return MetaCodec.ENTRY.encode(lag.map(restored::with).orElse(restored)); // the last one takes effect first
+        for (Command command : added) {
+            decoded = decoded.with(command);
+        }
+        return MetaCodec.ENTRY.encode(decoded);
     }
 
     private Optional<Command> newRestore() {

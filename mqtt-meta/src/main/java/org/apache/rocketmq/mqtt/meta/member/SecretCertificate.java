@@ -12,6 +12,7 @@ import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.SecureRandom;
 import java.security.Signature;
+import java.security.cert.X509Certificate;
 import java.security.interfaces.EdECPrivateKey;
 import java.security.spec.NamedParameterSpec;
 import java.util.Arrays;
@@ -75,6 +76,31 @@ public final class SecretCertificate {
                     Category.FATAL, "this Java derives no key from clusterSecret (expected: metaTls=true): " + e, e);
         }
         return new TlsFiles(certificate, key, certificate);
+    }
+
+    /**
+     * Writes a file with all certificates to trust, beside the derived ones.
+     *
+     * @param otherSecret empty if there is none
+     */
+    public static Path trustAlso(
+            TlsFiles derived, String otherSecret, List<String> members, List<X509Certificate> authorities)
+            throws IOException {
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        all.writeBytes(Files.readAllBytes(derived.trust()));
+        try {
+            if (!otherSecret.isEmpty()) {
+                all.writeBytes(pem("CERTIFICATE", certificate(keyPair(otherSecret), members)));
+            }
+            for (X509Certificate authority : authorities) {
+                all.writeBytes(pem("CERTIFICATE", authority.getEncoded()));
+            }
+        } catch (GeneralSecurityException e) {
+            throw new IOException("a certificate cannot be encoded: " + e, e);
+        }
+        Path file = derived.trust().resolveSibling("trust.pem");
+        AtomicFile.writeSecret(file, all.toByteArray());
+        return file;
     }
 
     /** The JDK computes the public key only while it generates a pair. */

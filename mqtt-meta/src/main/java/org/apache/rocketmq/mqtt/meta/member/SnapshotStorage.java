@@ -56,6 +56,9 @@ final class SnapshotStorage implements StateMachineStorage {
     /** A log of this size needs no minimum number of entries: 10,000 large messages would take 40 GB. */
     static final long LARGE_LOG_BYTES = 256 << 20;
 
+    private static final long FULL_DISK_LOG_BYTES = 4 << 20;
+    private static final long FULL_DISK_MILLIS = 10_000;
+
     private final Host host;
     private final long minEntries;
     private volatile boolean isAwaited;
@@ -117,6 +120,11 @@ final class SnapshotStorage implements StateMachineStorage {
         return isAwaited
                 || ((entries >= minEntries || logBytes >= LARGE_LOG_BYTES)
                         && (hasGrown || clockMillis - takenAtMillis >= RARE_MILLIS));
+    }
+
+    /** In place of {@link #isDue} on a full disk: the log and deleted rows stay until two further snapshots are taken. */
+    boolean freesRoom(long clockMillis) {
+        return logBytes >= FULL_DISK_LOG_BYTES || clockMillis - takenAtMillis >= FULL_DISK_MILLIS;
     }
 
     /** Takes a snapshot of the state. */

@@ -66,7 +66,7 @@ final class StateChecksums implements AutoCloseable {
     }
 
     static boolean isRequest(Entry entry) {
-        return entry.commands().isEmpty() && entry.sender().equals(REQUEST.sender());
+        return entry.sender().equals(REQUEST.sender()); // the leader may have added commands
     }
 
     static String hex(long checksum) {

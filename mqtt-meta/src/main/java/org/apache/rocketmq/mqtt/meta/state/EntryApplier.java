@@ -70,7 +70,9 @@ final class EntryApplier {
     Reply apply(Entry entry) {
         List<Command> commands = entry.commands();
         Command last = commands.isEmpty() ? null : commands.get(commands.size() - 1);
-        if (last instanceof Command.SetClockLag || last instanceof Command.Restored) {
+        if (last instanceof Command.SetClockLag
+                || last instanceof Command.Restored
+                || last instanceof Command.RefuseGrowth) {
             Result unused = apply(last, entry.sender());
             return apply(entry.withoutLast());
         }
@@ -255,6 +257,9 @@ final class EntryApplier {
             return refusal == null ? tenants.remove(remove) : refusal;
         } else if (command instanceof Command.LimitRetained limit) {
             return retained.limit(limit.maxAge());
+        } else if (command instanceof Command.RefuseGrowth) {
+            transaction.refusesGrowth = true;
+            return Result.DONE;
         } else if (command instanceof Command.ExpireRetained) {
             return new Result.Expired(retained.deleteTooOld(REMOVALS));
         }

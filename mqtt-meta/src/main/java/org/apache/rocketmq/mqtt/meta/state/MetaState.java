@@ -147,6 +147,10 @@ public final class MetaState implements AutoCloseable {
         return head.backupTerm;
     }
 
+    public boolean uses(Feature feature) {
+        return head.uses(feature);
+    }
+
     public boolean hasRetained() {
         return head.retained > 0;
     }

@@ -66,7 +66,16 @@ record RetainedRows(
         if (command.numbered() && isWill && last != null && isSuperseded(command, claim.epoch(), last)) {
             return new Result.Retained(0);
         }
-        return replaceLast(command, last, claim.epoch());
+        return transaction.refusesGrowth && !isWill && grows(message)
+                ? Result.DISK_FULL
+                : replaceLast(command, last, claim.epoch());
+    }
+
+    /** A device can still update its state, whose size varies a little. */
+    private boolean grows(Message message) {
+        RetainedRow row =
+                transaction.get(Table.RETAINED, Keys.of(message.topic().value()));
+        return message.payload().size() > (row == null ? 0 : row.payload().size() + BLOCK_BYTES);
     }
 
     /** Subscribers get such a message also if its client has connected again meanwhile. */

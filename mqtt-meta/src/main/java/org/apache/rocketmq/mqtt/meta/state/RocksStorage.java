@@ -19,6 +19,7 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
+import org.rocksdb.Cache;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
@@ -95,10 +96,15 @@ final class RocksStorage implements Storage {
     }
 
     private RocksDB openAll(Path directory) throws RocksDBException {
-        ColumnFamilyOptions tableOptions = own(tableOptions());
+        Cache cache = own(new LRUCache(CACHED, CACHE_SHARD_BITS, false, CACHED_INDEX_SHARE));
+        ColumnFamilyOptions tableOptions = own(tableOptions(cache, 0));
+        ColumnFamilyOptions ofRetained =
+                own(tableOptions(cache, 0.1)); // a few deleted messages may free much of the disk
         List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
         for (Table<?> table : Table.ALL) {
-            descriptors.add(new ColumnFamilyDescriptor(table.name().getBytes(StandardCharsets.US_ASCII), tableOptions));
+            descriptors.add(new ColumnFamilyDescriptor(
+                    table.name().getBytes(StandardCharsets.US_ASCII),
+                    table.equals(Table.RETAINED) ? ofRetained : tableOptions));
         }
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         RocksDB opened = own(RocksDB.open(own(options()), directory.toString(), descriptors, handles));
@@ -127,18 +133,19 @@ final class RocksStorage implements Storage {
                 .setStatsPersistPeriodSec(0);
     }
 
-    private ColumnFamilyOptions tableOptions() {
+    /** @param deletedShare of the keys of a file, at which it is compacted; 0: none */
+    private ColumnFamilyOptions tableOptions(Cache cache, double deletedShare) {
         Options withCompaction = own(new Options()); // only this class takes the setting
         withCompaction.setTablePropertiesCollectorFactory(
                 List.of(own(TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
-                        DELETION_WINDOW, DELETION_WINDOW / 2, 0))));
+                        DELETION_WINDOW, DELETION_WINDOW / 2, deletedShare))));
         return new ColumnFamilyOptions(withCompaction)
                 .setWriteBufferSize(UNFLUSHED_OF_TABLE)
                 .setMemtableWholeKeyFiltering(true) // most rows that are read are not in the write buffer
                 .setMemtablePrefixBloomSizeRatio(UNFLUSHED_FILTER_SHARE)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setTableFormatConfig(new BlockBasedTableConfig()
-                        .setBlockCache(own(new LRUCache(CACHED, CACHE_SHARD_BITS, false, CACHED_INDEX_SHARE)))
+                        .setBlockCache(cache)
                         // In one piece, the filter of a million keys would not stay in the cache, and each get would
                         // read it.
                         .setIndexType(IndexType.kTwoLevelIndexSearch)

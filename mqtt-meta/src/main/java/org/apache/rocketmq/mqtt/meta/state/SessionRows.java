@@ -65,6 +65,9 @@ record SessionRows(
                 && before.expirySeconds() != 0 // otherwise the session ends with the connection that is taken over
                 && !before.hasExpired(transaction.nowMillis);
         boolean stores = expirySeconds != 0 || isResumed;
+        if (transaction.refusesGrowth && stores && command.holder() != null && (before == null || before.clean())) {
+            return Result.DISK_FULL;
+        }
         Result overQuota = counted.refusalOfClaim(command, stores, before);
         if (overQuota != null) {
             return overQuota;

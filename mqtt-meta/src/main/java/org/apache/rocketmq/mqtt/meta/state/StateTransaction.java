@@ -34,6 +34,8 @@ final class StateTransaction implements AutoCloseable {
     /** Whether waiting polls for route changes may have a new answer. */
     boolean affectsPolls;
 
+    boolean refusesGrowth;
+
     /** Null until {@link QuotaRows} has read it. */
     QuotaKeys.@Nullable Summary quotas;
 

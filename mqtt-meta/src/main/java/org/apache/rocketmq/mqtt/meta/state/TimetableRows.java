@@ -33,6 +33,9 @@ record TimetableRows(StateTransaction transaction, TimetableKeys keys) {
             return Result.DONE;
         }
         Totals before = totals();
+        if (transaction.refusesGrowth && kind() == QuotaKind.DELAYED) {
+            return Result.DISK_FULL;
+        }
         if (before.units() + entry.units() > quota.ofAll()) {
             return full("the cluster", quota.ofAll());
         }

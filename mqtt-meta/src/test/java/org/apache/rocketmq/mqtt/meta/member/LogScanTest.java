@@ -100,7 +100,8 @@ final class LogScanTest {
         GroupAdminClient unused = new GroupAdminClient(RaftSetup.tls(null), Duration.ZERO, Host.system());
 
         try (StateChecksums checksums = new StateChecksums(Host.system());
-                MemberAudit audit = new MemberAudit(MetaSettings.alone(folder), checksums, unused, Host.system())) {
+                MemberAudit audit = new MemberAudit(
+                        MetaSettings.alone(folder), checksums, DiskRoom.of(folder), unused, Host.system())) {
             audit.readLog(group);
 
             assertThat(audit.damages()).singleElement(STRING).contains("log entry 1 is damaged", "restart");

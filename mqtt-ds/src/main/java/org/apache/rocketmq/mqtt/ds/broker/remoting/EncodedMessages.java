@@ -197,8 +197,7 @@ public final class EncodedMessages extends AbstractList<MessageExt> {
      * not confirmed that message, and a search must not take it for stored.
      */
     private static boolean isTorn(ByteBuffer one) {
-        return one.getShort(one.limit() - Short.BYTES) == 0
-                && propertiesOf(one).endsWith("\0\0");
+        return one.getShort(one.limit() - Short.BYTES) == 0 && propertiesOf(one).endsWith("\0\0");
     }
 
     private MessageExt decode(ByteBuffer one) {
