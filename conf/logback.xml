@@ -40,9 +40,14 @@
   <logger name="org.apache.ratis.client" level="OFF"/>
   <!-- Errors here are normal while a member joins a group -->
   <logger name="org.apache.ratis.grpc.server.GrpcAdminProtocolService" level="ERROR"/>
+  <logger name="org.apache.ratis.grpc.server.GrpcServerProtocolService" level="ERROR"/>
+  <!-- Warns when a command such as "members verify" ends -->
+  <logger name="org.apache.ratis.grpc.server.GrpcClientProtocolService" level="ERROR"/>
   <!-- Warns for each entry while a member is away. The gateways name that member in /readyz -->
   <logger name="org.apache.ratis.grpc.server.GrpcLogAppender" level="ERROR"/>
+  <!-- Warn of each short pause on a busy host -->
   <logger name="org.apache.ratis.util.JvmPauseMonitor" level="ERROR"/>
+  <logger name="org.apache.ratis.server.impl.FollowerState" level="ERROR"/>
   <!-- The gateway itself logs a failed start -->
   <logger name="org.springframework" level="ERROR"/>
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
+import org.slf4j.event.Level;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -23,7 +25,11 @@ final class WaitingPages implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(WaitingPages.class);
 
-    private final Settings settings;
+    /** Nodes start one after another, so a shorter wait is no fault. */
+private static final Duration USUAL_WAIT = Duration.ofMinutes(2);
+
+private final Settings settings;
+private final Supplier<Level> level;
     private final LogThrottle throttle;
     private final Supplier<Optional<LocalMember>> member;
     private final PrometheusMeters meters = new PrometheusMeters();
@@ -40,6 +46,8 @@ final class WaitingPages implements AutoCloseable {
         this.settings = settings;
         this.throttle = LogThrottle.everyTenSeconds(nanoClock);
         this.member = member;
+long begin = nanoClock.getAsLong();
+this.level = () -> nanoClock.getAsLong() - begin < USUAL_WAIT.toNanos() ? Level.INFO : Level.WARN;
     }
 
     /** @throws StartException if the port is in use */
@@ -72,9 +80,10 @@ final class WaitingPages implements AutoCloseable {
                     "the process runs and continues by itself, admin "
                             + settings.admin().scheme() + "://" + Listening.text(server.address())));
         }
-        if (server != null && isAnnounced && !text.equals(logged) && throttle.isDue()) {
-            logged = text;
-            LOG.warn(text);
+        Level now = level.get();
+if (server != null && isAnnounced && !logged.equals(now + text) && throttle.isDue()) {
+logged = now + text;
+LOG.atLevel(now).log(text);
         }
         reason = text;
     }

@@ -27,7 +27,7 @@ final class WaitingPagesTest {
     void listen() {
         lines.start();
         log.addAppender(lines);
-        log.setLevel(Level.WARN);
+        log.setLevel(Level.INFO);
     }
 
     @AfterEach
@@ -37,7 +37,7 @@ final class WaitingPagesTest {
     }
 
     @Test
-    void logsAChangedReasonAtMostEveryTenSecondsAndTheLastOneOnce(@TempDir Path home) {
+    void logsAChangedReasonAtMostEveryTenSecondsAndWarnsOnceOfALongWait(@TempDir Path home) {
         Settings settings = Settings.load(
                 home.resolve("none"),
                 home,
@@ -45,13 +45,12 @@ final class WaitingPagesTest {
         try (WaitingPages pages =
                 new WaitingPages(settings, Optional::empty, () -> TimeUnit.SECONDS.toNanos(seconds))) {
             pages.open();
-            for (; seconds < 60; seconds++) {
+            for (; seconds < 200; seconds++) {
                 pages.show("entry " + Math.min(seconds, 25), seconds >= 2);
             }
         }
 
         assertThat(lines.list)
-                .extracting(ILoggingEvent::getFormattedMessage)
-                .containsExactly("waiting: entry 2", "waiting: entry 12", "waiting: entry 22", "waiting: entry 25");
+                .extracting(line -> line.getLevel() + " " + line.getFormattedMessage()).containsExactly("INFO waiting: entry 2", "INFO waiting: entry 12", "INFO waiting: entry 22", "INFO waiting: entry 25", "WARN waiting: entry 25");
     }
 }
