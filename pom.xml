@@ -67,6 +67,7 @@
     <fastjson2.version>2.0.64</fastjson2.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <zstd-jni.version>1.5.7-17</zstd-jni.version><!-- RocketMQ asks for one that reads beyond its bounds: CVE-2026-87795 and others -->
+    <lz4-java.version>1.11.2</lz4-java.version><!-- RocketMQ asks for one with CVE-2026-59949 -->
     <rocksdbjni.version>10.10.1.1</rocksdbjni.version>
     <rocksdb.classifier>linux64</rocksdb.classifier><!-- has x86-64 and ARM64, as the one for macOS has -->
     <ratis.version>3.3.0</ratis.version>
@@ -447,6 +448,11 @@
         <groupId>com.github.luben</groupId>
         <artifactId>zstd-jni</artifactId>
         <version>${zstd-jni.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>at.yawk.lz4</groupId>
+        <artifactId>lz4-java</artifactId>
+        <version>${lz4-java.version}</version>
       </dependency>
       <dependency>
         <groupId>org.yaml</groupId>
