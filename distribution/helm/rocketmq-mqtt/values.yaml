@@ -106,10 +106,14 @@ monitoring:
 pods:
   # Whether a member stays unscheduled rather than share a host with another member.
   oneMemberPerHost: false
+  # The same for zones; it needs three. Set it at the installation: a volume keeps its member in its zone.
+  oneMemberPerZone: false
   # Set the IDs to null where the platform assigns them.
   securityContext: {runAsUser: 10001, runAsGroup: 10001, fsGroup: 10001}
   annotations: {}
+  labels: {}
   nodeSelector: {}
+  nodeAffinity: {}
   tolerations: []
   priorityClassName: ""
   # For files that keys name, such as aclFile. Mount secrets with defaultMode 0440.

@@ -43,6 +43,7 @@ metadata:
     app: {{ $set }}
     {{- if and $isGateway (not $values.members.separate) }}{{ include "mqtt.gateways" $root | nindent 4 }}{{ end }}
     {{- include "mqtt.labels" $root | nindent 4 }}
+    {{- with $values.pods.labels }}{{ toYaml . | nindent 4 }}{{ end }}
   {{- with $annotations }}
   annotations: {{- toYaml . | nindent 4 }}
   {{- end }}
@@ -65,13 +66,27 @@ spec:
   {{ $field }}: {{ toJson . }}
   {{- end }}
   {{- end }}
-  {{- if and $isMember $values.pods.oneMemberPerHost }}
+  {{- $apart := list }}
+  {{- if and $isMember $values.pods.oneMemberPerHost }}{{ $apart = append $apart "kubernetes.io/hostname" }}{{ end }}
+  {{- if and $isMember $values.pods.oneMemberPerZone }}{{ $apart = append $apart "topology.kubernetes.io/zone" }}{{ end }}
   affinity:
+    {{- with $values.pods.nodeAffinity }}
+    nodeAffinity: {{ toJson . }}
+    {{- end }}
     podAntiAffinity:
+      {{- with $apart }}
       requiredDuringSchedulingIgnoredDuringExecution:
-        - topologyKey: kubernetes.io/hostname
+        {{- range . }}
+        - topologyKey: {{ . }}
           labelSelector: {matchLabels: {app: {{ $set }}}}
-  {{- end }}
+        {{- end }}
+      {{- end }}
+      {{- /* A second spread constraint would switch off the first on hosts without a zone. */}}
+      preferredDuringSchedulingIgnoredDuringExecution:
+        - weight: 100
+          podAffinityTerm:
+            topologyKey: topology.kubernetes.io/zone
+            labelSelector: {matchLabels: {app: {{ $set }}}}
   topologySpreadConstraints:
     - maxSkew: 1
       topologyKey: kubernetes.io/hostname

@@ -26,6 +26,11 @@ networkPolicy:
 monitoring: {enabled: true, labels: {release: prometheus}}
 pods:
   oneMemberPerHost: true
+  oneMemberPerZone: true
+  labels: {example.org/team: devices}
+  nodeAffinity:
+    requiredDuringSchedulingIgnoredDuringExecution:
+      nodeSelectorTerms: [{matchExpressions: [{key: example.org/spot, operator: DoesNotExist}]}]
   annotations: {example.org/team: devices}
   nodeSelector: {kubernetes.io/os: linux}
   tolerations: [{key: devices, operator: Exists}]

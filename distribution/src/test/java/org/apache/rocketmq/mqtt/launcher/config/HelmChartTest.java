@@ -114,4 +114,10 @@ final class HelmChartTest {
                 .map(port -> text(port, "port"))
                 .toList();
     }
+
+    @Test
+    void membersPreferOrRequireDifferentZones() throws Exception {
+        assertThat(nodes("pods.labels.team=devices")).contains("topology.kubernetes.io/zone", "devices").doesNotContain("requiredDuring");
+        assertThat(nodes("pods.oneMemberPerZone=true")).containsPattern("requiredDuring[^]]*topology.kubernetes.io/zone");
+    }
 }
