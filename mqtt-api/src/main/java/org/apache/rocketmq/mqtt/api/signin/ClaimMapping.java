@@ -62,8 +62,9 @@ public record ClaimMapping(String nameClaim, String roleClaim, Map<String, Grant
         Map<String, Object> all = new HashMap<>(userInfo);
         all.putAll(ofToken);
         all.remove("email_verified");
+        all.remove("xms_edov");
         for (Map<String, Object> source : List.of(userInfo, ofToken)) {
-            Object isVerified = source.get("email_verified");
+            Object isVerified = verificationIn(source);
             if (isVerified != null && Objects.equals(source.get("email"), all.get("email"))) {
                 all.put("email_verified", isVerified);
             }
@@ -84,7 +85,7 @@ public record ClaimMapping(String nameClaim, String roleClaim, Map<String, Grant
         if (isUnverified(claims, nameClaim)) {
             throw new ApiException(
                     Code.FORBIDDEN,
-                    "email: " + name + " (expected: one that the provider has verified, with email_verified=true)");
+                    "email: " + name + " (expected: one that the provider has verified, with email_verified=true or xms_edov=true)");
         }
         return name;
     }
@@ -99,7 +100,7 @@ public record ClaimMapping(String nameClaim, String roleClaim, Map<String, Grant
     }
 
     /** Providers send a text, a list, or an object whose names are the values. */
-    List<String> roleValuesIn(Map<String, Object> claims) {
+    private List<String> roleValuesIn(Map<String, Object> claims) {
         Object claim = find(claims, roleClaim);
         if (isUnverified(claims, roleClaim)) {
             return List.of();
@@ -111,7 +112,20 @@ public record ClaimMapping(String nameClaim, String roleClaim, Map<String, Grant
 
     private static boolean isUnverified(Map<String, Object> claims, String claim) {
         return claim.equals("email")
-                && !String.valueOf(claims.get("email_verified")).equals("true");
+                && !String.valueOf(verificationIn(claims)).equals("true");
+    }
+
+    /** Entra ID has its own claim: the owner of the address's domain is verified. */
+    private static @Nullable Object verificationIn(Map<String, Object> claims) {
+        return claims.containsKey("email_verified") ? claims.get("email_verified") : claims.get("xms_edov");
+    }
+
+    /** Entra ID sends only a link for more than 200 groups (OpenID Connect Core, section 5.6.2). */
+    String whyNoRole(Map<String, Object> claims) {
+        return find(claims, "_claim_names." + roleClaim) == null
+                ? "the claim " + roleClaim + " has " + roleValuesIn(claims) + " (expected: a value that oidcRoles lists)"
+                : "the provider has left out the claim " + roleClaim + ", as Entra ID does above 200 groups (expected: "
+                        + "only the groups assigned to the application, or app roles with oidcRoleClaim=roles)";
     }
 
     /** A name may contain dots itself, as a URL does. */

@@ -92,8 +92,7 @@ public final class ProviderSignIn {
             return signOut(identity, null).thenApply(done -> {
                 throw new ApiException(
                         Code.FORBIDDEN,
-                        local + " has no role: the claim " + mapping.roleClaim() + " has "
-                                + mapping.roleValuesIn(claims) + " (expected: a value that oidcRoles lists)");
+                        local + " has no role: " + mapping.whyNoRole(claims));
             });
         }
         String name = grant.tenant().qualify(local);

@@ -81,4 +81,15 @@ final class ClaimMappingTest {
         assertThatThrownBy(() -> mapping.nameIn(Map.of("sub", "$tenant:acme/anna")))
                 .hasMessageContaining("not valid");
     }
+
+    @Test
+    void understandsTheClaimsOfEntraId() {
+        ClaimMapping mapping = new ClaimMapping("email", "groups", ROLES);
+        Map<String, Object> token = Map.of("email", "anna", "xms_edov", true, "_claim_names", Map.of("groups", "src1"));
+
+        assertThat(mapping.nameIn(token)).isEqualTo("anna");
+        assertThat(mapping.nameIn(ClaimMapping.merge(token, Map.of("email", "anna")))).isEqualTo("anna");
+        assertThatThrownBy(() -> mapping.nameIn(ClaimMapping.merge(Map.of("email", "other"), token))).hasMessageContaining("xms_edov");
+        assertThat(mapping.whyNoRole(token)).contains("oidcRoleClaim=roles");
+    }
 }
