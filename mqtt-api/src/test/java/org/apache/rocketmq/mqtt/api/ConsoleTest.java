@@ -486,7 +486,7 @@ final class ConsoleTest {
 
     @Test
     void addsAndChangesABridge() throws Exception {
-        show("#/forwards");
+        show("#/bridges");
         browser.click("summary", "Add a bridge");
         browser.type(".bridge [name=name]", "old");
         browser.type(".bridge [name=url]", "mqtt://127.0.0.1:1");
@@ -494,7 +494,11 @@ final class ConsoleTest {
         browser.type(".bridge [name=password]", "hidden");
         browser.click(".bridge button", "Save");
         browser.await(".notice", "old is saved");
-        browser.click("td a", "old");
+        browser.await("td", "mqtt://127.0.0.1:1");
+        show("#/forwards");
+        browser.await("main", "No forwards");
+        show("#/forward?name=old");
+        browser.await("[aria-current]", "Bridges");
         browser.await("dd", "In: plant/#");
         browser.await("dd", "<b>connection</b> refused");
 
@@ -615,6 +619,7 @@ final class ConsoleTest {
             "queues",
             "queue?name=billing",
             "forwards",
+            "bridges",
             "pending",
             "rules?client=x&topic=y",
             "users",

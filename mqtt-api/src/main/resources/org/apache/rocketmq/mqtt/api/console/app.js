@@ -17,8 +17,8 @@ import { client } from './views/client.js';
 import { clients } from './views/clients.js';
 import { cluster } from './views/cluster.js';
 import { find } from './views/find.js';
-import { forward } from './views/forward.js';
-import { forwards } from './views/forwards.js';
+import { bridge, forward } from './views/forward.js';
+import { bridges, forwards } from './views/forwards.js';
 import { group } from './views/group.js';
 import { groups } from './views/groups.js';
 import { message } from './views/message.js';
@@ -41,7 +41,7 @@ import { traces } from './views/traces.js';
 import { trouble } from './views/trouble.js';
 import { users } from './views/users.js';
 
-const VIEWS = { audit, bans, client, clients, cluster, find, forward, forwards, group, groups, message, messages, operators, overview, password, pending, publish, queue, queues, quotas, rules, setup, tenant, tenants, tokens, topics, traces, trouble, users };
+const VIEWS = { audit, bans, bridge, bridges, client, clients, cluster, find, forward, forwards, group, groups, message, messages, operators, overview, password, pending, publish, queue, queues, quotas, rules, setup, tenant, tenants, tokens, topics, traces, trouble, users };
 
 /** Scripts cannot see the cookie. Without this mark, each first visit would be a refused request in the audit log. */
 const SIGNED_IN = 'mqtt.signedIn';

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The clients, groups, queues and forwards that need attention, in one list. */
+/** The clients, groups, queues, forwards and bridges that need attention, in one list. */
 import { html, nothing } from '../lit/lit-html.js';
 import { call, settled } from '../core/api.js';
 import { waitingText } from '../core/format.js';
 import { link } from '../core/route.js';
 import { t } from '../core/texts.js';
-import { forwardLink, forwardState } from './forwards.js';
+import { forwardLink, forwardState, kindOf } from './forwards.js';
 import { isQueueBehind, queueLink } from './queues.js';
 import { loadTop, needsAttention, subjectLink, topLists } from './top-lists.js';
 import { problemBox } from './verdict.js';
@@ -22,14 +22,18 @@ export function loadAttention(signal) {
       return { list, problem, items: items.filter((item) => needsAttention(list, item)) };
     }),
     loadQueues(signal),
-  ]);
+  ]).then((all) => all.flat());
 }
 
-const FORWARDS = { name: 'forwards', severity: 'error', subject: forwardLink, all: link('forwards'), describe: (item) => forwardState(item).advice };
+const FORWARDS = { severity: 'error', subject: forwardLink, describe: (item) => forwardState(item).advice };
 
 async function loadForwards(signal) {
   const { problem, items = [] } = await settled(call('listForwards', {}, { signal }));
-  return { list: FORWARDS, problem, items: items.filter((item) => forwardState(item).severity === 'error') };
+  return ['forward', 'bridge'].map((kind) => ({
+    list: { ...FORWARDS, name: `${kind}s`, all: link(`${kind}s`) },
+    problem,
+    items: items.filter((item) => kindOf(item) === kind && forwardState(item).severity === 'error'),
+  }));
 }
 
 const QUEUES = { name: 'queues', severity: 'warning', subject: queueLink, all: link('queues'), describe: ({ waiting, waitingBound }) => waitingText(waiting, waitingBound) };

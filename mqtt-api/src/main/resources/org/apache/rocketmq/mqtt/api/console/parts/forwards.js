@@ -8,8 +8,11 @@ import { link } from '../core/route.js';
 import { t } from '../core/texts.js';
 import { act } from './notice.js';
 
+/** The name of its view. The API has one list for both kinds. @param {any} forward */
+export const kindOf = ({ bridge }) => (bridge ? 'bridge' : 'forward');
+
 /** @param {{name: string}} forward */
-export const forwardLink = ({ name }) => html`<a href=${link('forward', { name })}>${visible(name)}</a>`;
+export const forwardLink = (forward) => html`<a href=${link(kindOf(forward), { name: forward.name })}>${visible(forward.name)}</a>`;
 
 /** @param {any} forward @returns {import('./verdict.js').Finding} */
 export function forwardState({ gateway, problem, oldestAt, deadLetters, bridge }) {

@@ -12,6 +12,7 @@ const PATHS = {
   queues: 'M3 7h18v10H3M9 7v10M13 7v10M17 7v10',
   topics: 'M4 4h7v4H4zM7 8v10h6M7 12h6M13 10h7v4h-7zM13 16h7v4h-7z',
   pending: 'M6 3h12M6 21h12M7 3v4l10 10v4M17 3v4L7 17v4',
+  bridges: 'M17 4l4 4-4 4M21 8H3M7 12l-4 4 4 4M3 16h18',
   forwards: 'M14 5l7 7-7 7M21 12H10a7 7 0 0 0-7 7',
   publish: 'M21 3 3 10l7 4 4 7zM10 14 21 3',
   traces: 'M4 6h.01M4 12h.01M4 18h.01M9 6h11M9 12h8M9 18h11',

@@ -15,12 +15,12 @@ import { problemBox } from './verdict.js';
 /** The sections, and in them each view with an operation that it cannot do without. */
 const NAVIGATION = {
   system: { overview: 'self', trouble: 'topBehind', cluster: 'cluster', tenants: 'tenants' },
-  traffic: { clients: 'clients', groups: 'groups', queues: 'listQueues', topics: 'topics', pending: 'listDelayed', forwards: 'listForwards', traces: 'traces', publish: 'publish' },
+  traffic: { clients: 'clients', groups: 'groups', queues: 'listQueues', topics: 'topics', pending: 'listDelayed', forwards: 'listForwards', bridges: 'listForwards', traces: 'traces', publish: 'publish' },
   access: { rules: 'rules', users: 'users', quotas: 'quotas', bans: 'bans', operators: 'operators', tokens: 'tokens', setup: 'listeners', audit: 'audit' },
 };
 
 /** Views that are reached from another one. */
-const PARENTS = { client: 'clients', messages: 'clients', group: 'groups', queue: 'queues', forward: 'forwards', message: 'topics', tenant: 'tenants' };
+const PARENTS = { client: 'clients', messages: 'clients', group: 'groups', queue: 'queues', forward: 'forwards', bridge: 'bridges', message: 'topics', tenant: 'tenants' };
 
 /** @param {{user: {name: string, role: string, via?: string}, redraw: () => void, signOut: () => void}} session */
 export function shell(session) {

@@ -1,28 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
-/** One forward. */
+/** One forward or bridge. */
 import { html, nothing } from '../lit/lit-html.js';
 import { call, settled } from '../core/api.js';
 import { offers } from '../core/contract.js';
 import { counted, duration, number, secondsSince, visible } from '../core/format.js';
-import { go, link } from '../core/route.js';
+import { go, link, replace } from '../core/route.js';
 import { t } from '../core/texts.js';
 import { bridgeFacts, bridgeForm, filterLines } from '../parts/bridges.js';
 import { confirm } from '../parts/confirm.js';
 import { deadLetterTable } from '../parts/dead-letters.js';
 import { figures } from '../parts/figures.js';
-import { forwardForm, forwardState } from '../parts/forwards.js';
+import { forwardForm, forwardState, kindOf } from '../parts/forwards.js';
 import { act } from '../parts/notice.js';
 import { verdict } from '../parts/verdict.js';
 
 /** @type {{name: string, isAccepted: boolean, status?: number, text: string} | undefined} The answer to the last test. */
 let trial;
 
-/** @type {import('../core/page.js').View} */
-export const forward = {
+/** @returns {import('../core/page.js').View} */
+const viewOf = (kind) => ({
   every: 2000,
   title: ({ name = '' }) => visible(name),
   async load({ name = '' }, signal) {
     const one = await call('showForward', { name }, { signal });
+    if (kindOf(one) !== kind) return replace(link(kindOf(one), { name }));
     return { one, deadLetters: one.deadLetters > 0 ? await settled(call('deadLetters', { id: one.session, limit: 100 }, { signal })) : { items: [] } };
   },
 
@@ -37,13 +38,16 @@ export const forward = {
     <div class="actions">
       ${offers('testForward') ? html`<button @click=${(event) => test(one.name, event.target)}>${one.bridge ? t('bridge.test') : t('forward.test')}</button>` : nothing}
       ${offers('movePosition') ? html`<button @click=${() => move(one)}>${t('group.move')}</button>` : nothing}
-      ${offers('deleteForward') ? html`<button @click=${() => remove(one.name)}>${t('group.delete')}</button>` : nothing}
+      ${offers('deleteForward') ? html`<button @click=${() => remove(one.name, kind)}>${t('group.delete')}</button>` : nothing}
     </div>
     ${trial?.name === one.name ? answerOf(trial, one.bridge) : nothing}
     <div class="box">${facts(one)}</div>
     ${offers('saveForward') ? (one.bridge ? bridgeForm : forwardForm)(one) : nothing} ${deadLetterTable(deadLetters, one.session, one.deadLetters, one.name)}
   `,
-};
+});
+
+export const forward = viewOf('forward');
+export const bridge = viewOf('bridge');
 
 const httpFacts = ({ mode, batchSize, maxRequests, isSigned, hasToken }) => [
   [t('forward.mode'), t(`forward.mode.${mode}`)],
@@ -84,14 +88,14 @@ async function move({ name, session }) {
   await act(() => call('movePosition', { id: session, reason: answer.reason }, { body: { to } }), () => ({ text: t('group.moved', { id: name }) }));
 }
 
-async function remove(name) {
-  const answer = await confirm({ title: t('forward.delete.title', { name }), text: t('forward.delete.text'), action: t('forward.delete.action') });
+async function remove(name, kind) {
+  const answer = await confirm({ title: t(`${kind}.delete.title`, { name }), text: t('forward.delete.text'), action: t(`${kind}.delete.action`) });
   if (!answer) return;
   await act(
     () => call('deleteForward', { name, reason: answer.reason }),
     () => {
-      go(link('forwards'));
-      return { text: t('forward.deleted', { name }) };
+      go(link(`${kind}s`));
+      return { text: t(`${kind}.deleted`, { name }) };
     },
   );
 }
