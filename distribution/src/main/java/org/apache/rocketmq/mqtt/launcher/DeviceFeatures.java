@@ -147,7 +147,7 @@ final class DeviceFeatures {
                 .duties()
                 .join(
                         timetable.name(),
-                        new TimetableWorker(timetable, work, parts.scheduler, parts.meters, parts.host));
+                        new TimetableWorker(timetable, work, parts.tenants, parts.scheduler, parts.meters, parts.host));
     }
 
     DevicePorts ports() {

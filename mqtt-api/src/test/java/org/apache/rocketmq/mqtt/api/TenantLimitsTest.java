@@ -6,9 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonParser;
 import java.lang.reflect.Proxy;
+import java.net.Socket;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionService;
@@ -18,6 +22,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.api.access.AuditEntry;
+import org.apache.rocketmq.mqtt.api.access.AuditLog;
 import org.apache.rocketmq.mqtt.api.access.Bans;
 import org.apache.rocketmq.mqtt.api.history.Trace;
 import org.apache.rocketmq.mqtt.api.history.Traces;
@@ -248,5 +255,54 @@ final class TenantLimitsTest extends TwoGateways {
     @Test
     void aListenerShowsItsTenant() throws Exception {
         assertThat(one.get("/listeners", "Setup").toString()).contains("\"tenant\":\"acme\"");
+    }
+
+    @Test
+    void fourTenantsCannotHoldAllTraces() {
+        Traces traces = new Traces("one", () -> 0);
+        IntStream.range(0, 10).forEach(i -> traces.start(trace("t" + i / 3, "n" + i)));
+
+        traces.start(trace("acme", "new"));
+
+        assertThat(traces.find("$tenant:t0/n0")).isEmpty();
+        assertThat(traces.all()).hasSize(10);
+    }
+
+    @Test
+    void aBusyTenantDisplacesOnlyItsOwnAuditEntries() {
+        AuditLog log = new AuditLog("one", InstantSource.system());
+        for (AuditEntry.Kind kind : AuditEntry.Kind.values()) {
+            log.add(kind, null, "address", "quiet", 200, null);
+            for (int i = 0; i < (kind == AuditEntry.Kind.CHANGE ? 10_000 : 1_000); i++) {
+                log.add(kind, null, ACME, "address" + i, "busy", 200, null);
+            }
+        }
+
+        assertThat(log.all()).hasSize(11_050).filteredOn(each -> each.tenant() == null).hasSize(3);
+    }
+
+    @Test
+    void connectionsOfATenantCloseOnlyItsOwn() throws Exception {
+        HttpRequest sample = one.send("GET", "/bans", "").request();
+        List<Socket> sockets = new ArrayList<>();
+        try {
+            for (int i = 0; i < 260; i++) {
+                sockets.add(new Socket(sample.uri().getHost(), sample.uri().getPort()));
+                ask(sockets.get(i), sample, i == 0 ? "beta" : "acme", "keep-alive");
+                assertThat(sockets.get(i).getInputStream().read()).isPositive();
+            }
+            ask(sockets.get(0), sample, "beta", "close");
+            assertThat(sockets.get(0).getInputStream()).asString(StandardCharsets.UTF_8).contains("connection: close");
+        } finally {
+            for (Socket socket : sockets) {
+                socket.close();
+            }
+        }
+    }
+
+    private static void ask(Socket socket, HttpRequest sample, String tenant, String connection) throws Exception {
+        String request = "GET /api/v1/bans?tenant=" + tenant + " HTTP/1.1\r\nHost: localhost\r\nConnection: " + connection
+                + "\r\nAuthorization: " + sample.headers().firstValue("Authorization").orElseThrow() + "\r\n\r\n";
+        socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
     }
 }

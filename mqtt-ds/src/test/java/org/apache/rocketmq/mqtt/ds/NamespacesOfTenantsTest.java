@@ -12,11 +12,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
@@ -33,6 +35,7 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
@@ -441,6 +444,11 @@ final class NamespacesOfTenantsTest {
     @Test
     void aTenantThatIsCreatedAgainHasNoHistory() throws Exception {
         Message former = ofDevice(acme, level, "former");
+        ClientId client = acme.qualify(new ClientId("device"));
+        QueueName letters = LmqNames.ofDeadLetterQueue(client);
+        var inspector = GATEWAY.server.inspector();
+        done(GATEWAY.server.retries().bury(client, former, "ignored"));
+        await().until(() -> done(inspector.waiting(letters, StartPoint.EARLIEST)).messages() == 1);
         done(GATEWAY.server.store().appendOnce(former, level, false));
         String id = GATEWAY.server.archive().idOf(former.topic(), level);
         long createdAt = found(id).storedAtMillis() + 1;
@@ -450,6 +458,9 @@ final class NamespacesOfTenantsTest {
         await().until(() -> System.currentTimeMillis() > createdAt);
 
         publish(acme, level, "new");
+
+        assertThat(done(inspector.latest(letters, 10))).isEmpty();
+        assertThat(done(inspector.waiting(letters, StartPoint.EARLIEST)).messages()).isZero();
 
         assertThat(done(GATEWAY.server.archive().find(id))).isEmpty();
         await().atMost(30, SECONDS)
@@ -464,6 +475,20 @@ final class NamespacesOfTenantsTest {
     }
 
     /** The first messages of a replay from the start. */
+    @Test
+    void aTenantLeavesReplaysForOthers() throws Exception {
+        try (LogReplays replays = GATEWAY.server.openReplays(new ReplaySettings(4, 1_000, 100, 1 << 24))) {
+            var from = done(replays.start(new TopicFilter(level), "earliest"));
+            Function<Tenant, Optional<Replays.Replay>> open = tenant -> Optional.ofNullable(
+                    replays.open(tenant.qualify(new TopicFilter(level)), tenant.qualify(new ClientId("c")), from));
+            open.apply(acme).orElseThrow().close();
+
+            assertThat(List.of(acme, acme, acme, beta, Tenant.DEFAULT, Tenant.DEFAULT))
+                    .map(tenant -> open.apply(tenant).isPresent())
+                    .containsExactly(true, true, false, true, true, false);
+        }
+    }
+
     private static List<Message> replayed(TopicFilter filter) throws Exception {
         try (LogReplays replays = GATEWAY.server.openReplays(new ReplaySettings(1, 1_000, 100, 1 << 24))) {
             ClientId client = Tenant.of(filter).qualify(new ClientId("device"));

@@ -73,7 +73,7 @@ final class AuditFile {
         }
     }
 
-    /** @param latest what is to be kept, with the new entry as the last one */
+    /** @param latest what is to be kept, with the new entry */
     void add(AuditEntry entry, Collection<AuditEntry> latest) throws IOException {
         if (lines >= 2 * kept) {
             AtomicFile.writeSecret(file, bytes(latest, ""));

@@ -6,13 +6,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.rocketmq.mqtt.api.access.AuditEntry.Kind;
+import org.apache.rocketmq.mqtt.common.internal.FairQueue;
+import org.apache.rocketmq.mqtt.common.internal.FairShares;
 import org.apache.rocketmq.mqtt.common.internal.PlainText;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.jspecify.annotations.Nullable;
@@ -41,10 +42,10 @@ public final class AuditLog {
     private final @Nullable AuditFile file;
 
     /** Guards itself and the file. Event loops add other entries, and must not wait for the disk. */
-    private final ArrayDeque<AuditEntry> changes = new ArrayDeque<>();
+    private final FairQueue<AuditEntry> changes = new FairQueue<>(AuditLog::tenantOf);
 
     // guarded by this object
-    private final ArrayDeque<AuditEntry> accesses = new ArrayDeque<>();
+    private final FairQueue<AuditEntry> accesses = new FairQueue<>(AuditLog::tenantOf);
     private final Map<String, Publishes> publishes = new LinkedHashMap<>(16, 0.75f, true);
     private Instant lastAt = Instant.EPOCH;
     private String lastStranger = "";
@@ -160,7 +161,7 @@ public final class AuditLog {
         }
         publishes.put(publisher, new Publishes(entry.counted(count), count, loggedAt));
         if (publishes.size() > PUBLISHERS) {
-            publishes.remove(publishes.keySet().iterator().next());
+            publishes.remove(FairShares.largest(publishes.entrySet(), each -> tenantOf(each.getValue().last)).get(0).getKey());
         }
     }
 
@@ -176,11 +177,16 @@ public final class AuditLog {
         keep(accesses, entry, ACCESSES);
     }
 
-    private static void keep(ArrayDeque<AuditEntry> latest, AuditEntry entry, int most) {
-        if (latest.size() == most) {
-            latest.removeFirst();
+    private static Tenant tenantOf(AuditEntry entry) {
+        String name = entry.tenant();
+        return name == null || Tenant.fault(name) != null ? Tenant.DEFAULT : new Tenant(name);
+    }
+
+    private static void keep(FairQueue<AuditEntry> latest, AuditEntry entry, int most) {
+        latest.add(entry);
+        if (latest.size() > most) {
+            latest.drop(latest.longest().getFirst());
         }
-        latest.addLast(entry);
     }
 
     private static void log(AuditEntry entry) {

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import org.apache.rocketmq.mqtt.common.internal.FairShares;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.OmittedMessages;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
@@ -28,7 +29,7 @@ public final class Traces implements Tracer {
 
     private static final int MAX_OF_TENANT = 3;
 
-    /** How long a trace that has ended is safe from other tenants. Without an end, four tenants could block all. */
+    /** How long a tenant's only trace is safe from other tenants after its end. */
     private static final long KEPT_MILLIS = 86_400_000;
 
     private final String gateway;
@@ -97,15 +98,18 @@ public final class Traces implements Tracer {
                 .filter(each -> isCounted.test(Tenant.of(each.trace().name())))
                 .toList();
         if (counted.size() >= most) {
-            Recording ended = counted.stream()
+            List<Recording> largest = FairShares.largest(counted, each -> Tenant.of(each.trace().name()));
+            long own = counted.stream().filter(each -> Tenant.of(each.trace().name()).equals(tenant)).count();
+            Recording displaced = counted.stream()
                     .filter(each ->
                             each.hasEnded(Tenant.of(each.trace().name()).equals(tenant) ? now : now - KEPT_MILLIS))
                     .findFirst()
+                    .or(() -> largest.size() > own + 1 ? Optional.of(largest.get(0)) : Optional.empty())
                     .orElseThrow(() -> new GatewayException(
                             Category.REFUSED,
                             most + " traces are running" + (tenant.isDefault() ? "" : " or belong to other tenants")
                                     + " (expected: delete one first)"));
-            all.remove(ended.trace().name());
+            all.remove(displaced.trace().name());
         }
     }
 

@@ -23,6 +23,7 @@ public record ApiRoutes(Dispatcher dispatcher) implements Routes {
 
     @Override
     public @Nullable Response refusal(HttpRequest head, Channel from) {
+        from.attr(ConnectionBudget.TENANT).set(dispatcher.tenantOf(head));
         return ConsoleFiles.isWanted(head) ? null : dispatcher.refusal(head, address(from));
     }
 

@@ -2,21 +2,24 @@
 package org.apache.rocketmq.mqtt.api.http;
 
 import io.netty.channel.Channel;
+import io.netty.util.AttributeKey;
 import java.net.InetSocketAddress;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Collectors;
+import org.apache.rocketmq.mqtt.common.internal.FairShares;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 
 /**
  * A limited number of open connections. A new connection above the limit closes the oldest one of the address that has
- * most, so that one host cannot disconnect another. Event loop of the server only.
+ * most within the tenant that has most, so that no host or tenant can disconnect another.
+ * Event loop of the server only.
  */
 final class ConnectionBudget {
+    /** That of the connection's latest request, since a proxy uses one connection for many callers. */
+    static final AttributeKey<Tenant> TENANT = AttributeKey.valueOf(ConnectionBudget.class, "tenant");
+
 
     private final Set<Channel> open = new LinkedHashSet<>();
     private final int most;
@@ -43,10 +46,9 @@ final class ConnectionBudget {
     }
 
     private Channel oldestOfLargestGroup() {
-        Map<Object, List<Channel>> byAddress = open.stream()
-                .collect(Collectors.groupingBy(ConnectionBudget::address, LinkedHashMap::new, Collectors.toList()));
-        return Collections.max(byAddress.values(), Comparator.comparingInt(List::size))
-                .get(0);
+        List<Channel> ofTenant =
+                FairShares.largest(open, each -> Objects.requireNonNullElse(each.attr(TENANT).get(), Tenant.DEFAULT));
+        return FairShares.largest(ofTenant, ConnectionBudget::address).get(0);
     }
 
     private static Object address(Channel channel) {

@@ -25,6 +25,7 @@ import org.apache.rocketmq.mqtt.api.access.Tokens;
 import org.apache.rocketmq.mqtt.api.http.ApiException.Code;
 import org.apache.rocketmq.mqtt.api.http.Router.Match;
 import org.apache.rocketmq.mqtt.common.internal.Tenants;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,6 +84,12 @@ public final class Dispatcher {
         return isAhead
                 ? Response.of(Problem.of(Code.UNAVAILABLE, "the sign-in is not known yet (expected: try again)"))
                 : refuse(head.method().name(), head.uri(), head.headers(), address);
+    }
+
+    /** A stranger cannot name a tenant. */
+    Tenant tenantOf(HttpRequest head) {
+        Caller caller = scopes.tenants().all().isEmpty() ? null : callers.find(head.headers());
+        return caller == null ? Tenant.DEFAULT : Scopes.wanted(caller, queryOf(head.uri()));
     }
 
     private boolean isOpen(HttpRequest request) {

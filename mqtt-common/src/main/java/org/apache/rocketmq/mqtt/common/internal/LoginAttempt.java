@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.common.internal;
 
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.jspecify.annotations.Nullable;
 
 /** A client that waits for the check of its password or token, as the queue of these checks sees it. Thread-safe. */
@@ -16,6 +17,11 @@ public interface LoginAttempt {
     /** The session that the connection will take over; null if connections with one id can exist together. */
     default @Nullable ClientId session() {
         return null;
+    }
+
+    /** The tenant that the client names before its login. Tenants share the checks equally. */
+    default Tenant tenant() {
+        return Tenant.DEFAULT;
     }
 
     /** The approximate memory that the client's request holds, in bytes. */

@@ -102,8 +102,13 @@ public final class Tenants {
 
     /** Whether an event is older than the present tenant of a qualified name, so that it is not that tenant's. */
     public boolean predates(String qualified, long atMillis) {
-        TenantEntry entry = find(Tenant.of(qualified));
-        return entry != null && atMillis < entry.createdAtMillis();
+        return atMillis < beginningOf(Tenant.of(qualified));
+    }
+
+    /** When it was created; {@link Long#MIN_VALUE} for the default tenant and unknown ones. */
+    public long beginningOf(Tenant tenant) {
+        TenantEntry entry = find(tenant);
+        return entry == null ? Long.MIN_VALUE : entry.createdAtMillis();
     }
 
     /** By name. */
@@ -137,8 +142,19 @@ public final class Tenants {
 
     /** The tenant of a user name of the form {@code TENANT:USER}; null if it has another form, or there is no such tenant. */
     public @Nullable Tenant ofPrefix(String user) {
+        Tenant named = prefixOf(user);
+        return find(named) == null ? null : named;
+    }
+
+    /** The same, also for a deleted tenant, and with the default one in place of null. */
+    public Tenant everOfPrefix(String user) {
+        Tenant named = prefixOf(user);
+        return namespaces.hasEverExisted(named) ? named : Tenant.DEFAULT;
+    }
+
+    private static Tenant prefixOf(String user) {
         String prefix = user.substring(0, Math.max(user.indexOf(':'), 0));
-        return Tenant.fault(prefix) == null && find(new Tenant(prefix)) != null ? new Tenant(prefix) : null;
+        return Tenant.fault(prefix) == null ? new Tenant(prefix) : Tenant.DEFAULT;
     }
 
     public @Nullable Tenant ofServerName(String name) {

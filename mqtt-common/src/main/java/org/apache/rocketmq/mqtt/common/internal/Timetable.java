@@ -81,6 +81,10 @@ public interface Timetable {
                             / 1_024;
         }
 
+        public Tenant tenant() {
+            return Tenant.of(message.topic());
+        }
+
         public Entry perhapsDone() {
             return new Entry(id, key, owner, dueAtMillis, message, true, author);
         }

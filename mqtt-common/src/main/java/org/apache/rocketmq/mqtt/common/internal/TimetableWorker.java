@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.common.internal;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -17,6 +18,7 @@ import org.apache.rocketmq.mqtt.common.internal.Timetable.Page;
 import org.apache.rocketmq.mqtt.common.internal.Timetable.Selection;
 import org.apache.rocketmq.mqtt.common.internal.TimetableOrder.Batch;
 import org.apache.rocketmq.mqtt.common.internal.TimetableOrder.Turn;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.Duties.Duty;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -40,14 +42,15 @@ public final class TimetableWorker implements Duty {
 
     private static final int PAGE = 500;
 
-    /** In {@linkplain Entry#units units}. Entries whose work is stuck do not delay others below this limit. */
-    private static final int MOST_IN_PROGRESS = 4_000;
+    /** In {@linkplain Entry#units units}. Stuck entries delay no others of their tenant below its share, at most half. */
+    private static final int ROOM = 8_000;
 
     private static final Backoff RETRIES = new Backoff(100, 2_000);
 
     private final Host host;
     private final Timetable timetable;
     private final Work work;
+    private final Tenants tenants;
     private final Scheduler scheduler;
     private final Executor owner;
     private final Meters.Counter refused;
@@ -67,10 +70,11 @@ public final class TimetableWorker implements Duty {
         List<CompletionStage<Void>> start(List<Entry> entries, BooleanSupplier sure);
     }
 
-    public TimetableWorker(Timetable timetable, Work work, Scheduler scheduler, Meters meters, Host host) {
+    public TimetableWorker(Timetable timetable, Work work, Tenants tenants, Scheduler scheduler, Meters meters, Host host) {
         this.host = host;
         this.timetable = timetable;
         this.work = work;
+        this.tenants = tenants;
         this.log = LogThrottle.everyTenSeconds(host::nanos);
         this.scheduler = scheduler;
         this.owner = task -> scheduler.after(0, task);
@@ -117,7 +121,16 @@ public final class TimetableWorker implements Duty {
         private final Set<String> inProgress = new HashSet<>();
         private final TimetableOrder order = new TimetableOrder();
         private final CompletableFuture<Void> ended = new CompletableFuture<>();
-        private long unitsInProgress;
+        private final FairShares units = new FairShares(ROOM);
+
+        /** Tenants whose work has failed since they last had none. Others do not wait for them. */
+        private final Set<Tenant> failing = new HashSet<>();
+
+        /** Failing tenants that have exceeded their share. Their due entries are only marked, and recovered later. */
+        private final Set<Tenant> deferred = new LinkedHashSet<>();
+
+        /** The tenant whose entries are being recovered; null for all. */
+        private @Nullable Tenant resumed;
 
         /** Whether entries may be marked that this run does not work on. */
         private boolean isRecovering = true;
@@ -136,25 +149,47 @@ public final class TimetableWorker implements Duty {
         }
 
         void look() {
-            mustLookAgain = isLooking || unitsInProgress >= MOST_IN_PROGRESS;
+            mustLookAgain = isLooking || isFull();
             if (mustLookAgain || isOver) {
                 return;
             }
             isLooking = true;
+            resumeDeferred();
             CompletionStage<Long> next = isRecovering
-                    ? timetable.list(Selection.BEGUN, recoveredTo, PAGE).thenApplyAsync(this::recover, owner)
+                    ? recover()
                     : timetable
                             .list(Selection.dueUntil(host.millis() + 2 * LOOK_MILLIS), null, PAGE)
                             .thenComposeAsync(this::take, owner);
             CompletionStage<Long> unused = next.whenCompleteAsync(this::looked, owner);
         }
 
+        /** A tenant can exceed its share by a page before it fails, so the sum has a limit too. */
+        private boolean isFull() {
+            return units.total() >= 2 * ROOM
+                    || units.holders().stream().anyMatch(each -> !units.hasRoom(each) && !failing.contains(each));
+        }
+
+        private void resumeDeferred() {
+            if (!isRecovering) {
+                resumed = deferred.stream()
+                        .filter(each -> units.of(each) == 0 || FairShares.hasRoom(units.of(each) + PAGE, units.total(), ROOM))
+                        .findFirst()
+                        .orElse(null);
+                isRecovering = resumed != null && deferred.remove(resumed);
+                recoveredTo = null;
+            }
+        }
+
         /** @return when to look again */
-        private long recover(Page page) {
-            isRecovering = page.next() != null;
-            recoveredTo = page.next();
-            start(page.entries().stream().map(Entry::perhapsDone).toList());
-            return 0;
+        private CompletionStage<Long> recover() {
+            Set<String> known = Set.copyOf(inProgress); // they may be finished before the page arrives
+            Selection begun = resumed == null ? Selection.BEGUN : new Selection(true, Long.MAX_VALUE, null, resumed.prefix());
+            return timetable.list(begun, recoveredTo, PAGE).thenApplyAsync(page -> {
+                start(page.entries().stream().filter(entry -> !known.contains(entry.id())).map(Entry::perhapsDone).toList());
+                isRecovering = page.next() != null && (resumed == null || !deferred.contains(resumed));
+                recoveredTo = page.next();
+                return 0L;
+            }, owner);
         }
 
         private CompletionStage<Long> take(Page page) {
@@ -185,6 +220,7 @@ public final class TimetableWorker implements Duty {
             isLooking = false;
             if (fault != null) {
                 warn("is not read", fault);
+                resumed = null;
                 isRecovering = true;
                 recoveredTo = null;
                 lookAfter(LOOK_MILLIS);
@@ -207,8 +243,12 @@ public final class TimetableWorker implements Duty {
 
         private void start(List<Entry> entries) {
             for (Entry entry : entries) {
-                if (inProgress.add(entry.id())) {
-                    unitsInProgress += entry.units();
+                Tenant tenant = entry.tenant();
+                if (failing.contains(tenant) && !units.hasRoom(tenant)) {
+                    deferred.add(tenant);
+                }
+                if (!deferred.contains(tenant) && inProgress.add(entry.id())) {
+                    units.add(tenant, entry.units());
                     order.add(entry);
                 }
             }
@@ -275,6 +315,9 @@ public final class TimetableWorker implements Duty {
             if (failures == 0) {
                 order.release(batch);
             } else {
+                if (!tenants.all().isEmpty() && failing.add(failed.get(0).entry().tenant()) && mustLookAgain) {
+                    look();
+                }
                 scheduler.after(RETRIES.pauseMillis(failures - 1), () -> {
                     order.release(batch);
                     startBatchesSoon();
@@ -315,7 +358,10 @@ public final class TimetableWorker implements Duty {
 
         private void forget(Entry entry) {
             inProgress.remove(entry.id());
-            unitsInProgress -= entry.units();
+            units.add(entry.tenant(), -entry.units());
+            if (units.of(entry.tenant()) == 0) {
+                failing.remove(entry.tenant());
+            }
             if (mustLookAgain && !isLooking) {
                 look();
             }

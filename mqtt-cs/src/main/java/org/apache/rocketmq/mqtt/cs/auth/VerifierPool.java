@@ -6,13 +6,14 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.internal.FairQueue;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.LoginAttempt;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -24,7 +25,7 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
  */
 final class VerifierPool<T> implements AutoCloseable {
 
-    /** Which check runs next. A full queue refuses the check that would run last. */
+    /** Which check of a tenant runs next. A full queue refuses the last check of the tenant that has most. */
     enum Order {
         OLDEST_FIRST,
         /** For a queue that can take longer than clients wait: its oldest client is always about to leave. */
@@ -55,14 +56,26 @@ final class VerifierPool<T> implements AutoCloseable {
 
     // Guarded by this.
     private final Map<Object, Check<T>> unfinished = new HashMap<>();
-    private final TreeMap<Long, Check<T>> queue = new TreeMap<>();
-    private long submitted;
+    private final FairQueue<Check<T>> queue = new FairQueue<>(check -> check.tenant);
     private long waitingBytes;
     private long runningBytes;
     private int running;
 
-    /** @param rank key in the queue; the lowest runs next */
-    private record Check<T>(Object key, long rank, long bytes, Supplier<T> task, Map<Object, Waiter<T>> waiters) {}
+    private static final class Check<T> {
+        final Object key;
+        final Tenant tenant;
+        final long bytes;
+        final Supplier<T> task;
+        final Map<Object, Waiter<T>> waiters = new LinkedHashMap<>();
+        boolean hasBegun;
+
+        Check(Object key, Tenant tenant, long bytes, Supplier<T> task) {
+            this.key = key;
+            this.tenant = tenant;
+            this.bytes = bytes;
+            this.task = task;
+        }
+    }
 
     private record Waiter<T>(LoginAttempt attempt, CompletableFuture<T> result) {
         /** Equal for the attempts of one client. */
@@ -102,7 +115,7 @@ final class VerifierPool<T> implements AutoCloseable {
         List<Waiter<T>> refused = new ArrayList<>();
         synchronized (this) {
             if (!waiter.result().isCancelled()) {
-                Check<T> check = unfinished.computeIfAbsent(key, absent -> enqueue(key, bytes, task));
+                Check<T> check = unfinished.computeIfAbsent(key, absent -> enqueue(new Check<>(key, attempt.tenant(), bytes, task)));
                 join(check, waiter, refused);
                 trim(check, waiter, refused);
                 startChecks(refused);
@@ -112,18 +125,15 @@ final class VerifierPool<T> implements AutoCloseable {
         return waiter.result().whenComplete((value, fault) -> attempt.stopWaiting());
     }
 
-    private Check<T> enqueue(Object key, long bytes, Supplier<T> task) {
-        submitted++;
-        long rank = order == Order.OLDEST_FIRST ? submitted : -submitted;
-        Check<T> check = new Check<>(key, rank, bytes, task, new LinkedHashMap<>());
-        queue.put(rank, check);
+    private Check<T> enqueue(Check<T> check) {
+        queue.add(check);
         return check;
     }
 
     /** An earlier attempt of the same client is refused, or it could take the new connection over. */
     private void join(Check<T> check, Waiter<T> waiter, List<Waiter<T>> refused) {
         waitingBytes += waiter.attempt().weight();
-        Waiter<T> earlier = check.waiters().put(waiter.id(), waiter);
+        Waiter<T> earlier = check.waiters.put(waiter.id(), waiter);
         if (earlier != null) {
             waitingBytes -= earlier.attempt().weight();
             refused.add(earlier);
@@ -133,10 +143,14 @@ final class VerifierPool<T> implements AutoCloseable {
     /** Restores the limits after a client has joined a check. Only the limit of bytes refuses a renewal. */
     private void trim(Check<T> joined, Waiter<T> newcomer, List<Waiter<T>> refused) {
         boolean isRenewal = newcomer.attempt().equals(LoginAttempt.RENEWAL);
-        while (joined.waiters().containsKey(newcomer.id())
+        while (joined.waiters.containsKey(newcomer.id())
                 && (waitingBytes > limits.waitingBytes() || (queue.size() > limits.queued() && !isRenewal))) {
-            Check<T> last = queue.isEmpty() ? joined : queue.lastEntry().getValue();
-            Waiter<T> waiter = last.waiters().values().iterator().next();
+            Check<T> last = queue.isEmpty() ? joined : order == Order.OLDEST_FIRST ? queue.longest().getLast() : queue.longest().getFirst();
+            Waiter<T> waiter = last.waiters.values().iterator().next();
+            if (waiter.attempt().equals(LoginAttempt.RENEWAL) && waitingBytes <= limits.waitingBytes()) {
+                last = joined;
+                waiter = newcomer;
+            }
             remove(last, waiter);
             refused.add(waiter);
             full.increment();
@@ -144,10 +158,11 @@ final class VerifierPool<T> implements AutoCloseable {
     }
 
     private void remove(Check<T> check, Waiter<T> waiter) {
-        if (check.waiters().remove(waiter.id(), waiter)) {
+        if (check.waiters.remove(waiter.id(), waiter)) {
             waitingBytes -= waiter.attempt().weight();
-            if (check.waiters().isEmpty() && queue.remove(check.rank()) != null) {
-                unfinished.remove(check.key());
+            if (check.waiters.isEmpty() && !check.hasBegun) {
+                queue.drop(check);
+                unfinished.remove(check.key);
             }
         }
     }
@@ -157,7 +172,7 @@ final class VerifierPool<T> implements AutoCloseable {
         synchronized (this) {
             Check<T> check = unfinished.get(key);
             if (check != null) {
-                if (!queue.containsKey(check.rank())) {
+                if (check.hasBegun) {
                     return;
                 }
                 remove(check, waiter);
@@ -168,34 +183,36 @@ final class VerifierPool<T> implements AutoCloseable {
 
     private void startChecks(List<Waiter<T>> refused) {
         while (running < limits.threads() && !queue.isEmpty() && !executor.isShutdown()) {
-            Check<T> next = queue.firstEntry().getValue();
-            if (running > 0 && runningBytes + next.bytes() > limits.runningBytes()) {
+            Check<T> next = order == Order.OLDEST_FIRST ? queue.next().getFirst() : queue.next().getLast();
+            if (running > 0 && runningBytes + next.bytes > limits.runningBytes()) {
                 return;
             }
-            for (Waiter<T> waiter : List.copyOf(next.waiters().values())) {
+            for (Waiter<T> waiter : List.copyOf(next.waiters.values())) {
                 if (waiter.attempt().isBanned()) { // or a long queue would allow many more guesses
                     remove(next, waiter);
                     refused.add(waiter);
                 }
             }
-            if (queue.remove(next.rank()) != null) {
+            if (!next.waiters.isEmpty()) {
+                queue.served(next);
+                next.hasBegun = true;
                 running++;
-                runningBytes += next.bytes();
+                runningBytes += next.bytes;
                 executor.execute(() -> run(next));
             }
         }
     }
 
     private void run(Check<T> check) {
-        CompletableFuture<T> outcome = CompletableFuture.supplyAsync(check.task(), Runnable::run);
+        CompletableFuture<T> outcome = CompletableFuture.supplyAsync(check.task, Runnable::run);
         List<Waiter<T>> refused = new ArrayList<>();
         List<Waiter<T>> served;
         synchronized (this) {
-            served = List.copyOf(check.waiters().values());
+            served = List.copyOf(check.waiters.values());
             served.forEach(waiter -> remove(check, waiter));
-            unfinished.remove(check.key());
+            unfinished.remove(check.key);
             running--;
-            runningBytes -= check.bytes();
+            runningBytes -= check.bytes;
             startChecks(refused);
         }
         for (Waiter<T> waiter : served) { // passes an exception of the task on too

@@ -219,7 +219,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
     private void logIn(Connect connect, Credentials credentials, PendingLogin pending) {
         ClientId id = credentials.client();
         if (isLimited(node.connectionLimiter()
-                .reasonToReject(credentials.tenant().qualify(id), tenants.isDecided(), address(), now()))) {
+                .reasonToReject(tenants.intended(), credentials.tenant().qualify(id), null, tenants.isDecided(), address(), now()))) {
             return;
         }
         String method = connect.properties().text(Property.AUTHENTICATION_METHOD);
@@ -238,10 +238,11 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         int weight = PendingLogin.weightOf(credentials)
                 + connect.properties().weight()
                 + (will == null ? 0 : will.message(id, 0).weight());
+        Tenant intended = tenants.intended();
         return new PendingLogin(
-                id,
+                id, intended,
                 weight,
-                () -> node.connectionLimiter().isAddressBanned(id, null, credentials.remoteAddress(), now()),
+                () -> node.connectionLimiter().isAddressBanned(intended, id, null, credentials.remoteAddress(), now()),
                 this::now);
     }
 
@@ -321,7 +322,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void countAuthFailure(ClientId id) {
-        node.connectionLimiter().countAuthFailure(id, address(), now());
+        node.connectionLimiter().countAuthFailure(tenants.intended(), id, null, address(), now());
     }
 
     private void authorize(

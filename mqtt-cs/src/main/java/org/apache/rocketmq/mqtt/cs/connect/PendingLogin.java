@@ -6,6 +6,7 @@ import java.util.function.LongSupplier;
 import org.apache.rocketmq.mqtt.common.internal.LoginAttempt;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Credentials;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,7 @@ final class PendingLogin implements LoginAttempt {
     private static final int MAX_TIMEOUTS = 6;
 
     private final @Nullable ClientId session;
+    private final Tenant tenant;
     private final int weight;
     private final BooleanSupplier isBanned;
     private final LongSupplier nanoClock;
@@ -30,8 +32,9 @@ final class PendingLogin implements LoginAttempt {
     private long waitedNanos;
     private boolean hasEnded;
 
-    PendingLogin(@Nullable ClientId session, int weight, BooleanSupplier isBanned, LongSupplier nanoClock) {
+    PendingLogin(@Nullable ClientId session, Tenant tenant, int weight, BooleanSupplier isBanned, LongSupplier nanoClock) {
         this.session = session;
+        this.tenant = tenant;
         this.weight = weight;
         this.isBanned = isBanned;
         this.nanoClock = nanoClock;
@@ -47,6 +50,11 @@ final class PendingLogin implements LoginAttempt {
     @Override
     public @Nullable ClientId session() {
         return session;
+    }
+
+    @Override
+    public Tenant tenant() {
+        return tenant;
     }
 
     @Override

@@ -119,8 +119,9 @@ public final class ServiceLogin {
         if (isDenied(tenants.beforeLogin(requested, user), then)) {
             return;
         }
+        Tenant intended = tenants.intended();
         RejectReason limit =
-                node.connectionLimiter().reasonToReject(entrance.qualify(requested), userName, address(), now());
+                node.connectionLimiter().reasonToReject(intended, entrance.qualify(requested), userName, false, address(), now());
         if (limit != null) {
             finish(Result.TURNED_AWAY);
             then.unavailable(limit.tag());
@@ -134,9 +135,9 @@ public final class ServiceLogin {
                 ConnectionOrigin.of(channel).certificate(),
                 entrance);
         PendingLogin attempt = new PendingLogin(
-                null,
+                null, intended,
                 PendingLogin.weightOf(credentials),
-                () -> node.connectionLimiter().isAddressBanned(requested, userName, credentials.remoteAddress(), now()),
+                () -> node.connectionLimiter().isAddressBanned(intended, requested, userName, credentials.remoteAddress(), now()),
                 this::now);
         login = attempt;
         PortCall.call(
@@ -147,7 +148,7 @@ public final class ServiceLogin {
     }
 
     private void judge(Verdict verdict, ClientId requested, Callbacks then) {
-        Runnable countFailure = () -> node.connectionLimiter().countAuthFailure(requested, userName, address(), now());
+        Runnable countFailure = () -> node.connectionLimiter().countAuthFailure(tenants.intended(), requested, userName, address(), now());
         if (verdict instanceof Accepted accepted) {
             TenantCheck.Denial denial = tenants.afterLogin(
                     accepted,

@@ -19,6 +19,7 @@ final class TenantCheck {
     private final Tenants tenants;
     private final Channel channel;
     private Tenant virtualHost = Tenant.DEFAULT;
+    private Tenant intended = Tenant.DEFAULT;
 
     /** A refusal is reported to the operators of this tenant. */
     private Tenant meant = Tenant.DEFAULT;
@@ -57,7 +58,13 @@ final class TenantCheck {
 
     /** Until the login is accepted, the entrance and this name tell which tenant the client means. */
     void useUserName(@Nullable String user) {
-        meant = intendedBy(user);
+        intended = intendedBy(user);
+        meant = intended;
+    }
+
+    /** The login waits among those of this tenant, and its failure counts there. The tenant may be deleted. */
+    Tenant intended() {
+        return intended;
     }
 
     private Tenant intendedBy(@Nullable String user) {
@@ -66,7 +73,7 @@ final class TenantCheck {
             return entrance;
         }
         Tenant assigned = Objects.requireNonNullElse(tenants.assignments().tenantOfUser(user), entrance);
-        return assigned.isDefault() ? Objects.requireNonNullElse(tenants.ofPrefix(user), entrance) : assigned;
+        return assigned.isDefault() ? tenants.everOfPrefix(user) : assigned;
     }
 
     /** A client id as operators see it: qualified if its tenant exists, because events are stored there. */

@@ -22,6 +22,7 @@ import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.topic.SipHash;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.ConnectionLimits;
+import org.apache.rocketmq.mqtt.cs.ConnectionLimits.Ban;
 import org.apache.rocketmq.mqtt.cs.EventLog;
 import org.apache.rocketmq.mqtt.cs.LogText;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,7 @@ public final class ConnectionLimiter {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimiter.class);
     private static final AttributeKey<Ticket> TICKET = AttributeKey.valueOf(ConnectionLimiter.class, "ticket");
     private static final int MAX_KNOWN_CLIENTS = 1 << 16;
+    private static final int MAX_FAILING_TENANTS = 10;
     private static final int MAX_RATES = 1 << 14;
     /** A rate limiter that was not used for a second is the same as a new one. */
     private static final Duration RATE_LIFETIME = Duration.ofSeconds(2);
@@ -62,7 +64,12 @@ public final class ConnectionLimiter {
     final AddressCounts connectionsByAddress;
     final AddressCounts pendingByAddress;
     private final BanList clientBans;
+    
+    /** For an address within one tenant. */
     private final BanList addressBans;
+
+    /** A client chooses the tenant that it names, so the guesses of an address need a limit for all tenants too. */
+    private final BanList bansInAllTenants;
     /** Clients that were authenticated, with their address. They stay allowed when the address is banned. */
     private final RecentKeys<Boolean> knownClients = new RecentKeys<>(MAX_KNOWN_CLIENTS);
 
@@ -113,7 +120,10 @@ public final class ConnectionLimiter {
         this.connectionsByAddress = new AddressCounts(limits.perAddress().maxConnections());
         this.pendingByAddress = new AddressCounts(limits.perAddress().maxPending());
         this.clientBans = new BanList(limits.flapping(), host::nanos);
-        this.addressBans = new BanList(limits.failures(), host::nanos);
+        Ban failures = limits.failures();
+        this.addressBans = new BanList(failures, host::nanos);
+        this.bansInAllTenants = new BanList(
+                new Ban(failures.most() * MAX_FAILING_TENANTS, failures.window(), failures.duration()), host::nanos);
         meters.gauge("mqtt_connections_open", connections::get);
         meters.gauge("mqtt_connects_pending", pending::get);
         meters.gauge("mqtt_banned", clientBans::size, "kind", "client");
@@ -230,7 +240,7 @@ public final class ConnectionLimiter {
 
     /** @param isTenantKnown if not, a flapping client with this id may be of another tenant, so {@link #countConnect} decides */
     public @Nullable RejectReason reasonToReject(ClientId client, boolean isTenantKnown, String address, long now) {
-        return reasonToReject(client, null, isTenantKnown, address, now);
+        return reasonToReject(Tenant.of(client), client, null, isTenantKnown, address, now);
     }
 
     /**
@@ -240,10 +250,11 @@ public final class ConnectionLimiter {
      */
     public @Nullable RejectReason reasonToReject(
             ClientId client, @Nullable String serviceUser, String address, long now) {
-        return reasonToReject(client, serviceUser, serviceUser == null, address, now);
+        return reasonToReject(Tenant.of(client), client, serviceUser, serviceUser == null, address, now);
     }
 
-    private @Nullable RejectReason reasonToReject(
+    /** @param tenant the one that the client names; failed logins count in each tenant */
+    public @Nullable RejectReason reasonToReject(Tenant tenant,
             ClientId client, @Nullable String serviceUser, boolean checksFlapping, String address, long now) {
         RejectReason reason = null;
         if (draining.getAsBoolean()) {
@@ -252,7 +263,7 @@ public final class ConnectionLimiter {
             reason = RejectReason.OVERLOADED;
         } else if (checksFlapping && clientBans.isBanned(hash(client.value()), now)) {
             reason = RejectReason.CLIENT_FLAPS;
-        } else if (isAddressBanned(client, serviceUser, address, now)) {
+        } else if (isAddressBanned(tenant, client, serviceUser, address, now)) {
             reason = RejectReason.ADDRESS_FAILS;
         }
         if (reason != null) {
@@ -263,7 +274,12 @@ public final class ConnectionLimiter {
 
     /** Whether too many logins from the address have failed, and this client has not logged in from there before. */
     public boolean isAddressBanned(ClientId client, @Nullable String serviceUser, String address, long now) {
-        return addressBans.isBanned(keyOf(address), now) && !knownClients.contains(keyOf(client, serviceUser, address));
+        return isAddressBanned(Tenant.of(client), client, serviceUser, address, now);
+    }
+
+    public boolean isAddressBanned(Tenant tenant, ClientId client, @Nullable String serviceUser, String address, long now) {
+        long key = keyOf(address);
+        return (addressBans.isBanned(key + hash(tenant.name()), now) || bansInAllTenants.isBanned(key, now)) && !knownClients.contains(keyOf(client, serviceUser, address));
     }
 
     /** Counts a failed authentication for the client's address. */
@@ -272,11 +288,18 @@ public final class ConnectionLimiter {
     }
 
     public void countAuthFailure(ClientId client, @Nullable String serviceUser, String address, long now) {
+        countAuthFailure(Tenant.of(client), client, serviceUser, address, now);
+    }
+
+    public void countAuthFailure(Tenant tenant, ClientId client, @Nullable String serviceUser, String address, long now) {
         knownClients.remove(keyOf(client, serviceUser, address));
-        if (addressBans.add(keyOf(address), now)) {
+        long inTenant = keyOf(address) + hash(tenant.name());
+        boolean isInAll = !addressBans.isBanned(inTenant, now) && bansInAllTenants.add(keyOf(address), now);
+        if (addressBans.add(inTenant, now) || isInAll) {
             LOG.info(
-                    "remote={} banned: authentication failed more often than maxAuthFailures allows; last client={}",
+                    "remote={} banned: authentication failed more often than maxAuthFailures allows; tenant={} last client={}",
                     address,
+                    isInAll ? "*" : tenant,
                     LogText.of(client.value()));
         }
     }

@@ -11,6 +11,7 @@ import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
@@ -124,7 +125,8 @@ final class SubscribeChecks {
     /** Counts and logs that the gateway has no room for a replay. @return the reason for the client */
     String noRoomForReplay(ClientId client) {
         return permissions
-                .reached(Limit.REPLAYS, client, "too many replays on this gateway (expected: at most maxReplays)")
+                .reached(Limit.REPLAYS, client, "too many replays on this gateway (expected: at most "
+                        + (Tenant.of(client).isDefault() ? "" : "this tenant's share of ") + "maxReplays)")
                 .detail();
     }
 

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.LoginAttempt;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.cs.auth.VerifierPool.Limits;
 import org.apache.rocketmq.mqtt.cs.auth.VerifierPool.Order;
@@ -91,6 +92,26 @@ final class VerifierPoolTest {
             assertThatThrownBy(pool.submit(LoginAttempt.UNKNOWN, () -> Integer.valueOf(checked.get(0)))::join)
                     .hasCauseInstanceOf(IndexOutOfBoundsException.class);
             assertThat(pool.submit(LoginAttempt.UNKNOWN, () -> 1).join()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void tenantsAlternateAndTheBusiestIsRefused() {
+        LoginAttempt busy = new LoginAttempt() {
+            @Override
+            public Tenant tenant() {
+                return new Tenant("busy");
+            }
+        };
+        try (VerifierPool<Boolean> pool = new VerifierPool<>(
+                Host.system(), "password", Order.NEWEST_FIRST, new Limits(1, 5, PLENTY, PLENTY), meters)) {
+            submit(pool, LoginAttempt.UNKNOWN, "running", "x", "y");
+            List<CompletableFuture<Boolean>> results = submit(pool, busy, "a", "b", "c", "d");
+            release.complete(true);
+
+            assertThat(results.get(0)).isCompletedExceptionally();
+            assertThat(results.get(1).join()).isTrue();
+            assertThat(checked).containsExactly("running", "y", "d", "x", "c", "b");
         }
     }
 }

@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.TrafficObserver;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.ConnectionLimits;
@@ -230,6 +231,22 @@ final class ConnectionLimiterTest {
             assertThat(limiter.countConnect(client, ADDRESS, NOW)).isNull();
             limiter.forgive(client);
         }
+    }
+
+    @Test
+    void failedLoginsBanAnAddressInOtherTenantsOnlyIfManyTenantsFail() {
+        limiter = limiter(ConnectionLimits.DEFAULT.flapping(), TWICE);
+        ClientId client = new ClientId("c");
+        for (int i = 0; i < 100; i++) {
+            limiter.countAuthFailure(new Tenant("gone"), client, null, ADDRESS, NOW);
+        }
+        assertThat(limiter.isAddressBanned(new Tenant("gone"), client, null, ADDRESS, NOW)).isTrue();
+        assertThat(limiter.reasonToReject(client, ADDRESS, NOW)).isNull();
+
+        for (int i = 0; i < 18; i++) {
+            limiter.countAuthFailure(new Tenant("t" + i), client, null, ADDRESS, NOW);
+        }
+        assertThat(limiter.reasonToReject(client, ADDRESS, NOW)).isEqualTo(RejectReason.ADDRESS_FAILS);
     }
 
     @Test

@@ -42,7 +42,7 @@ final class RetainedMessageWriter {
         if (message == null) {
             noTopic.increment();
             LOG.warn(
-                    "topic={} msgId={} is not retained: it has no valid MQTT topic",
+                    "topic={} msgId={} is not retained: it has no valid MQTT topic, or is older than its tenant",
                     received.getTopic(),
                     received.getMsgId());
         }

@@ -99,7 +99,7 @@ record RoutedMessageHandler(
         if (message == null || topic == null) {
             noTopic.increment();
             LOG.warn(
-                    "topic={} msgId={} is not delivered: it has no valid MQTT topic",
+                    "topic={} msgId={} is not delivered: it has no valid MQTT topic, or is older than its tenant",
                     stored.getTopic(),
                     stored.getMsgId());
             return CompletableFuture.completedStage(null);

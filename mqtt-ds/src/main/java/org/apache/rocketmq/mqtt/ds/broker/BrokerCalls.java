@@ -76,7 +76,7 @@ public final class BrokerCalls {
         this.blocks = new PulledBlocks(connections.host);
         this.admin = new BrokerAdmin(connections);
         this.slaves = new SlaveProgress(admin);
-        this.keys = new KeyIndex(connections);
+        this.keys = new KeyIndex(connections, found -> owners.isInHistory(found));
         this.replies = new ReplyCalls(connections);
         this.sends = new SendCalls(connections);
         this.capabilities = new CapabilityPoller(new BrokerFactsCalls(connections.pulls));

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageExt;
@@ -32,12 +33,14 @@ public final class KeyIndex {
     private static final int MAX_LATEST = 64;
 
     private final BrokerConnections connections;
+    private final Predicate<MessageExt> isInHistory;
     private final Map<Broker, Sample> samples = new ConcurrentHashMap<>();
 
     /** @param term an index that has a message of the present term has passed the offsets of a log that was cut */
     private record Sample(String topic, String key, int bodyBytes, MasterTerm term) {}
 
-    KeyIndex(BrokerConnections connections) {
+    KeyIndex(BrokerConnections connections, Predicate<MessageExt> isInHistory) {
+        this.isInHistory = isInHistory;
         this.connections = connections;
     }
 
@@ -128,14 +131,9 @@ public final class KeyIndex {
         header.setIndexType(MessageConst.INDEX_KEY_TYPE);
         return connections
                 .callMaster(connections.pulls, broker, RequestCode.QUERY_MESSAGE, header)
-                .thenApply(response -> switch (response.getCode()) {
-                    case ResponseCode.SUCCESS ->
-                        EncodedMessages.in(response.getBody()).stream()
-                                .filter(found -> topic.equals(found.getTopic()) && key.equals(found.getKeys()))
-                                .toList();
-                    case ResponseCode.QUERY_NOT_FOUND -> List.of();
-                    default -> throw AsyncRemotingClient.refusal("messages of " + key + " on " + broker, response);
-                });
+                .thenApply(response -> allIn(response, broker, topic, key)
+                        .filter(found -> key.equals(found.getKeys()))
+                        .toList());
     }
 
     public static QueryMessageRequestHeader query(String topic, String key) {
@@ -149,15 +147,19 @@ public final class KeyIndex {
         return header;
     }
 
-    private static Optional<MessageExt> messageIn(RemotingCommand response, Broker broker, String topic, String key) {
+    private Optional<MessageExt> messageIn(RemotingCommand response, Broker broker, String topic, String key) {
         return messagesIn(response, broker, topic, key).findFirst();
     }
 
-    private static Stream<MessageExt> messagesIn(RemotingCommand response, Broker broker, String topic, String key) {
+    private Stream<MessageExt> messagesIn(RemotingCommand response, Broker broker, String topic, String key) {
+        return allIn(response, broker, topic, key).filter(found -> key.equals(MessageCodec.uniqueKey(found)));
+    }
+
+    private Stream<MessageExt> allIn(RemotingCommand response, Broker broker, String topic, String key) {
         return switch (response.getCode()) {
             case ResponseCode.SUCCESS ->
                 EncodedMessages.in(response.getBody()).stream()
-                        .filter(found -> topic.equals(found.getTopic()) && key.equals(MessageCodec.uniqueKey(found)));
+                        .filter(found -> topic.equals(found.getTopic()) && isInHistory.test(found));
             case ResponseCode.QUERY_NOT_FOUND -> Stream.empty();
             default -> throw AsyncRemotingClient.refusal("message " + key + " on " + broker, response);
         };

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.FairShares;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.ClientEvents;
@@ -62,7 +63,7 @@ final class EventBuffer implements ClientEvents {
         Queue<ClientEvent> own;
         synchronized (this) {
             own = waiting.get(tenant);
-            if ((own == null ? 0 : own.size()) >= ROOM - total) {
+            if (!FairShares.hasRoom(own == null ? 0 : own.size(), total, ROOM)) {
                 dropped.increment();
                 return;
             }

@@ -74,7 +74,6 @@ final class EventHistory implements StoredClientEvents {
             answers.forEach(answer -> messages.addAll(answer.join()));
             Set<String> ids = new HashSet<>();
             return messages.stream()
-                    .filter(cluster.calls().owners()::isInHistory)
                     .filter(message -> !ReceiptJson.TYPE.equals(message.getTags()))
                     .map(message -> JsonParser.parseString(new String(message.getBody(), StandardCharsets.UTF_8))
                             .getAsJsonObject())

@@ -17,6 +17,7 @@ import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.ReceiptRequest;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.Meters;
@@ -200,8 +201,10 @@ public final class ReceiptDesk implements Receipts {
                 now,
                 ReceiptJson.of(message, client, outcome, now, gateway),
                 false);
+        // A tenant can take half of the sum, which must leave room for the awaited receipts of others.
+        long unpublished = Tenant.of(client).isDefault() ? MOST_UNPUBLISHED : MOST_UNPUBLISHED / 2;
         return timetable
-                .add(receipt, new Quota(settings.most() + MOST_UNPUBLISHED, Long.MAX_VALUE))
+                .add(receipt, new Quota(settings.most() + unpublished, Long.MAX_VALUE))
                 .thenAcceptBoth(timetable.cancel(request.messageId()), (added, waited) -> {});
     }
 }

@@ -4,11 +4,15 @@ package org.apache.rocketmq.mqtt.ds.event;
 import com.google.gson.JsonParser;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
@@ -51,9 +55,13 @@ public final class ReceiptPublisher implements TimetableWorker.Work {
     @Override
     public List<CompletionStage<Void>> start(List<Entry> entries, BooleanSupplier sure) {
         List<Message> messages = entries.stream().map(this::eventOf).toList();
-        CompletionStage<Set<Object>> unsent = events.sendOnce(messages).thenApply(Set::copyOf);
+        // Each tenant waits only for its own topic.
+        Map<String, CompletionStage<Set<Object>>> unsent = new HashMap<>();
+        messages.stream()
+                .collect(Collectors.groupingBy(Message::getTopic))
+                .forEach((name, own) -> unsent.put(name, events.sendOnce(own).thenApply(Set::copyOf)));
         return IntStream.range(0, entries.size())
-                .mapToObj(i -> publish(entries.get(i), subscribers).thenAcceptBoth(unsent, (done, failed) -> {
+                .mapToObj(i -> publish(entries.get(i), subscribers).thenAcceptBoth(Objects.requireNonNull(unsent.get(messages.get(i).getTopic())), (done, failed) -> {
                     if (failed.contains(messages.get(i))) {
                         throw new GatewayException(Category.RETRY, "topic " + topic + " has not stored it");
                     }
@@ -108,7 +116,6 @@ public final class ReceiptPublisher implements TimetableWorker.Work {
             return Stages.all(answers)
                     .thenApply(done -> answers.stream()
                             .flatMap(answer -> answer.join().stream())
-                            .filter(cluster.calls().owners()::isInHistory)
                             .filter(stored -> ReceiptJson.TYPE.equals(stored.getTags())
                                     && messageId.equals(messageIdIn(stored.getBody())))
                             .sorted(Comparator.comparingLong(MessageExt::getStoreTimestamp))

@@ -54,6 +54,8 @@ public final class InnerBatches {
         if (Namespaces.isOfTenant(batch.getTopic())
                 && Namespaces.tenantOf(batch).isDefault()) {
             messages.forEach(Namespaces::giveToDefaultTenant);
+        } else if (Namespaces.isHidden(batch)) {
+            messages.forEach(Namespaces::hide);
         }
         return messages;
     }

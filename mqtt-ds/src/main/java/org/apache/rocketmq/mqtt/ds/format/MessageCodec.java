@@ -225,7 +225,7 @@ public final class MessageCodec {
 
     private static @Nullable TopicName validTopic(MessageExt stored, String local) {
         Tenant tenant = Namespaces.tenantOf(stored);
-        return TopicName.fault(local) == null && canQualify(tenant, local)
+        return !Namespaces.isHidden(stored) && TopicName.fault(local) == null && canQualify(tenant, local)
                 ? tenant.qualify(new TopicName(local))
                 : null;
     }

@@ -4,7 +4,6 @@ package org.apache.rocketmq.mqtt.ds.format;
 import java.util.Set;
 import org.apache.rocketmq.common.message.MessageAccessor;
 import org.apache.rocketmq.common.message.MessageExt;
-import org.apache.rocketmq.mqtt.common.internal.TenantEntry;
 import org.apache.rocketmq.mqtt.common.internal.TenantNamespaces;
 import org.apache.rocketmq.mqtt.common.internal.Tenants;
 import org.apache.rocketmq.mqtt.common.model.ReceiptRequest;
@@ -33,7 +32,8 @@ public record NamespaceOwners(Set<String> ownTopics, Tenants tenants) {
     }
 
     /**
-     * Decides what {@link Namespaces#tenantOf(MessageExt)} returns for a message that a broker has sent.
+     * Decides what {@link Namespaces#tenantOf(MessageExt)} returns for a message that a broker has sent. Hides one that is
+     * older than its tenant, so no reader needs a check of its own.
      *
      * @param isFromItsTopic whether it was pulled from its topic. Gateways pull only their own namespaced topics and those of
      *     tenants, and a reader may outlast its tenant
@@ -43,6 +43,9 @@ public record NamespaceOwners(Set<String> ownTopics, Tenants tenants) {
         if (!named.isDefault()) {
             if (!isOwn(stored.getTopic())
                     && (isFromItsTopic || tenants.namespaces().hasEverExisted(named))) {
+                if (!isInHistory(stored)) {
+                    Namespaces.hide(stored);
+                }
                 return;
             }
             Namespaces.giveToDefaultTenant(stored);
@@ -65,8 +68,9 @@ public record NamespaceOwners(Set<String> ownTopics, Tenants tenants) {
 
     /** False for a message from before the creation of its tenant, which may be that of another team. */
     public boolean isInHistory(MessageExt stored) {
-        Tenant tenant = Namespaces.tenantOf(stored);
-        TenantEntry entry = tenant.isDefault() ? null : tenants.find(tenant);
-        return entry == null || stored.getStoreTimestamp() >= entry.createdAtMillis();
+        long beginning = tenants.beginningOf(Namespaces.tenantOf(stored));
+        // A broker whose clock is behind must not hide the first messages of devices.
+        return stored.getStoreTimestamp() >= beginning
+                || (GatewayMark.isOn(stored) && stored.getBornTimestamp() >= beginning);
     }
 }

@@ -20,6 +20,9 @@ public final class Namespaces {
     /** A property that exists only in memory. No producer can set it, because it contains the end of a name. */
     private static final String OF_DEFAULT_TENANT = "ofDefaultTenant" + MessageDecoder.NAME_VALUE_SEPARATOR;
 
+    /** Another one: see {@link NamespaceOwners#isInHistory}. */
+    private static final String BEFORE_TENANT = "beforeTenant" + MessageDecoder.NAME_VALUE_SEPARATOR;
+
     private static final char SEPARATOR = '%';
 
     private Namespaces() {}
@@ -39,6 +42,15 @@ public final class Namespaces {
 
     static void giveToDefaultTenant(MessageExt stored) {
         MessageAccessor.putProperty(stored, OF_DEFAULT_TENANT, "1");
+    }
+
+    /** The message keeps its offsets, but has no MQTT topic, and counts in no light queue. */
+    static void hide(MessageExt stored) {
+        MessageAccessor.putProperty(stored, BEFORE_TENANT, "1");
+    }
+
+    static boolean isHidden(MessageExt stored) {
+        return stored.getProperty(BEFORE_TENANT) != null;
     }
 
     /** The name of its topic within its tenant. */
@@ -71,6 +83,6 @@ public final class Namespaces {
 
     /** Whether a message may count in a light queue. Brokers add it to any queue that it names. */
     public static boolean mayEnter(MessageExt stored, String queue) {
-        return tenantOf(stored).equals(LmqNames.tenantOf(queue));
+        return tenantOf(stored).equals(LmqNames.tenantOf(queue)) && !isHidden(stored);
     }
 }

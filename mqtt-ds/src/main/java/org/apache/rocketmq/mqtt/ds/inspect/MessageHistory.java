@@ -101,7 +101,6 @@ public record MessageHistory(Cluster cluster, ParentTopics parents, BucketUse bu
     private @Nullable Hit hitOfTopic(TopicName topic, Broker broker, MessageExt stored) {
         parents.removeCopiedProperties(stored);
         return topic.equals(MessageCodec.topicOf(stored))
-                        && cluster.calls().owners().isInHistory(stored)
                 ? hitOf(broker, stored)
                 : null;
     }
@@ -125,7 +124,7 @@ public record MessageHistory(Cluster cluster, ParentTopics parents, BucketUse bu
 
     private @Nullable Hit hitInQueue(LightQueue queue, QueueAddress part, MessageExt stored, PageSearch search) {
         boolean isInOtherPart = !part.topic().equals(queue.name()) && MessageCodec.offsetIn(stored, queue.name()) >= 0;
-        if (isInOtherPart || !queue.has(stored) || !cluster.calls().owners().isInHistory(stored)) {
+        if (isInOtherPart || !queue.has(stored)) {
             return null;
         }
         Reference reference = Reference.decode(stored, queue.name());

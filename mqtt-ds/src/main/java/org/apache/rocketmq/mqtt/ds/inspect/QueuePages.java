@@ -12,6 +12,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.internal.MessageRun;
 import org.apache.rocketmq.mqtt.common.model.Lifetimes;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -46,8 +47,8 @@ final class QueuePages {
     private final Cache<Key, Page> summaries;
     private final Cache<Key, Page> details;
 
-    /** Offsets are valid for one server and one generation of its log. */
-    private record Key(ReadSource source, String queue, long offset) {}
+    /** Offsets are valid for one server and one generation of its log. A new tenant does not use the pages of its predecessor. */
+    private record Key(ReadSource source, String queue, long offset, long tenantSince) {}
 
     /**
      * @param runs each message, or one run for all of them
@@ -85,8 +86,9 @@ final class QueuePages {
         return BYTES_OF_RUN + (head == null ? 0 : head.weight());
     }
 
-    private static Key keyOf(LightQueue queue, long offset) {
-        return new Key(queue.broker().readSource(), queue.name(), offset);
+    private Key keyOf(LightQueue queue, long offset) {
+        long tenantSince = calls.owners().tenants().beginningOf(LmqNames.tenantOf(queue.name()));
+        return new Key(queue.broker().readSource(), queue.name(), offset, tenantSince);
     }
 
     /** Null unless it was read recently. */

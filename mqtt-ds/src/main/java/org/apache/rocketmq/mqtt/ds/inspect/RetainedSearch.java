@@ -95,7 +95,6 @@ record RetainedSearch(Cluster cluster, ParentTopics parents, boolean isQueuedByP
                 parents.removeCopiedProperties(stored);
                 Message message = MessageCodec.decode(stored);
                 if (message != null
-                        && cluster.calls().owners().isInHistory(stored)
                         && message.retain()
                         && !message.payload().isEmpty()
                         && message.topic().equals(topic)) {

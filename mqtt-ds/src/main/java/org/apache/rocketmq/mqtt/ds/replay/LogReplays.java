@@ -12,10 +12,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import org.apache.rocketmq.mqtt.common.internal.FairShares;
 import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.internal.ReplayPosition;
 import org.apache.rocketmq.mqtt.common.internal.Replays;
@@ -23,6 +23,7 @@ import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Meters;
@@ -50,7 +51,7 @@ public final class LogReplays implements Replays, AutoCloseable {
     private final boolean hasPrivateP2p;
     private final BooleanSupplier allSupport;
     private final int most;
-    private final AtomicInteger open = new AtomicInteger();
+    private final FairShares open; // guarded by this
 
     // owned by the replay thread
     private final Map<String, TopicHistory> histories = new HashMap<>();
@@ -75,7 +76,8 @@ public final class LogReplays implements Replays, AutoCloseable {
         this.hasPrivateP2p = hasPrivateP2p;
         this.allSupport = allSupport;
         this.most = settings.most();
-        meters.gauge("mqtt_replays", open::get);
+        this.open = new FairShares(most);
+        meters.gauge("mqtt_replays", this::count);
     }
 
     /** @deprecated use the constructor that shares the memory budget of the gateway */
@@ -140,8 +142,8 @@ public final class LogReplays implements Replays, AutoCloseable {
 
     @Override
     public @Nullable Replay open(TopicFilter topics, ClientId reader, ReplayPosition from) {
-        if (open.incrementAndGet() > most) {
-            open.decrementAndGet();
+        Tenant tenant = Tenant.of(topics);
+        if (!reserve(tenant)) {
             return null;
         }
         String parent = context.parents.of(topics.value());
@@ -167,10 +169,24 @@ public final class LogReplays implements Replays, AutoCloseable {
 
             @Override
             public void close() {
-                open.decrementAndGet();
+                release(tenant);
                 thread.execute(() -> end(parent, opened.join()));
             }
         };
+    }
+
+    private synchronized boolean reserve(Tenant tenant) {
+        boolean fits = tenant.isDefault() ? open.total() < most : open.hasRoom(tenant);
+        open.add(tenant, fits ? 1 : 0);
+        return fits;
+    }
+
+    private synchronized void release(Tenant tenant) {
+        open.add(tenant, -1);
+    }
+
+    private synchronized long count() {
+        return open.total();
     }
 
     private void end(String parent, TopicReplay replay) {

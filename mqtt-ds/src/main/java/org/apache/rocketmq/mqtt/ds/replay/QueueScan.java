@@ -233,8 +233,7 @@ final class QueueScan {
         for (MessageExt each : messages) {
             size += BYTES_BESIDE_BODY + (each.getBody() == null ? 0 : each.getBody().length);
             for (LogEntry entry : LogEntry.in(each, queue.broker(), context.parents, isWanted)) {
-                if (entry.position() >= readTo
-                        && context.cluster.calls().owners().isInHistory(each)) {
+                if (entry.position() >= readTo) {
                     entries.add(entry);
                     bytes += entry.stored().weight();
                 }

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.meta.state;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.apache.rocketmq.mqtt.common.internal.FairShares;
 import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.Receipts;
 import org.apache.rocketmq.mqtt.common.internal.Timetable;
@@ -11,6 +12,7 @@ import org.apache.rocketmq.mqtt.common.internal.Timetable.Entry;
 import org.apache.rocketmq.mqtt.common.internal.TimetableWorker;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.apache.rocketmq.mqtt.meta.state.TimetableKeys.Row;
 import org.apache.rocketmq.mqtt.meta.state.TimetableKeys.Totals;
@@ -41,6 +43,13 @@ record TimetableRows(StateTransaction transaction, TimetableKeys keys) {
         }
         if (!entry.owner().isEmpty() && unitsOf(entry.owner()) + entry.units() > quota.ofOwner()) {
             return full("this client", quota.ofOwner());
+        }
+        Tenant tenant = entry.tenant();
+        if (!tenant.isDefault() && transaction.head.uses(Feature.FORMAT_5)) {
+            QuotaKeys.Account own = quotas().account(tenant.prefix(), kind());
+            if (own.limit() == null && !FairShares.hasRoom(own.used(), before.units(), quota.ofAll())) {
+                return full("this tenant", own.used());
+            }
         }
         ClientId client = entry.owner().isEmpty() ? null : new ClientId(entry.owner());
         String author = client == null || entry.author() == null
@@ -135,7 +144,7 @@ record TimetableRows(StateTransaction transaction, TimetableKeys keys) {
     /** Removes an entry if it is a tenant's, also after its work has begun. */
     void removeIfOf(Tenant tenant, String id) {
         Row row = find(id);
-        if (row != null && Tenant.of(row.entry().message().topic()).equals(tenant)) {
+        if (row != null && row.entry().tenant().equals(tenant)) {
             remove(row);
         }
     }

@@ -136,6 +136,26 @@ final class TenantRowsTest extends StateTestBase {
     }
 
     @Test
+    void withFormat5ATenantWithoutAQuotaLeavesRoomInATimetable() {
+        assertThat(fill(ACME, "receipts", "a")).isEqualTo(16);
+        writer.done("n1", new Command.JoinNode("n1", 1, "n1:1", null, Set.of(Feature.FLEETS.name(), Feature.FORMAT_5.name())));
+
+        assertThat(fill(ACME, "delayed", "a")).isEqualTo(8);
+        assertThat(fill(NEIGHBOUR, "delayed", "b")).isEqualTo(4);
+        limit(ACME.prefix(), DELAYED, 9);
+        assertThat(fill(ACME, "delayed", "c")).isOne();
+        assertThat(fill(Tenant.DEFAULT, "delayed", "d")).isEqualTo(3);
+    }
+
+    private long fill(Tenant tenant, String timetable, String id) {
+        return IntStream.range(0, 20)
+                .mapToObj(i -> new Timetable.Entry(id + i, "key", "", 0, message(tenant, "t"), false))
+                .map(entry -> writer.apply("n1", new Command.AddTimed(timetable, entry, new Timetable.Quota(16, 16))))
+                .filter(Result.DONE::equals)
+                .count();
+    }
+
+    @Test
     void aTenantHasAQuotaOfQueuesFromTheStart() {
         ClientId client = connected(ACME, "ann", "a").client();
         for (int i = 0; i < 1_000; i++) {

@@ -12,12 +12,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.MemoryAccessStore;
+import org.apache.rocketmq.mqtt.common.internal.TenantEntry;
+import org.apache.rocketmq.mqtt.common.internal.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.internal.TimetableWorker;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -31,6 +36,8 @@ import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The commands and queries of timetables, and their worker, on the real tables. */
 final class TimetableTest extends StateTestBase {
@@ -39,6 +46,7 @@ final class TimetableTest extends StateTestBase {
     private final List<Runnable> tasks = new ArrayList<>();
     private final List<String> started = new ArrayList<>();
     private final Map<String, CompletableFuture<Void>> work = new HashMap<>();
+    private final Tenants tenants = Tenants.of(new MemoryAccessStore().newFeed());
     private final CountingMeters meters = new CountingMeters();
 
     @BeforeEach
@@ -254,6 +262,44 @@ final class TimetableTest extends StateTestBase {
         assertThat(tasks).as("an empty timetable is not polled").isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"acme, '', false", "'', acme, false", "acme, acme2, true"})
+    void stuckEntriesOfATenantDelayNoOtherAndKeepTheirOrder(String stuck, String other, boolean restarts) {
+        Tenant acme = new Tenant("acme");
+        assertThat(tenants.replace(acme, null, new TenantEntry(acme, TenantEntry.State.ACTIVE, 0, List.of()))).isCompleted();
+        List<String> ids = IntStream.range(0, 100).mapToObj(Integer::toString).toList();
+        ids.forEach(id -> addLarge(stuck, id));
+        List<String> done = new ArrayList<>();
+        for (int run = 0; run < (restarts ? 2 : 1); run++) {
+            tasks.clear();
+            addLarge(other, "other" + run);
+            startWorker();
+            for (int round = 0; round < 3; round++) {
+                ids.stream().filter(work::containsKey).forEach(id -> end(id, Category.RETRY));
+                runTasks();
+            }
+            assertThat(started).contains("other" + run);
+            assertThat(work).hasSizeLessThan(55);
+        }
+
+        started.clear();
+        ids.stream().filter(work::containsKey).forEach(id -> end(id, Category.RETRY));
+        for (int round = 0; round < 20; round++) {
+            runTasks();
+            started.forEach(each -> done.add(each.replace(" again", "")));
+            started.clear();
+            work.keySet().forEach(id -> end(id, null));
+        }
+        assertThat(done).isEqualTo(ids);
+        assertThat(page(Timetable.Selection.BEGUN, null, 1).total()).isZero();
+    }
+
+    private void addLarge(String tenant, String id) {
+        TopicName topic = new Tenant(tenant).qualify(new TopicName(id.replaceAll("^\\d+", "t")));
+        Message message = new Message(topic, Payload.of(new byte[100 << 10]), Qos.AT_LEAST_ONCE, false, null);
+        add(new Timetable.Entry(id, "", "", 1, message, false), Timetable.Quota.NONE);
+    }
+
     private void startWorker() {
         Scheduler scheduler = new Scheduler() {
             @Override
@@ -269,6 +315,7 @@ final class TimetableTest extends StateTestBase {
         new TimetableWorker(
                         new Direct(),
                         (entries, sure) -> entries.stream().map(this::start).toList(),
+                        tenants,
                         scheduler,
                         meters,
                         Host.system())
