@@ -151,12 +151,12 @@ final class AccessControl {
      * @throws ConfigurationException if a class of the user cannot be used
      * @throws GatewayException FATAL, if the rules have a fault
      */
-    static Authorizer authorizer(AclChoice acl, AccessFeed feed, Scheduler scheduler, Meters meters) {
+    static Authorizer authorizer(AclChoice acl, AccessFeed feed, Scheduler scheduler, Meters meters, Host host) {
         if (acl.own().isPresent()) {
             return Plugin.load(acl.own().get(), Authorizer.class);
         }
 
-        RuleAuthorizer rules = RuleAuthorizer.open(acl.file().orElse(null), acl.allowsOtherwise(), meters);
+        RuleAuthorizer rules = RuleAuthorizer.open(acl.file().orElse(null), acl.otherwise(), host::millis, meters);
         Scheduler.RepeatingTask unused = scheduler.every(
                 WatchedFiles.CHECK_INTERVAL.toMillis(), rules::reloadIfChanged); // ends with the scheduler
         AccessCopy unusedCopy = AccessCopy.of(feed, AccessStore.RULES, rows -> rules.useRows(rows.values()));

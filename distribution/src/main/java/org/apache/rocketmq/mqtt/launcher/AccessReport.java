@@ -136,7 +136,7 @@ record AccessReport(
     @SuppressWarnings("ReferenceEquality")
     public Rules rules(Tenant tenant) {
         if (authorizer instanceof RuleAuthorizer own) {
-            boolean allowsOtherwise = !tenant.isDefault() || configured.acl().allowsOtherwise();
+            boolean allowsOtherwise = own.allowsOtherwise(tenant);
             if (!own.hasRules(tenant) && allowsOtherwise) {
                 return new Rules("none", null, true, List.of());
             }
@@ -185,7 +185,7 @@ record AccessReport(
                     own.listing().rules().stream().map(RuleListing.Line::text).toList();
             digests.put(
                     "aclFile or aclDefault",
-                    texts.hashCode() + " " + configured.acl().allowsOtherwise());
+                    texts.hashCode() + " " + own.allowsOtherwise(Tenant.DEFAULT));
         }
         return digests;
     }

@@ -236,7 +236,7 @@ class GatewayBeans {
             Meters meters,
             ThreadScheduler scheduler,
             Host host) {
-        Authorizer authorizer = AccessControl.authorizer(settings.acl(), accessFeed, scheduler, meters);
+        Authorizer authorizer = AccessControl.authorizer(settings.acl(), accessFeed, scheduler, meters, host);
         if (authorizer instanceof RuleAuthorizer rules) {
             rules.onChange(tenant -> stage.accessChanges().ifPresent(live -> live.rulesChanged(tenant)));
         }

@@ -117,7 +117,7 @@ final class PluginTest {
                             Host.system())))
                     .isEqualTo(2);
             assertThat(exitStatus(() -> AccessControl.authorizer(
-                            acl, new MemoryAccessStore().newFeed(), scheduler, new CountingMeters())))
+                            acl, new MemoryAccessStore().newFeed(), scheduler, new CountingMeters(), Host.system())))
                     .isEqualTo(2);
         }
     }

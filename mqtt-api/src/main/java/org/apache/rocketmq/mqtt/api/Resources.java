@@ -57,6 +57,7 @@ import org.apache.rocketmq.mqtt.api.resource.ReceiptResource;
 import org.apache.rocketmq.mqtt.api.resource.RefusalResource;
 import org.apache.rocketmq.mqtt.api.resource.ReplayResource;
 import org.apache.rocketmq.mqtt.api.resource.RetainedResource;
+import org.apache.rocketmq.mqtt.api.resource.RulePreviews;
 import org.apache.rocketmq.mqtt.api.resource.RuleResource;
 import org.apache.rocketmq.mqtt.api.resource.SessionChanges;
 import org.apache.rocketmq.mqtt.api.resource.SessionResource;
@@ -242,7 +243,7 @@ final class Resources {
         Tenants tenants = ports.devices().ports().tenants();
         routes.addAll(new AuditResource(access.audit(), tenants, calls).routes());
         routes.addAll(new UserResource(source, store, barrier, files, tenants, calls).routes());
-        routes.addAll(new StoredRuleResource(source, store, barrier).routes());
+        routes.addAll(new StoredRuleResource(source, store, barrier, new RulePreviews(ports.clients(), calls), calls).routes());
         routes.addAll(new RuleResource(
                         source, checks, new KnownPersons(operations, ports.clients(), ports.history(), calls), calls)
                 .routes());

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
+import org.apache.rocketmq.mqtt.common.internal.RulesOfClients;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -18,13 +19,15 @@ import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.QueuePosition;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
+import org.apache.rocketmq.mqtt.common.port.LoginRules;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 
 /** The connected clients of one gateway in memory. All subscribe to {@code a/#}, and have three waiting messages. */
-final class FakeClients implements ConnectedClients {
+final class FakeClients implements ConnectedClients, RulesOfClients {
 
     private static final TopicFilter FILTER = new TopicFilter("a/#");
 
@@ -159,5 +162,21 @@ final class FakeClients implements ConnectedClients {
         changed.add(client.value());
         directory.forget(client);
         return CompletableFuture.completedStage(null);
+    }
+
+    @Override
+    public LoginRules rulesOf(ClientId client) {
+        return LoginRules.NONE;
+    }
+
+    /** Any denial ends all subscriptions. */
+    @Override
+    public synchronized CompletionStage<Preview> preview(Draft draft) {
+        List<Loss> all = connections.values().stream()
+                .filter(each -> Tenant.of(each.client()).equals(draft.tenant()))
+                .map(each -> new Loss(each.client().value(), each.user(), "subscribe", FILTER.value(), true))
+                .toList();
+        List<Loss> lost = draft.text().contains("deny") ? all : List.of();
+        return CompletableFuture.completedStage(new Preview(all.size(), 0, lost.size(), lost, List.of()));
     }
 }

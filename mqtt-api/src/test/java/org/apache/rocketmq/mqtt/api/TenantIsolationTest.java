@@ -142,6 +142,7 @@ final class TenantIsolationTest extends TwoGateways {
             PUT /users/{name} 200 - /users/bob {"password":"new"}
             POST /users/import 200 "added":1 = {"users":[{"name":"carl","hash":"hash"}]}
             DELETE /users/{name} 200 - /users/anna
+            POST /rules/preview 200 "user":"anna" = {"text":"deny both topic=#"}
             PUT /rules/stored 200 - = {"text":"deny both topic=#"}
             PUT /tokens/{name} 200 - /tokens/new {"role":"admin"}
             DELETE /tokens/{name} 200 - /tokens/ci

@@ -8,6 +8,7 @@ import com.google.gson.JsonParser;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.junit.jupiter.api.Test;
 
 final class UsersAndRulesTest extends TwoGateways {
@@ -189,5 +190,43 @@ final class UsersAndRulesTest extends TwoGateways {
 
         assertThat(importTwo("'overwrite':true,").toString()).contains("a was removed during this import");
         assertThat(two.get("/users", "UserPage").toString()).contains("\"b\"").doesNotContain("\"a\"");
+    }
+
+    private int storeRules(String text) throws Exception {
+        return one.send("PUT", "/rules/stored", "{\"text\":\"" + text + "\"}").statusCode();
+    }
+
+    private List<AccessStore.Row> ruleRows(String prefix) {
+        return directory.access.list(AccessStore.RULES, prefix, "", AccessStore.MAX_NAMES).toCompletableFuture().join();
+    }
+
+    @Test
+    void aPreviewAddsUpAllGateways() throws Exception {
+        one.clients.connect("a", "plant");
+        two.clients.connect("b", "plant");
+
+        assertThat(SignInCluster.success(one.send("POST", "/rules/preview", "{\"text\":\"deny both\"}"), "RulePreview").toString())
+                .contains("\"connected\":2", "\"affected\":2", "\"a\"", "\"b\"");
+        assertThat(ruleRows("")).isEmpty();
+    }
+
+    @Test
+    void keepsAFewFormerRulesOnceSubscriptionsCanBePartial() throws Exception {
+        storeRules("allow both");
+        assertThat(ruleRows("")).map(AccessStore.Row::name).containsExactly(AccessStore.RULES, AccessStore.NEW_RULES);
+
+        for (int i = 0; i < 2 * AccessStore.MAX_FORMER_RULES; i++) {
+            assertThat(storeRules("allow partial user=" + i)).isEqualTo(200);
+        }
+        assertThat(ruleRows(AccessStore.FORMER_RULES)).hasSizeBetween(1, AccessStore.MAX_FORMER_RULES);
+    }
+
+    @Test
+    void storesNothingThatAnEarlierReleaseCannotRead() throws Exception {
+        cluster.join("old", Feature.compatibleWith("2.0.0"));
+
+        assertThat(storeRules("allow both client~=a")).isEqualTo(409);
+        assertThat(storeRules("allow partial")).isEqualTo(200);
+        assertThat(ruleRows("")).hasSize(1);
     }
 }

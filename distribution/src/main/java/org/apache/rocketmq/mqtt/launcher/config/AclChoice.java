@@ -3,27 +3,38 @@ package org.apache.rocketmq.mqtt.launcher.config;
 
 import java.nio.file.Path;
 import java.util.Optional;
+import org.apache.rocketmq.mqtt.cs.access.AclDefault;
 import org.apache.rocketmq.mqtt.launcher.config.AccessSettings.Own;
 
 /**
  * What decides about publishing and subscribing: the stored rules and those of a file, or a class.
  *
  * @param file of rules
- * @param allowsOtherwise whether a request is allowed if no rule matches
+ * @param otherwise the decision if no rule matches
  * @param own class of the user that decides
  * @param coversReading whether it also decides which messages operators can read
  */
-public record AclChoice(Optional<Path> file, boolean allowsOtherwise, Optional<Own> own, boolean coversReading) {
+public record AclChoice(Optional<Path> file, AclDefault otherwise, Optional<Own> own, boolean coversReading) {
+
+    public AclChoice(Optional<Path> file, boolean allowsOtherwise, Optional<Own> own, boolean coversReading) {
+        this(file, allowsOtherwise ? AclDefault.ALLOW : AclDefault.DENY, own, coversReading);
+    }
 
     public AclChoice(Optional<Path> file, boolean allowsOtherwise, Optional<Own> own) {
         this(file, allowsOtherwise, own, false);
     }
 
+    /** Whether a request is allowed if no rule matches, and none are stored. */
+    public boolean allowsOtherwise() {
+        return otherwise != AclDefault.DENY;
+    }
+
     static AclChoice of(Validation checked) {
+        String decision = checked.isSet(AclKeys.DEFAULT) ? checked.get(AclKeys.DEFAULT) : "";
         boolean hasRules = checked.find(AclKeys.FILE).isPresent();
         Optional<Path> file = checked.file(AclKeys.FILE);
         Optional<String> className = checked.find(AclKeys.CLASS);
-        if (className.isPresent() && !hasRules && checked.isSet(AclKeys.DEFAULT)) {
+        if (className.isPresent() && !hasRules && (decision.equals("allow") || decision.equals("deny"))) {
             checked.fault(AclKeys.DEFAULT, "set beside aclClass", "one of them");
         }
         if (hasRules && className.isPresent()) {
@@ -33,11 +44,14 @@ public record AclChoice(Optional<Path> file, boolean allowsOtherwise, Optional<O
             checked.fault(AclKeys.PLUGIN_FILE, "set without a class", "aclClass, too");
         }
         Optional<Path> properties = checked.file(AclKeys.PLUGIN_FILE);
-        // The first stored rule must not lock out all other clients of a gateway that was open.
-        boolean isOpen = !hasRules && !checked.isSet(AclKeys.DEFAULT);
+        AclDefault otherwise = switch (decision) {
+            case "allow" -> AclDefault.ALLOW;
+            case "deny" -> AclDefault.DENY;
+            default -> hasRules ? AclDefault.DENY : decision.isEmpty() ? AclDefault.UNSET : AclDefault.DENY_IF_NEW;
+        };
         return new AclChoice(
                 file,
-                isOpen || checked.get(AclKeys.DEFAULT).equals("allow"),
+                otherwise,
                 className.map(name -> new Own(name, properties)),
                 checked.get(AclKeys.COVERS_READING));
     }

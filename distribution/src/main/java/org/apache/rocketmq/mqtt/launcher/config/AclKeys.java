@@ -15,8 +15,9 @@ final class AclKeys {
             .describe(
                     "Rules for publishing and subscribing, for example `conf/acl.conf`; the stored rules come before them.");
     static final Key<String> DEFAULT = AUTHORIZATION
-            .key("aclDefault", "deny", Syntax.oneOf("deny", "allow"))
-            .describe("Decision if no rule matches; `allow` if neither this key nor `aclFile` is set.");
+            .key("aclDefault", "deny", Syntax.oneOf("deny", "allow", "denyIfNew"))
+            .describe(
+                    "Decision if no rule matches; `allow` if neither this key nor `aclFile` is set. The shipped `conf/service.conf` sets `denyIfNew`, which denies with `aclFile` or stored rules, unless these began in an earlier release.");
     static final Key<Boolean> HIDE_DENIALS = AUTHORIZATION
             .key("hideSubscribeDenials", "false", Syntax.flag())
             .describe(

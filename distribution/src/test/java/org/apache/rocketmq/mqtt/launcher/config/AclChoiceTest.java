@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.cs.ClientLimits;
+import org.apache.rocketmq.mqtt.cs.access.AclDefault;
 import org.apache.rocketmq.mqtt.cs.access.RuleAuthorizer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -109,5 +110,13 @@ final class AclChoiceTest {
         Path shipped = Path.of("..", "conf", "acl.conf").toAbsolutePath().normalize();
 
         RuleAuthorizer unused = RuleAuthorizer.open(shipped, false, new CountingMeters());
+    }
+
+    @Test
+    void theShippedDefaultFitsStoredRulesAFileAndAClass() {
+        String key = "MQTT_ACL_DEFAULT";
+        assertThat(load(Map.of(key, "denyIfNew")).acl().otherwise()).isEqualTo(AclDefault.DENY_IF_NEW);
+        assertThat(load(Map.of(key, "denyIfNew", "MQTT_ACL_FILE", "conf/acl.conf")).acl().otherwise()).isEqualTo(AclDefault.DENY);
+        assertThat(load(Map.of(key, "denyIfNew", "MQTT_ACL_CLASS", "org.example.OwnTopics")).acl().own()).isPresent();
     }
 }

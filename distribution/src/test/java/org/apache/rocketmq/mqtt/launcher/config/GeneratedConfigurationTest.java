@@ -24,6 +24,8 @@ final class GeneratedConfigurationTest {
 
     /** Values for new installations. The defaults are for configurations of earlier releases. */
     private static final Map<Key<?>, String> SHIPPED = Map.of(
+            AclKeys.DEFAULT,
+            "denyIfNew",
             AclKeys.PRIVATE_P2P,
             "true",
             AclKeys.COVERS_READING,

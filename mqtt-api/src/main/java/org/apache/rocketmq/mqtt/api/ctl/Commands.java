@@ -390,6 +390,13 @@ final class Commands {
             Command.show("rules get", List.of(), "/rules/stored", List.of(), "prints the stored rules")
                     .with(Command.Addition.ONLY_TEXT),
             Command.show(
+                            "rules preview",
+                            List.of(Command.TEXT_FILE),
+                            "/rules/preview",
+                            List.of(),
+                            "which connected clients would lose a right by rules set with this file")
+                    .with("POST"),
+            Command.show(
                             "rules set",
                             List.of(Command.TEXT_FILE),
                             "/rules/stored",

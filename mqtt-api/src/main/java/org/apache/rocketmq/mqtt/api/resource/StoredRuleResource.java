@@ -4,9 +4,11 @@ package org.apache.rocketmq.mqtt.api.resource;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.cluster.AccessBarrier;
+import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
 import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.Request;
@@ -15,17 +17,20 @@ import org.apache.rocketmq.mqtt.api.report.AccessSource;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore.Edit;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore.Row;
+import org.apache.rocketmq.mqtt.common.internal.RuleText;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.jspecify.annotations.Nullable;
 
 /** The rules in the metadata. They are one text, because their order decides. */
-public record StoredRuleResource(AccessSource source, AccessStore store, AccessBarrier barrier) {
+public record StoredRuleResource(AccessSource source, AccessStore store, AccessBarrier barrier, RulePreviews previews, GatewayCalls calls) {
     private static final int MAX_BYTES = 3 << 20;
     /** The rules of all tenants share the memory of a gateway. */
     private static final int MAX_BYTES_OF_TENANT = 64 << 10;
 
     private static final int MAX_WARNINGS = 100;
 
-    record RuleText(@Nullable String text, @Nullable Long revision) {}
+    record NewRules(@Nullable String text, @Nullable Long revision) {}
 
     record StoredRules(
             @Nullable String text,
@@ -42,6 +47,7 @@ public record StoredRuleResource(AccessSource source, AccessStore store, AccessB
                         Role.VIEWER,
                         request ->
                                 read(request).thenApply(row -> describe(request, row.value(), row.revision(), null))),
+                Route.post("/rules/preview", Role.ADMIN, this::preview),
                 Route.put("/rules/stored", Role.ADMIN, this::put).withAuditedBody());
     }
 
@@ -72,14 +78,45 @@ public record StoredRuleResource(AccessSource source, AccessStore store, AccessB
                 unreached);
     }
 
+    private CompletionStage<?> preview(Request request) {
+        String text = checked(request.body(NewRules.class).text, maxBytes(request));
+        return read(request)
+                .thenComposeAsync(old -> previews.of(request.scope(), text, isFirst(old)), calls.threads());
+    }
+
+    private static int maxBytes(Request request) {
+        return request.scope().isCluster() ? MAX_BYTES : MAX_BYTES_OF_TENANT;
+    }
+
+    private boolean hasFormat5() {
+        return calls.nodes().allSupport(Feature.FORMAT_5);
+    }
+
+    private boolean isFirst(Row old) {
+        return old.revision() == Edit.ABSENT && old.name().equals(AccessStore.RULES) && hasFormat5();
+    }
+
+    private CompletionStage<Boolean> write(Request request, Edit edit, String text) {
+        Tenant tenant = request.scope().tenant();
+        boolean mayBePartial = text.contains("partial")
+                || source.rules(tenant).items().stream().anyMatch(rule -> rule.text().contains("partial"));
+        return read(request).thenCompose(old -> {
+            CompletionStage<?> kept = hasFormat5() && edit.accepts(old) && edit.changes(old)
+                    ? new FormerRules(store, tenant, 2 * maxBytes(request)).add(old.value(), calls.host().millis(), mayBePartial)
+                    : CompletableFuture.completedStage(null);
+            return kept.thenCompose(done -> store.write(
+                    AccessStore.RULES, isFirst(old) ? List.of(edit, new Edit(AccessStore.NEW_RULES, "")) : List.of(edit)));
+        });
+    }
+
     private CompletionStage<StoredRules> put(Request request) {
-        RuleText wanted = request.body(RuleText.class);
-        String text = checked(wanted.text, request.scope().isCluster() ? MAX_BYTES : MAX_BYTES_OF_TENANT);
+        NewRules wanted = request.body(NewRules.class);
+        String text = checked(wanted.text, maxBytes(request));
         if (wanted.revision != null && wanted.revision < 0) {
             throw ApiException.invalid("revision", wanted.revision, "that of GET /rules/stored");
         }
         Edit edit = new Edit(nameOf(request), text, Objects.requireNonNullElse(wanted.revision, Edit.ANY));
-        CompletionStage<Row> written = store.write(AccessStore.RULES, List.of(edit))
+        CompletionStage<Row> written = write(request, edit, text)
                 .thenCompose(isDone -> read(request).thenApply(row -> {
                     // The caller must not get the revision of a text that it has not seen.
                     if (!isDone || !row.value().equals(text)) {
@@ -108,6 +145,9 @@ public record StoredRuleResource(AccessSource source, AccessStore store, AccessB
         if (bytes > most) {
             throw new ApiException(
                     ApiException.Code.TOO_LARGE, "text: " + bytes + " bytes (expected: at most " + most + ")");
+        }
+        if (!hasFormat5() && RuleText.mayHaveExpressions(text)) {
+            throw new ApiException(ApiException.Code.CONFLICT, "user~= and client~=: " + Feature.NOT_YET);
         }
         try {
             source.checkRules(text);

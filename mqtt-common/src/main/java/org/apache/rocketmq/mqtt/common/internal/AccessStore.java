@@ -20,6 +20,15 @@ public interface AccessStore {
     /** The kind, and the name of the row with the text of the rules. Each tenant has a row with the qualified name. */
     String RULES = "rules";
 
+    /** A row of that kind, which exists unless an earlier release has stored the first rules of the default tenant. */
+    String NEW_RULES = "rules/new";
+
+    /** Begins the rows of that kind with replaced rules. The time of their end follows, in Unix milliseconds. */
+    String FORMER_RULES = "rules/until/";
+
+    /** How many replaced texts of rules are kept for a tenant, or of a file. */
+    int MAX_FORMER_RULES = 32;
+
     /** In characters. */
     int MAX_NAME_LENGTH = 4_096;
 

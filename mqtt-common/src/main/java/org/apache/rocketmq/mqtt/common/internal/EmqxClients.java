@@ -34,12 +34,11 @@ public record EmqxClients(List<Map<String, String>> alternatives) {
         return of(key, RuleText.exactName(name));
     }
 
-    /** For regular expressions that stand for some names or prefixes. */
+    /** Prefers names and prefixes, because the gateway has an index for them. */
     public static EmqxClients matching(String key, String expression) {
         Matcher parts = SIMPLE.matcher(expression);
-        if (!parts.matches()) {
-            throw new IllegalArgumentException(
-                    "regular expression " + expression + " (expected: ^name$, ^prefix or ^(one|other)$)");
+        if (!parts.matches() || (parts.group("before").isEmpty() && parts.group("choice") == null)) {
+            return of(key + "~", RuleText.expression(expression));
         }
         EmqxClients all = NONE;
         for (String choice : Objects.toString(parts.group("choice"), "").split("\\|", -1)) {

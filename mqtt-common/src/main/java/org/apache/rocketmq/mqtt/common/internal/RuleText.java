@@ -16,7 +16,34 @@ public final class RuleText {
     private static final Pattern OF_EMQX = Pattern.compile("%|\\{\\s*(allow|deny)\\b");
     private static final int MAX_PLAIN = 200;
 
+    private static final String ESCAPE = "\\\\[dDwWsS\\p{Punct}]";
+    private static final String CHARACTER =
+            "(?:[^\\\\^$|?*+()\\[\\]{}]|" + ESCAPE + "|\\[\\^?+(?:(?!&&)[^\\\\\\[\\]]|" + ESCAPE + ")++])";
+    private static final String REPEATED = CHARACTER + "(?:(?:[?*+]|\\{\\d{1,3}(?:,\\d{0,3})?})\\??)?+";
+    private static final String CHOICE = "(?!" + CHARACTER + "(?:[?*]|\\{0))(?:" + REPEATED + ")++";
+    private static final String GROUP =
+            "\\((?:\\?:)?" + CHOICE + "(?:\\|" + CHOICE + ")*+\\)(?:\\?|\\{\\d(?:,\\d)?})?+";
+    /** These mean the same in Java and in EMQX. Each choice reads a character, so a limit of reads limits the work. */
+    private static final Pattern EXPRESSION = Pattern.compile("(?:\\(\\?i\\))?(?:[$^|]|" + REPEATED + "|" + GROUP + ")++");
+
+    private static final int MAX_EXPRESSION = 200;
+    private static final Pattern WITH_EXPRESSION = Pattern.compile("(user|client)~=");
+
     private RuleText() {}
+
+    /** Returns a regular expression that rules support. */
+    public static String expression(String text) {
+        if (text.length() > MAX_EXPRESSION || !EXPRESSION.matcher(text).matches()) {
+            throw new IllegalArgumentException("regular expression " + text
+                    + " (expected: characters, classes, repetitions and simple groups; see docs/reference/authorization.md)");
+        }
+        return Pattern.compile(text).pattern();
+    }
+
+    /** Release 2.0.0 cannot read such rules. */
+    public static boolean mayHaveExpressions(String rules) {
+        return WITH_EXPRESSION.matcher(rules.replace("\"", "")).find();
+    }
 
     public static boolean isOfMosquitto(String line) {
         return OF_MOSQUITTO.matcher(line).lookingAt();

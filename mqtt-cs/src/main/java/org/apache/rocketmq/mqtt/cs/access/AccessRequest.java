@@ -7,6 +7,7 @@ import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.internal.FilterComparison;
 import org.apache.rocketmq.mqtt.common.model.Network;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.SystemTopics;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
@@ -75,6 +76,11 @@ abstract sealed class AccessRequest implements RuleIndex.Search {
                 queue(person, topic, QueueAction.valueOf(action.toUpperCase(Locale.ROOT)));
             default -> new Subscribe(person, new TopicFilter(topic), qos);
         };
+    }
+
+    /** Whether it needs a rule with a topic, see {@link RuleAuthorizer#maySeeClients}. */
+    boolean showsClients() {
+        return action == Actions.SUBSCRIBE && SystemTopics.showsClients(levels);
     }
 
     /** The decision if no rule matches. The past of a topic may be older than the client, so a replay needs a rule. */

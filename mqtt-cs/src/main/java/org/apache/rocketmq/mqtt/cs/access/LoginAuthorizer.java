@@ -32,7 +32,7 @@ public final class LoginAuthorizer implements Authorizer {
     private record Parsed(RuleSet rules, List<String> warnings, String fault) {
         static Parsed of(String text) {
             try {
-                RuleFile read = RuleFile.parse(SOURCE, text, true);
+                RuleFile read = RuleFile.parse(SOURCE, text, true).withMostExpressions(0);
                 return new Parsed(read.rules(), read.listing().warningTexts(), "");
             } catch (IllegalArgumentException e) {
                 return new Parsed(new RuleSet(List.of()), List.of(), String.valueOf(e.getMessage()));
@@ -156,7 +156,7 @@ public final class LoginAuthorizer implements Authorizer {
         return rule == null ? null : new RuleAuthorizer.Match(SOURCE, rule.line(), rule.text(), rule.allows());
     }
 
-    private static @Nullable Rule ruleOfLogin(AccessRequest request) {
+    static @Nullable Rule ruleOfLogin(AccessRequest request) {
         LoginRules rules = request.person.rules();
         return rules.isEmpty() ? null : valid(rules).rules.firstMatch(request);
     }

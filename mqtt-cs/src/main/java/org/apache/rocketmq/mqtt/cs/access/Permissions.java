@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -18,6 +17,7 @@ import org.apache.rocketmq.mqtt.common.internal.SpecialTopics;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.SystemTopics;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -54,7 +54,9 @@ public final class Permissions {
     private final ReplyProofs replies;
     private final ClientEvents clientEvents;
     private final Predicate<Tenant> hasRules;
-    private final Function<Tenant, Stream<Rule>> gatewayRules;
+    /** Null if a plug-in decides. */
+    private final @Nullable RuleAuthorizer gatewayRules;
+
     private final EventLog events;
     private final Counter authorizerFailures;
     private final Counter unsupported;
@@ -114,7 +116,7 @@ public final class Permissions {
         this.replies = replies;
         this.hasRules = tenant ->
                 authorizer instanceof RuleAuthorizer own ? own.hasRules(tenant) : authorizer != Authorizer.OPEN;
-        this.gatewayRules = authorizer instanceof RuleAuthorizer own ? own::rules : tenant -> Stream.empty();
+        this.gatewayRules = authorizer instanceof RuleAuthorizer own ? own : null;
         this.clientEvents = clientEvents;
         this.events = new EventLog(LOG, Level.INFO, nanoClock)
                 .with(Action.class, tag -> meters.counter("mqtt_denied", "action", tag))
@@ -203,6 +205,20 @@ public final class Permissions {
     /** Whether a partial subscription with this QoS gets the messages of a topic. */
     public boolean mayRead(Person person, TopicName topic, Qos qos) {
         return maySubscribe(person, TopicFilter.exactly(topic), qos);
+    }
+
+    /** Whether {@link #wasWithheld} can be true for a client. */
+    public boolean hasFormerRules(Person person) {
+        return gatewayRules != null && gatewayRules.formerAt(person.tenant(), 0) != null;
+    }
+
+    /** Whether a subscription was partial and lacked the right to a message when that was stored. */
+    public boolean wasWithheld(Person person, TopicFilter filter, Qos qos, StoredMessage stored) {
+        RuleSources then = gatewayRules == null ? null : gatewayRules.formerAt(person.tenant(), stored.storedAtMillis());
+        return then != null
+                && then.allows(AccessRequest.partial(person, Tenant.local(filter), qos))
+                && Stream.of(filter, TopicFilter.exactly(stored.message().topic()))
+                        .noneMatch(each -> then.allows(new AccessRequest.Subscribe(person, Tenant.local(each), qos)));
     }
 
     /** Returns why a resumed session may not keep a subscription; null if it may. Does not check the limits again. */
@@ -314,10 +330,9 @@ public final class Permissions {
     }
 
     private Stream<Rule> rulesOf(Person person) {
-        Person local = person.local();
-        return Stream.concat(LoginAuthorizer.rulesOf(person).stream(), gatewayRules.apply(person.tenant()))
-                .filter(rule -> rule.user().matches(local.user())
-                        && rule.client().matches(local.client().value()));
+        return Stream.concat(
+                LoginAuthorizer.rulesOf(person).stream().filter(rule -> rule.isFor(person.local())),
+                gatewayRules == null ? Stream.empty() : gatewayRules.rulesOf(person).stream());
     }
 
     private Stream<TopicFilter> topicsInRulesOf(Person person) {

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.access;
 
+import java.util.List;
 import java.util.Locale;
 import org.apache.rocketmq.mqtt.common.model.Network;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +27,7 @@ record Rule(
         Actions actions,
         NamePattern user,
         NamePattern client,
+        List<NameExpression> expressions,
         @Nullable Network network,
         @Nullable Boolean retain,
         Qos minQos,
@@ -66,10 +69,16 @@ record Rule(
         return topic == null ? filter : topic;
     }
 
+    /** Whether the local names of a client fit. */
+    boolean isFor(Person person) {
+        return client.matches(person.client().value())
+                && user.matches(person.user())
+                && (expressions.isEmpty() || expressions.stream().allMatch(each -> each.matches(person, allows)));
+    }
+
     boolean matches(AccessRequest request) {
         return request.matchesAction(this)
-                && client.matches(request.person.client().value())
-                && user.matches(request.person.user())
+                && isFor(request.person)
                 && request.qos.level() >= minQos.level()
                 && request.qos.level() <= maxQos.level()
                 && (retain == null || request.matchesRetain(retain))

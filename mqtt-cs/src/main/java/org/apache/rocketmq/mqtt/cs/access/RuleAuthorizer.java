@@ -13,9 +13,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
+import java.util.function.LongSupplier;
 import org.apache.rocketmq.mqtt.common.file.WatchedFiles;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore;
+import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.RulesOfClients;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -41,38 +43,24 @@ public final class RuleAuthorizer implements Authorizer {
     private static final Logger LOG = LoggerFactory.getLogger(RuleAuthorizer.class);
 
     private static final int MAX_LOGGED_WARNINGS = 20;
+    private static final int MAX_STORED_EXPRESSIONS = 100;
     private static final RuleFile NO_FILE = RuleFile.parse("", "", false);
 
     private static final RuleFile NO_STORED = RuleFile.parse(STORED, "", false);
-    private static final Sources NO_RULES = new Sources(NO_STORED, NO_FILE, true);
+    private static final RuleSources NO_RULES = new RuleSources(NO_STORED, NO_FILE, true);
 
-    private final boolean allowByDefault;
+    private final AclDefault otherwise;
+    private final LongSupplier millis;
+    private final RuleHistory history = new RuleHistory();
     private final @Nullable WatchedFiles<RuleFile> file;
     private final List<Consumer<Tenant>> listeners = new CopyOnWriteArrayList<>();
     /** Of the default tenant, and of the others that have rules. */
-    private final Map<Tenant, Sources> byTenant = new ConcurrentHashMap<>();
+    private final Map<Tenant, RuleSources> byTenant = new ConcurrentHashMap<>();
     /** The rows in use. Guarded by this. */
     private Map<Tenant, String> texts = Map.of();
 
-    private record Sources(RuleFile stored, RuleFile file, boolean allowByDefault, boolean isEmpty) {
-        Sources(RuleFile stored, RuleFile file, boolean allowByDefault) {
-            this(
-                    stored,
-                    file,
-                    allowByDefault,
-                    stored.rules().rules.isEmpty() && file.rules().rules.isEmpty());
-        }
-
-        @Nullable
-        Rule firstMatch(AccessRequest request) {
-            Rule rule = stored.rules().firstMatch(request);
-            return rule == null ? file.rules().firstMatch(request) : rule;
-        }
-
-        int size() {
-            return stored.rules().rules.size() + file.rules().rules.size();
-        }
-    }
+    /** See {@link AccessStore#NEW_RULES}. */
+    private volatile boolean isNew;
 
     /**
      * The rule that decides about a request.
@@ -86,10 +74,11 @@ public final class RuleAuthorizer implements Authorizer {
         }
     }
 
-    private RuleAuthorizer(@Nullable WatchedFiles<RuleFile> file, boolean allowByDefault) {
+    private RuleAuthorizer(@Nullable WatchedFiles<RuleFile> file, AclDefault otherwise, LongSupplier millis) {
         this.file = file;
-        this.allowByDefault = allowByDefault;
-        byTenant.put(Tenant.DEFAULT, new Sources(NO_STORED, file == null ? NO_FILE : file.current(), allowByDefault));
+        this.otherwise = otherwise;
+        this.millis = millis;
+        byTenant.put(Tenant.DEFAULT, new RuleSources(NO_STORED, file == null ? NO_FILE : file.current(), otherwise != AclDefault.DENY));
     }
 
     /**
@@ -98,6 +87,11 @@ public final class RuleAuthorizer implements Authorizer {
      * @throws GatewayException FATAL if the file cannot be read or has errors; the message names all of them
      */
     public static RuleAuthorizer open(@Nullable Path file, boolean allowByDefault, Meters meters) {
+        return open(file, allowByDefault ? AclDefault.ALLOW : AclDefault.DENY, () -> Host.system().millis(), meters);
+    }
+
+    /** The same with a clock, which dates the changes of the file. */
+    public static RuleAuthorizer open(@Nullable Path file, AclDefault otherwise, LongSupplier millis, Meters meters) {
         WatchedFiles<RuleFile> watched = file == null
                 ? null
                 : WatchedFiles.open(
@@ -105,7 +99,7 @@ public final class RuleAuthorizer implements Authorizer {
                         content -> RuleFile.read(file, content),
                         meters.counter("mqtt_acl_reloads", "result", "done"),
                         meters.counter("mqtt_acl_reloads", "result", "refused"));
-        RuleAuthorizer rules = new RuleAuthorizer(watched, allowByDefault);
+        RuleAuthorizer rules = new RuleAuthorizer(watched, otherwise, millis);
         meters.gauge("mqtt_acl_rules", () -> rules.of(Tenant.DEFAULT).size());
         logWarnings(rules.listing());
         return rules;
@@ -130,7 +124,7 @@ public final class RuleAuthorizer implements Authorizer {
 
     /** The same for rules that are about to be stored. Here a denial in the syntax of another program is an error. */
     public static RuleListing checkStored(String text) {
-        RuleListing listing = RuleFile.parse(STORED, text, true).listing();
+        RuleListing listing = RuleFile.parse(STORED, text, true).withMostExpressions(MAX_STORED_EXPRESSIONS).listing();
         for (RuleListing.Line line : listing.rules()) {
             String fault = Tenant.faultOfLocal(line.text());
             if (fault != null) {
@@ -146,14 +140,19 @@ public final class RuleAuthorizer implements Authorizer {
      * @throws IllegalArgumentException if the text has errors; the earlier rules stay in use
      */
     public synchronized void useStored(String text) {
-        useWithFile(RuleFile.parse(STORED, text, false));
+        use(Tenant.DEFAULT, sourcesWith(Tenant.DEFAULT, RuleFile.parse(STORED, text, false), isNew));
+        logWarnings(listing());
         logWarnings(storedListing());
     }
 
     /** Uses all rows of {@link AccessStore#RULES}, and parses those that have changed. Throws like {@link #useStored}. */
     public synchronized void useRows(Collection<AccessStore.Row> rows) {
         Map<Tenant, String> next = new LinkedHashMap<>();
-        rows.forEach(row -> next.putIfAbsent(Tenant.of(row.name()), row.value()));
+        rows.stream()
+                .filter(row -> Tenant.local(row.name()).equals(AccessStore.RULES))
+                .forEach(row -> next.put(Tenant.of(row.name()), row.value()));
+        isNew = rows.stream().anyMatch(row -> row.name().equals(AccessStore.NEW_RULES));
+        history.useRows(rows, (tenant, text) -> text.equals(texts.get(tenant)) ? of(tenant).stored() : parse(tenant, text));
         Set<Tenant> tenants = new LinkedHashSet<>(next.keySet());
         tenants.addAll(texts.keySet());
         for (Tenant tenant : tenants) {
@@ -170,10 +169,10 @@ public final class RuleAuthorizer implements Authorizer {
             useStored(text);
             return;
         }
-        use(tenant, text.isEmpty() ? null : new Sources(parse(tenant, text), NO_FILE, true));
+        use(tenant, text.isEmpty() ? null : new RuleSources(parse(tenant, text), NO_FILE, true));
     }
 
-    private void use(Tenant tenant, @Nullable Sources sources) {
+    private void use(Tenant tenant, @Nullable RuleSources sources) {
         byTenant.compute(tenant, (same, old) -> sources);
         listeners.forEach(listener -> listener.accept(tenant));
     }
@@ -188,7 +187,7 @@ public final class RuleAuthorizer implements Authorizer {
         }
     }
 
-    private Sources of(Tenant tenant) {
+    private RuleSources of(Tenant tenant) {
         return byTenant.getOrDefault(tenant, NO_RULES);
     }
 
@@ -196,18 +195,52 @@ public final class RuleAuthorizer implements Authorizer {
     public synchronized void reloadIfChanged() {
         if (file != null) {
             file.reloadIfChanged();
-            Sources current = of(Tenant.DEFAULT);
-            if (!file.current().rules().equals(current.file.rules())) {
-                useWithFile(current.stored);
+            RuleSources current = of(Tenant.DEFAULT);
+            if (!file.current().rules().equals(current.file().rules())) {
+                history.fileEnds(current, millis.getAsLong());
+                use(Tenant.DEFAULT, sourcesWith(Tenant.DEFAULT, current.stored(), isNew));
+                logWarnings(listing());
             }
         }
     }
 
-    private void useWithFile(RuleFile stored) {
-        use(
-                Tenant.DEFAULT,
-                new Sources(stored, file == null ? NO_FILE : file.current().after(stored), allowByDefault));
-        logWarnings(listing());
+    private RuleSources sourcesWith(Tenant tenant, RuleFile stored, boolean areNew) {
+        boolean allows = allowsOtherwise(tenant, stored, areNew);
+        return new RuleSources(
+                allows && tenant.isDefault() && otherwise != AclDefault.ALLOW ? stored.withWarningIfOpen() : stored,
+                file == null || !tenant.isDefault() ? NO_FILE : file.current().after(stored),
+                allows);
+    }
+
+    private boolean allowsOtherwise(Tenant tenant, RuleFile stored, boolean areNew) {
+        return !tenant.isDefault() || switch (otherwise) {
+            case ALLOW, UNSET -> true;
+            case DENY -> false;
+            case DENY_IF_NEW -> !areNew || stored.rules().rules.isEmpty();
+        };
+    }
+
+    /** Whether a request without a matching rule is allowed. */
+    public boolean allowsOtherwise(Tenant tenant) {
+        return of(tenant).allowByDefault();
+    }
+
+    /** Compares the rules in use with a draft. Not for event loops. */
+    public RuleChange changeTo(RulesOfClients.Draft draft) {
+        RuleFile stored = RuleFile.parse(STORED, draft.text(), false);
+        return new RuleChange(of(draft.tenant()), sourcesWith(draft.tenant(), stored, isNew || draft.isFirst()));
+    }
+
+    /** The rules at an earlier time; null if they are the present ones, or were not kept. */
+    @Nullable
+    RuleSources formerAt(Tenant tenant, long time) {
+        RuleSources now = of(tenant); // first, because replaced rules enter the history before they end
+        RuleFile formerStored = history.storedAt(tenant, time);
+        RuleFile formerFile = history.fileAt(tenant, time);
+        RuleFile stored = formerStored == null ? now.stored() : formerStored;
+        return formerStored == null && formerFile == null
+                ? null
+                : new RuleSources(stored, formerFile == null ? now.file() : formerFile, allowsOtherwise(tenant, stored, isNew));
     }
 
     /** The listener runs on the thread that changed the rules, when the new ones are in use. */
@@ -215,19 +248,18 @@ public final class RuleAuthorizer implements Authorizer {
         listeners.add(listener);
     }
 
-    Stream<Rule> rules(Tenant tenant) {
-        Sources sources = of(tenant);
-        return Stream.concat(sources.stored.rules().rules.stream(), sources.file.rules().rules.stream());
+    List<Rule> rulesOf(Person person) {
+        return of(person.tenant()).rulesOf(person);
     }
 
     /** An empty file counts: it leaves all requests to the default. */
     public boolean hasRules(Tenant tenant) {
-        return (file != null && tenant.isDefault()) || !of(tenant).isEmpty;
+        return (file != null && tenant.isDefault()) || !of(tenant).isEmpty();
     }
 
     /** The rules of the file that are in use, and the warnings about them. Without a file, the source is empty. */
     public RuleListing listing() {
-        return of(Tenant.DEFAULT).file.listing();
+        return of(Tenant.DEFAULT).file().listing();
     }
 
     public RuleListing storedListing() {
@@ -235,14 +267,14 @@ public final class RuleAuthorizer implements Authorizer {
     }
 
     public RuleListing storedListing(Tenant tenant) {
-        return of(tenant).stored.listing();
+        return of(tenant).stored().listing();
     }
 
     @Override
     public boolean mayPublish(Person person, TopicName topic, Qos qos, boolean retain) {
         Tenant tenant = person.tenant();
-        Sources sources = of(tenant);
-        return (sources.allowByDefault && sources.isEmpty)
+        RuleSources sources = of(tenant);
+        return (sources.allowByDefault() && sources.isEmpty())
                 || isAllowed(new AccessRequest.Publish(tenant, person, topic, qos, retain), sources);
     }
 
@@ -287,7 +319,7 @@ public final class RuleAuthorizer implements Authorizer {
     @Override
     public String ruleAgainst(Person person, String action, String topic, Qos qos) {
         AccessRequest request = AccessRequest.of(person, action, topic, qos);
-        return (of(request.tenant).allowByDefault && !hasRules(request.tenant)) || isAllowed(request)
+        return (of(request.tenant).allowByDefault() && !hasRules(request.tenant)) || isAllowed(request)
                 ? ""
                 : causeOfDenial(request);
     }
@@ -299,8 +331,8 @@ public final class RuleAuthorizer implements Authorizer {
 
     @Nullable
     Match decisive(AccessRequest request) {
-        Sources sources = of(request.tenant);
-        for (RuleFile each : List.of(sources.stored, sources.file)) {
+        RuleSources sources = of(request.tenant);
+        for (RuleFile each : List.of(sources.stored(), sources.file())) {
             Rule rule = each.rules().firstMatch(request);
             if (rule != null) {
                 return new Match(each.listing().source(), rule.line(), rule.text(), rule.allows());
@@ -324,9 +356,9 @@ public final class RuleAuthorizer implements Authorizer {
         return isAllowed(request, of(request.tenant));
     }
 
-    private boolean isAllowed(AccessRequest request, Sources sources) {
+    private boolean isAllowed(AccessRequest request, RuleSources sources) {
         Rule rule = sources.firstMatch(request);
-        boolean allowed = rule == null ? request.isAllowedWithoutRule(sources.allowByDefault) : rule.allows();
+        boolean allowed = rule == null ? request.isAllowedWithoutRule(sources.allowByDefault()) : rule.allows();
         if (!allowed && LOG.isDebugEnabled()) {
             LOG.debug("client={} denied by {}", request.person.client(), causeOfDenial(request));
         }

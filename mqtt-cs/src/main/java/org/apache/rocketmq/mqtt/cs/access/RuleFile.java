@@ -8,6 +8,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.file.EncodingException;
 import org.apache.rocketmq.mqtt.common.file.FileText;
 import org.apache.rocketmq.mqtt.common.internal.RuleText;
@@ -83,6 +84,29 @@ record RuleFile(RuleSet rules, RuleListing listing) {
                     source + ":" + line.number() + ": the syntax of " + (isMosquitto ? "mosquitto" : "EMQX")
                             + " (expected: allow or deny; bin/mqttctl import --print rules FILE translates it)");
         }
+    }
+
+    /** @throws IllegalArgumentException if more rules have regular expressions, which are checked one by one */
+    RuleFile withMostExpressions(int most) {
+        if (rules.rules.stream().filter(rule -> !rule.expressions().isEmpty()).count() > most) {
+            throw new IllegalArgumentException(
+                    listing.source() + ": too many rules with a regular expression (expected: at most " + most + ")");
+        }
+        return this;
+    }
+
+    /** The same rules, with a warning at the last one if they leave requests undecided. */
+    RuleFile withWarningIfOpen() {
+        List<Rule> all = rules.rules;
+        if (all.isEmpty() || Stream.of(Rule.Actions.PUBLISH, Rule.Actions.SUBSCRIBE)
+                .allMatch(action -> all.stream().anyMatch(rule -> Shadow.matchesAll(rule, action)))) {
+            return this;
+        }
+        List<Line> warnings = new ArrayList<>(listing.warnings());
+        warnings.add(new Line(
+                all.get(all.size() - 1).line(),
+                "all that no rule denies is allowed (expected: deny both or allow both as the last rule)"));
+        return new RuleFile(rules, new RuleListing(listing.source(), listing.rules(), warnings));
     }
 
     /** The same rules, with warnings about those that the earlier ones leave without effect. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.access;
 
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -18,6 +19,7 @@ final class RuleParser {
     private static final Set<String> NOT_FOR_QUEUES = Set.of("qos<=", "qos>=", "topic=");
 
     private final Set<String> seen = new HashSet<>();
+    private final List<NameExpression> expressions = new ArrayList<>();
     private NamePattern user = NamePattern.ANY;
     private NamePattern client = NamePattern.ANY;
     private @Nullable Network network;
@@ -54,6 +56,7 @@ final class RuleParser {
                 actions,
                 user,
                 client,
+                List.copyOf(expressions),
                 network,
                 retain,
                 minQos,
@@ -91,6 +94,7 @@ final class RuleParser {
         switch (key) {
             case "user=" -> user = NamePattern.parse(value);
             case "client=" -> client = clients(value);
+            case "user~=", "client~=" -> expressions.add(NameExpression.parse(key.equals("user~="), value));
             case "address=" -> network = Network.parse(value);
             case "qos<=" -> maxQos = qos(word, value);
             case "qos>=" -> minQos = qos(word, value);

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.access;
 
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.cs.access.Template.Placeholder;
@@ -65,6 +68,30 @@ final class RuleSet {
         }
         int oddNames = (isOdd(person.client().value()) ? ODD_CLIENT : 0) | (isOdd(person.user()) ? ODD_USER : 0);
         return denials.get(oddNames).first(search, found);
+    }
+
+    /** The rules for the local names of a client, in their order. */
+    Stream<Rule> rulesOf(Person person) {
+        List<Rule> found = new ArrayList<>();
+        RuleIndex.Search all = new RuleIndex.Search() {
+            @Override
+            public @Nullable String valueOf(int property) {
+                return property == RuleKeys.CLIENT ? person.client().value() : property == RuleKeys.USER ? person.user() : null;
+            }
+
+            @Override
+            public boolean isMatch(Rule rule) {
+                found.add(rule);
+                return false;
+            }
+
+            @Override
+            public boolean acceptsPart() {
+                return true;
+            }
+        };
+        Rule unused = first(all, person);
+        return found.stream().filter(rule -> rule.isFor(person)).sorted(Comparator.comparingInt(Rule::line));
     }
 
     private static boolean isOdd(String name) {

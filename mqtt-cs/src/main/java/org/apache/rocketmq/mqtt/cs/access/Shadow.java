@@ -55,9 +55,12 @@ final class Shadow implements RuleIndex.Search {
         }
         // a rule without conditions is meant for what the others leave
         boolean isForTheRest = found.size() == 1
-                && hidden.actions() == Actions.BOTH
-                && new Shadow(EVERYTHING, Actions.PUBLISH).isMatch(hidden);
+                && matchesAll(hidden, Actions.BOTH);
         return isForTheRest ? Map.of() : found;
+    }
+
+    static boolean matchesAll(Rule rule, Actions action) {
+        return new Shadow(EVERYTHING, action).isMatch(rule);
     }
 
     @Override
@@ -68,6 +71,7 @@ final class Shadow implements RuleIndex.Search {
     @Override
     public boolean isMatch(Rule rule) {
         return rule.actions().includes(action)
+                && rule.expressions().isEmpty()
                 && rule.user().covers(hidden.user())
                 && rule.client().covers(hidden.client())
                 && rule.minQos().level() <= hidden.minQos().level()

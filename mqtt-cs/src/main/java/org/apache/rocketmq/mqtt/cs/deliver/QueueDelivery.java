@@ -502,7 +502,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     }
 
     private void omit(Cursor source, StoredMessage message, Omission why) {
-        if (why == Omission.DENIED && subscription.withholds(message.message())) {
+        if (why == Omission.DENIED && subscription.withholds(message)) {
             context.meters.withheld.increment();
         } else {
             context.omissions.count(why, 1);

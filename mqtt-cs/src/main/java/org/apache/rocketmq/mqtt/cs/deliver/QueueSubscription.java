@@ -54,6 +54,9 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
     /** Null if the client may read all topics of the filter. */
     private @Nullable Predicate<TopicName> readable;
 
+    /** Finds the messages that are older than the right to them. Null if there can be none. */
+    private @Nullable Predicate<StoredMessage> beforeRight;
+
     /** False for the retry queue, whose messages have delays and no order. */
     boolean isOrdered = true;
 
@@ -115,7 +118,7 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
     }
 
     @Override
-    boolean isResumed() {
+    public boolean isResumed() {
         return absence != null;
     }
 
@@ -129,6 +132,15 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
         readable = topics;
     }
 
+    /** Leaves out the waiting messages that pass this test. */
+    public void withholdIf(Predicate<StoredMessage> isBeforeRight) {
+        beforeRight = isBeforeRight;
+    }
+
+    boolean withholds(StoredMessage stored) {
+        return withholds(stored.message()) || (beforeRight != null && beforeRight.test(stored));
+    }
+
     boolean withholds(Message message) {
         return readable != null && !readable.test(message.topic());
     }
@@ -137,7 +149,7 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
     @Nullable
     Omission omission(StoredMessage stored, Qos qos, String broker) {
         Message message = stored.message();
-        if (withholds(message)) {
+        if (withholds(stored)) {
             return Omission.DENIED;
         }
         if (isPrefetched(message)) {

@@ -27,6 +27,11 @@ interface ClientView {
 
     Person person();
 
+    /** As the access rules see the client. */
+    default Person login() {
+        return person();
+    }
+
     ConnectedClients.Connection connection();
 
     ConnectedClients.Details details();

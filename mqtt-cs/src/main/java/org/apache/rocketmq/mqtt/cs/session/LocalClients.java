@@ -19,21 +19,28 @@ import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Network;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
 import org.apache.rocketmq.mqtt.common.port.LoginRules;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.ChannelOwner;
 import org.apache.rocketmq.mqtt.cs.DrainPace;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.FrontConnection;
+import org.apache.rocketmq.mqtt.cs.access.RuleAuthorizer;
+import org.apache.rocketmq.mqtt.cs.access.RuleChange;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
 import org.apache.rocketmq.mqtt.cs.session.SessionSurvey.Surveyed;
 import org.jspecify.annotations.Nullable;
 
 /** Shows the connected clients of this node to operators, and disconnects them. Costs nothing while it is not used. */
 public final class LocalClients implements ConnectedClients, RulesOfClients {
+
+    /** A preview must answer before the request of another gateway times out. */
+    private static final long PREVIEW_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final NodeServices node;
     private final EventExecutor loop;
@@ -84,6 +91,40 @@ public final class LocalClients implements ConnectedClients, RulesOfClients {
     public LoginRules rulesOf(ClientId client) {
         Surveyed found = SessionSurvey.of(node.registry().find(client));
         return found == null ? LoginRules.NONE : found.view().person().rules();
+    }
+
+    @Override
+    public CompletionStage<Preview> preview(Draft draft) {
+        if (!(node.ports().authorizer() instanceof RuleAuthorizer rules)) {
+            throw new GatewayException(GatewayException.Category.REFUSED, "a plug-in decides instead of rules");
+        }
+        long end = node.host().nanos() + PREVIEW_NANOS;
+        RuleChange change = rules.changeTo(draft);
+        return node.survey()
+                .read(
+                        all(each -> each.view().person().tenant().equals(draft.tenant())),
+                        each -> new Login(
+                                each.view().person().client(),
+                                each.view().login(),
+                                each.view().subscriptions().stream().map(state -> state.wanted).toList()))
+                .thenApply(logins -> compare(logins, change, () -> node.host().nanos() - end < 0));
+    }
+
+    private record Login(ClientId id, Person person, List<Subscription> subscriptions) {}
+
+    private static Preview compare(List<Login> logins, RuleChange change, BooleanSupplier hasTime) {
+        List<Loss> all = new ArrayList<>();
+        int affected = 0;
+        int unchecked = 0;
+        for (Login each : logins) {
+            List<Loss> losses = hasTime.getAsBoolean() ? change.lossesOf(each.id, each.person, each.subscriptions, hasTime) : List.of();
+            if (all.addAll(losses)) {
+                affected++;
+            } else if (!hasTime.getAsBoolean()) {
+                unchecked++;
+            }
+        }
+        return new Preview(logins.size(), unchecked, affected, all, change.warnings());
     }
 
     private List<Surveyed> all(Predicate<Surveyed> isWanted) {

@@ -248,6 +248,11 @@ public final class ServiceSession {
         }
 
         @Override
+        public Person login() {
+            return client.person();
+        }
+
+        @Override
         public PublishRate rate() {
             return rate;
         }

@@ -102,16 +102,19 @@ final class Subscriptions {
         return !subscription.ended;
     }
 
-    /** Unless the rules allow the whole filter, they are asked about each message. */
+    /** Unless the rules allow the whole filter, they are asked about each message. A new right opens no older ones. */
     void restrict(SubscriptionState subscription) {
         if (subscription.delivery != null) {
             Permissions permissions = context.loop().node().permissions();
             Qos qos = subscription.wanted.qos();
+            Person person = context.connection().client().person();
+            boolean isWhole = permissions.maySubscribe(person, subscription.filter, qos);
             subscription.delivery.restrictTo(
-                    permissions.maySubscribe(context.connection().client().person(), subscription.filter, qos)
-                            ? null
-                            : topic -> permissions.mayRead(
-                                    context.connection().client().person(), topic, qos));
+                    isWhole ? null : topic -> permissions.mayRead(context.connection().client().person(), topic, qos));
+            if (!isWhole || (subscription.delivery.isResumed() && permissions.hasFormerRules(person))) {
+                subscription.delivery.withholdIf(stored -> permissions.wasWithheld(
+                        context.connection().client().person(), subscription.filter, qos, stored));
+            }
         }
     }
 

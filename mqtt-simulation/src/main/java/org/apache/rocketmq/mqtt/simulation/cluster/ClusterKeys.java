@@ -20,6 +20,8 @@ final class ClusterKeys {
     static final int AMQP_PORT = 5672;
     /** A test compares them with the files. */
     static final Map<String, String> SHIPPED = Map.of(
+            "aclDefault",
+            "denyIfNew",
             "dropDeniedMessages",
             "true",
             "aclCoversReading",

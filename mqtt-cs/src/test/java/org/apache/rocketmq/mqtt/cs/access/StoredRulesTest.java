@@ -1,0 +1,166 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.AccessStore;
+import org.apache.rocketmq.mqtt.common.internal.AccessStore.Row;
+import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.ReplyProofs;
+import org.apache.rocketmq.mqtt.common.internal.RulesOfClients;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.StoredMessage;
+import org.apache.rocketmq.mqtt.common.model.Subscription;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
+import org.apache.rocketmq.mqtt.common.port.ClientEvents;
+import org.apache.rocketmq.mqtt.common.port.CountingMeters;
+import org.apache.rocketmq.mqtt.common.port.LoginRules;
+import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The default behind stored rules, their regular expressions, and what a change takes or opens. */
+final class StoredRulesTest {
+
+    private static final Person PUMP = TestRules.person("ann", "pump-0042");
+    private static final Qos QOS = Qos.AT_LEAST_ONCE;
+
+    private static RuleAuthorizer stored(AclDefault otherwise, boolean isNew, String text) {
+        RuleAuthorizer rules = RuleAuthorizer.open(null, otherwise, () -> 0, new CountingMeters());
+        Row row = new Row(AccessStore.RULES, text.replace(';', '\n'), 1);
+        rules.useRows(isNew ? List.of(row, new Row(AccessStore.NEW_RULES, "", 1)) : List.of(row));
+        return rules;
+    }
+
+    private static boolean mayPublish(RuleAuthorizer rules, Person person) {
+        return rules.mayPublish(person, new TopicName("other"), QOS, false);
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            DENY_IF_NEW, true,  allow both topic=a,            false, 0
+            DENY_IF_NEW, true,  '# none',                      true,  0
+            DENY_IF_NEW, false, allow both topic=a,            true,  1
+            UNSET,       true,  allow both topic=a,            true,  1
+            UNSET,       true,  allow both topic=a;deny both,  false, 0
+            UNSET,       true,  allow publish;deny subscribe,  true,  0
+            ALLOW,       true,  allow both topic=a,            true,  0
+            DENY,        false, '',                            false, 0
+            """)
+    void onlyNewRulesDenyTheRest(AclDefault otherwise, boolean isNew, String text, boolean allows, int warnings) {
+        RuleAuthorizer rules = stored(otherwise, isNew, text);
+
+        assertThat(mayPublish(rules, PUMP)).isEqualTo(allows);
+        assertThat(rules.storedListing().warnings()).hasSize(warnings);
+        assertThat(rules.allowsOtherwise(new Tenant("acme"))).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            ^pump-[0-9]{4}$,            pump-0042,  true
+            ^pump-[0-9]{4}$,            pump-00421, false
+            mp-\\d+,                    pump-1x,    true
+            (?i)^([a-f]{2}:){2}(x|y+)$, AA:bb:yy,   true
+            ^泵.$,                      泵1,        true
+            ^泵.$,                      泵泵,       false
+            .*,                         '',         false
+            """)
+    void searchesNamesAsEmqxDoes(String expression, String user, boolean matches) {
+        assertThat(mayPublish(stored(AclDefault.DENY, true, "allow both user~=" + expression), TestRules.person(user, "c")))
+                .isEqualTo(matches);
+    }
+
+    @Test
+    void aNameThatTakesTooLongGainsNothing() {
+        Person person = TestRules.person("ann", "a".repeat(200));
+        String rule = " both client~=" + ".*a".repeat(20) + "b";
+
+        assertThat(mayPublish(stored(AclDefault.DENY, true, "allow" + rule), person)).isFalse();
+        assertThat(mayPublish(stored(AclDefault.ALLOW, true, "deny" + rule), person)).isFalse();
+    }
+
+    @Test
+    void refusesExpressionsWithUnlimitedWorkOrAnotherMeaning() {
+        for (String text : List.of("", "(a+)+", "(a?|b?)", "(|)", "[[:digit:]]", "[a&&b]", "(a)\\1", "[z-a]")) {
+            assertThatThrownBy(() -> RuleAuthorizer.checkStored("deny both user~=" + text)).hasMessageContaining("rules:1");
+        }
+        assertThatThrownBy(() -> RuleAuthorizer.checkStored("deny both user~=a\n".repeat(101))).hasMessageContaining("at most 100");
+        assertThatThrownBy(() -> LoginAuthorizer.check(LoginRules.of("deny both user~=a"))).hasMessageContaining("regular expression");
+    }
+
+    /** An exclamation mark stands for a right that the subscription uses. */
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            '', allow both topic=%u/#, ann/1, subscribe #;publish #
+            allow both topic=a/#, allow both topic=#, a/1, ''
+            allow both topic=a/#, '', a/1, ''
+            allow both, deny both user=bob;allow both, a, ''
+            allow both topic=a/#, allow publish topic=a/#, a/1, subscribe a/1!
+            allow both topic=a/+, deny publish topic=+/b;allow both topic=a/+, a/1, publish a/b
+            allow both;deny publish topic=b, deny publish topic=b;allow both, a, publish b
+            allow both, deny publish retain=yes qos>=2;allow both, a, retain #
+            allow both, deny join group=g;allow both, $share/g/a, subscribe $share/g/a!;join $share/g/#
+            allow both, deny consume queue=q;allow both, a, consume q
+            allow replay topic=a;allow both, allow both, a, replay a
+            allow subscribe topic=$SYS/#;allow both, allow both, $SYS/brokers/#, subscribe $SYS/brokers/#!
+            allow subscribe topic=a/+;allow partial, allow subscribe topic=a/1;allow partial, +/2, subscribe a/+!
+            allow subscribe topic=a;allow partial, allow subscribe topic=a, +, subscribe +!
+            """)
+    void findsWhatAClientWouldLose(String before, String after, String filter, String expected) {
+        RuleChange change = stored(AclDefault.DENY_IF_NEW, !before.isEmpty(), before)
+                .changeTo(new RulesOfClients.Draft(Tenant.DEFAULT, after.replace(';', '\n'), before.isEmpty()));
+
+        assertThat(change.lossesOf(PUMP.client(), PUMP, List.of(new Subscription(new TopicFilter(filter), QOS)), () -> true).stream()
+                        .map(loss -> loss.action() + " " + loss.topic() + (loss.isSubscribed() ? "!" : ""))
+                        .collect(Collectors.joining(";")))
+                .isEqualTo(expected);
+    }
+
+    private static boolean wasWithheld(RuleAuthorizer rules, Tenant tenant, long millis) {
+        Message message = new Message(tenant.qualify(new TopicName("b")), Payload.EMPTY, QOS, false, null);
+        return new Permissions(Host.system(), ConnectSettings.builder().build().limits(), rules, ReplyProofs.local(), ClientEvents.UNUSED, new CountingMeters())
+                .wasWithheld(
+                        TestRules.person(tenant.qualify("ann"), tenant.qualify("c")),
+                        tenant.qualify(new TopicFilter("#")),
+                        QOS,
+                        new StoredMessage(message, 0, 0, millis));
+    }
+
+    @Test
+    void aStartedGatewayKnowsWhenAPartialSubscriptionLackedARight() {
+        Tenant acme = new Tenant("acme");
+        RuleAuthorizer rules = stored(AclDefault.UNSET, false, "");
+        rules.useRows(List.of(
+                new Row(acme.qualify(AccessStore.FORMER_RULES + 10), "deny both", 1),
+                new Row(acme.qualify(AccessStore.FORMER_RULES + 20), "allow partial\ndeny both topic=b", 2),
+                new Row(acme.qualify(AccessStore.FORMER_RULES + 30), "allow partial\ndeny both topic=c", 3)));
+
+        assertThat(Stream.of(9, 10, 19, 20, 30).filter(time -> wasWithheld(rules, acme, time))).containsExactly(10, 19);
+        assertThat(wasWithheld(rules, Tenant.DEFAULT, 10)).isFalse();
+    }
+
+    @Test
+    void aNewRightInTheFileOpensOnlyLaterMessages(@TempDir Path folder) throws IOException {
+        Path file = Files.writeString(folder.resolve("acl"), "allow both topic=a\nallow partial");
+        RuleAuthorizer rules = RuleAuthorizer.open(file, AclDefault.DENY, () -> 10, new CountingMeters());
+        Files.writeString(file, "allow both");
+        rules.reloadIfChanged();
+        rules.reloadIfChanged();
+
+        assertThat(Stream.of(9, 10).filter(time -> wasWithheld(rules, Tenant.DEFAULT, time))).containsExactly(9);
+    }
+}
