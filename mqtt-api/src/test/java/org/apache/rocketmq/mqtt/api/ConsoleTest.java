@@ -563,6 +563,48 @@ final class ConsoleTest {
     }
 
     @Test
+    void showsWhoLosesARightBeforeItSavesRules() throws Exception {
+        show("#/rules");
+        browser.click("button", "Edit the stored rules");
+        previewRules("permit", "line 1");
+        previewRules("allow both", "would lose a right: 0 of");
+        previewRules("deny both topic=a/#", "would lose a right");
+        browser.await(".editor td", HOSTILE);
+        browser.await(".editor td", "Subscribe to a/#");
+        assertThat(gateway.send("GET", "/rules/stored", "").body()).doesNotContain("deny both topic=a/#");
+
+        saveRules("The rules are saved");
+        assertThat(gateway.send("GET", "/rules/stored", "").body()).contains("deny both topic=a/#");
+    }
+
+    @Test
+    void keepsTheDraftAndTheRulesOfAnotherOperator() throws Exception {
+        show("#/rules");
+        browser.click("button", "Edit the stored rules");
+        previewRules("allow both user=mine", "would lose a right");
+        gateway.send("PUT", "/rules/stored", "{\"text\":\"allow both user=other\"}");
+
+        saveRules("changed meanwhile");
+        assertThat(browser.run("return document.querySelector('[name=rules]').value").getAsString()).endsWith("mine");
+        assertThat(gateway.send("GET", "/rules/stored", "").body()).contains("user=other");
+        browser.click("button", "Discard the draft");
+    }
+
+    private void previewRules(String text, String expected) throws Exception {
+        browser.type("[name=rules]", text);
+        assertThat(browser.run("return document.querySelector('.editor').textContent").getAsString()).doesNotContain("Save");
+        browser.click("button", "Show the effect");
+        browser.await(".editor [role=status]", expected);
+    }
+
+    private void saveRules(String expected) throws Exception {
+        browser.click("button", "Save the rules");
+        browser.click("dialog button", "Save the rules");
+        browser.await(".notice", expected);
+        browser.click(".notice button", "");
+    }
+
+    @Test
     void namesTheRuleThatDecides() throws Exception {
         show("#/rules");
         browser.type("[name=client]", "pump/1");

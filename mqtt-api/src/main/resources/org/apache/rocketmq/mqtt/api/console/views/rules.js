@@ -2,9 +2,11 @@
 /** The access rules, and what they decide about a request. */
 import { html, nothing } from '../lit/lit-html.js';
 import { call, settled } from '../core/api.js';
+import { offers } from '../core/contract.js';
 import { visible } from '../core/format.js';
 import { go, link } from '../core/route.js';
 import { rich, t } from '../core/texts.js';
+import { ruleEditor } from '../parts/rule-editor.js';
 import { pager, table } from '../parts/table.js';
 import { problemBox, unreachedNote, verdict } from '../parts/verdict.js';
 
@@ -25,6 +27,7 @@ export const rules = {
       <h2>${t('rules.question')}</h2>
       ${questionForm(params)} ${decision ? answer(decision) : nothing}
     </section>
+    ${list.kind !== 'plugin' && offers('previewRules') ? ruleEditor() : nothing}
     ${list.warnings ? verdict([{ severity: 'warning', text: t('rules.warnings', { n: list.warnings }) }]) : nothing}
     ${table({
       caption: t('rules.caption'),
