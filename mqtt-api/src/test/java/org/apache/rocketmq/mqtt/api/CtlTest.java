@@ -77,6 +77,20 @@ final class CtlTest {
     }
 
     @Test
+    void importsNamespacesIntoTenantsWithTheRules(@TempDir Path folder) throws Exception {
+        Path users = Files.writeString(
+                folder.resolve("users"), "user_id,password,is_superuser,namespace\npump,p,false,\nboss,p,true,acme\n");
+        Path rules = Files.writeString(folder.resolve("rules"), "{deny, all}.");
+
+        assertThat(run("import", users.toString(), rules.toString())).isZero();
+
+        assertThat(gateway.get("/users?tenant=acme", "UserPage").toString()).contains("boss").doesNotContain("pump");
+        assertThat(gateway.get("/users", "UserPage").toString()).contains("pump").doesNotContain("\"boss");
+        assertThat(gateway.get("/rules/stored?tenant=acme", "StoredRules").toString()).contains("boss", "deny both");
+        assertThat(gateway.get("/rules/stored", "StoredRules").toString()).doesNotContain("boss");
+    }
+
+    @Test
     void generatesUsersAndPrintsOnlyPasswordsThatAreStored(@TempDir Path folder) throws Exception {
         Path first = Files.writeString(folder.resolve("first"), "meter-1\n");
         Path all = Files.writeString(

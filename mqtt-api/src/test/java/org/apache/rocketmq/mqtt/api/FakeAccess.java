@@ -95,7 +95,7 @@ final class FakeAccess implements AccessSource, AccessSource.Users, Authorizer {
 
     @Override
     public void checkRules(String text) {
-        if (!text.matches("(?s)|(allow|deny) .*")) {
+        if (!text.matches("(?s)|(allow|deny|#) .*")) {
             throw new IllegalArgumentException("line 1 (expected: allow or deny)");
         }
     }

@@ -6,8 +6,12 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.api.imports.Contents;
@@ -15,13 +19,18 @@ import org.apache.rocketmq.mqtt.api.imports.ForeignFile;
 import org.apache.rocketmq.mqtt.api.imports.HashKind;
 import org.apache.rocketmq.mqtt.api.imports.ImportedUser;
 
-/** The command {@code import}. It reads the files twice: first to name all faults, then to send the users. Used once. */
+/**
+ * The command {@code import}. It reads the files twice: first to name all faults, then to send the users. Each namespace of EMQX
+ * is then imported from the same files into the tenant of its name. Used once.
+ */
 final class Import {
 
     private final Arguments arguments;
     private final PrintStream out;
     private final PrintStream messages;
     private final Map<ForeignFile, Contents> files = new LinkedHashMap<>();
+    /** Notes are the same for most namespaces. */
+    private final Set<String> notes = new HashSet<>();
 
     Import(Arguments arguments, PrintStream out, PrintStream messages) {
         this.arguments = arguments;
@@ -35,7 +44,19 @@ final class Import {
         if (print != null && !print.equals("users") && !print.equals("rules")) {
             throw new UsageException("--print " + print + " (expected: users or rules)");
         }
-        long faults = readFiles();
+        long faults = readFiles("");
+        Set<String> namespaces = new TreeSet<>();
+        files.values().forEach(contents -> namespaces.addAll(contents.namespaces()));
+        String tenant = api.tenant();
+        if (!namespaces.isEmpty() && (tenant != null || print != null)) {
+            boolean isChosen = tenant != null && namespaces.contains(tenant);
+            faults = isChosen ? readFiles(Objects.requireNonNull(tenant)) : faults;
+            tell("note: only the users " + (isChosen ? "of " + tenant : "without a namespace")
+                    + " are taken; --tenant chooses one of the namespaces " + namespaces);
+            namespaces.clear();
+        } else if (faults == 0 && !namespaces.isEmpty()) {
+            faults = namespaces.stream().mapToLong(this::readFiles).sum() + readFiles("");
+        }
         if (print != null) {
             return print(print) && faults == 0;
         } else if (faults > 0 && !arguments.options().containsKey("partial")) {
@@ -44,7 +65,14 @@ final class Import {
             return false;
         }
         try {
-            return store(new ImportCalls(api, arguments.options().get("reason")), faults);
+            String reason = arguments.options().get("reason");
+            boolean isComplete = store(new ImportCalls(api, reason), faults);
+            for (String namespace : namespaces) {
+                JsonObject unused = new ImportCalls(api, reason).send("PUT", "/tenants/" + namespace, new JsonObject());
+                tell("note: the namespace " + namespace + " becomes a tenant, whose users log in as " + namespace + ":USER");
+                isComplete &= store(new ImportCalls(api.within(namespace), reason), readFiles(namespace));
+            }
+            return isComplete;
         } catch (ImportCalls.RefusedException e) {
             tell(e.getMessage() + "; the import is not complete, and can be repeated");
             return false;
@@ -54,24 +82,25 @@ final class Import {
         }
     }
 
-    private long readFiles() {
+    private long readFiles(String namespace) {
+        files.clear();
         for (String name : arguments.values()) {
-            ForeignFile file = fileOf(name);
+            ForeignFile file = fileOf(name, namespace);
             Contents contents = file.read(user -> {}, this::tell);
-            contents.notes().forEach(note -> tell("note: " + note));
+            contents.notes().stream().filter(notes::add).forEach(note -> tell("note: " + note));
             files.put(file, contents);
         }
         return files.values().stream().mapToLong(Contents::faultCount).sum();
     }
 
-    private ForeignFile fileOf(String name) {
+    private ForeignFile fileOf(String name, String namespace) {
         Map<String, String> options = arguments.options();
         try {
             return new ForeignFile(
                     Path.of(name),
                     new HashKind(
                             options.getOrDefault("hash", HashKind.AUTO.name()),
-                            options.getOrDefault("salt", HashKind.AUTO.saltPosition())));
+                            options.getOrDefault("salt", HashKind.AUTO.saltPosition())), namespace);
         } catch (IllegalArgumentException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }
@@ -102,6 +131,9 @@ final class Import {
             JsonObject unused = calls.send("GET", "/users?limit=1", null);
         }
         JsonObject result = new JsonObject();
+        if (calls.api().tenant() != null) {
+            result.addProperty("tenant", calls.api().tenant());
+        }
         if (files.values().stream().anyMatch(Contents::lacksDenial)) {
             tell(
                     "no rules are imported, because they might allow too much without a deny (expected: --print rules, corrected and imported)");

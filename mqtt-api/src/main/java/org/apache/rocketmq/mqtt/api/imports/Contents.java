@@ -5,16 +5,20 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.RuleText;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.jspecify.annotations.Nullable;
 
 /** Collects what is read from one file. Users and faults are passed on, since there may be millions. One thread. */
 public final class Contents {
 
     private final String file;
+    private final String namespace;
+    private final Set<String> namespaces = new TreeSet<>();
     private final Consumer<ImportedUser> users;
     private final Consumer<String> faults;
     private final List<String> rules = new ArrayList<>();
@@ -24,14 +28,23 @@ public final class Contents {
     private long faultCount;
     private boolean lacksDenial;
 
-    Contents(String file, Consumer<ImportedUser> users, Consumer<String> faults) {
+    Contents(String file, String namespace, Consumer<ImportedUser> users, Consumer<String> faults) {
         this.file = file;
+        this.namespace = namespace;
         this.users = users;
         this.faults = faults;
     }
 
     /** @param place the number of a line, or another description of the entry */
     void user(Object place, String name, boolean isSuperuser, Supplier<Secret> secret) {
+        user(place, "", name, isSuperuser, secret);
+    }
+
+    /** Leaves out the users of other namespaces. */
+    void user(Object place, String ofNamespace, String name, boolean isSuperuser, Supplier<Secret> secret) {
+        if (!takes(place, ofNamespace)) {
+            return;
+        }
         ImportedUser user;
         try {
             String fault = ClientId.fault(name);
@@ -49,6 +62,21 @@ public final class Contents {
         }
         userCount++;
         users.accept(user);
+    }
+
+    /** Whether an entry is of the namespace that is read. Remembers the others. */
+    boolean takes(Object place, String ofNamespace) {
+        if (Tenant.fault(ofNamespace) == null) {
+            namespaces.add(ofNamespace);
+        } else if (!ofNamespace.isEmpty()) {
+            fault(place, "namespace " + ofNamespace + ": " + Tenant.fault(ofNamespace), false);
+        }
+        return ofNamespace.equals(namespace);
+    }
+
+    /** All namespaces of EMQX in the file. */
+    public Set<String> namespaces() {
+        return namespaces;
     }
 
     /** @param mayDeny whether the other rules might allow too much without this one */

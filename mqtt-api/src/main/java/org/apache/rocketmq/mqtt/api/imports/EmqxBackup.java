@@ -36,14 +36,8 @@ final class EmqxBackup {
                     "compressed, but without cluster.hocon (expected: a data export of EMQX 5, or a text file)");
         }
         readUsers(chosen);
-        for (String table : List.of(
-                "emqx_authn_scram_mnesia", "emqx_enhanced_authn_scram_mnesia", "emqx_authn_mnesia_ns", "emqx_acl_ns")) {
-            forEachRow(
-                    table,
-                    row -> contents.fault(
-                            table + " " + row.get(1),
-                            "for SCRAM or a namespace (expected: neither)",
-                            table.contains("acl")));
+        for (String table : List.of("emqx_authn_scram_mnesia", "emqx_enhanced_authn_scram_mnesia")) {
+            forEachRow(table, row -> contents.fault(table + " " + row.get(1), "for SCRAM (expected: a password)", false));
         }
         forEachRow("emqx_banned", row -> contents.note(BANS));
         readRules(settings.get("authorization"));
@@ -56,18 +50,24 @@ final class EmqxBackup {
                 .findFirst()
                 .orElse(new EmqxSettings(null));
         HashKind hashes = chosen.equals(HashKind.AUTO) ? hashKindOf(method.get("password_hash_algorithm")) : chosen;
-        forEachRow("emqx_authn_mnesia", row -> {
+        Consumer<Tuple> user = row -> {
             Tuple key = Erlang.tuple(row.get(1));
-            contents.user("user " + key.text(1), key.text(1), row.text(4).equals("true"), () -> {
-                if (method.text("user_id_type", "").equals("clientid")) {
+            int group = key.items().size() > 2 ? 1 : 0; // behind the namespace, if there is one
+            String name = key.text(group + 1);
+            contents.user("user " + name, group > 0 && key.get(0) instanceof String space ? space : "", name, row.text(4).equals("true"), () -> {
+                if (method.value() == null && settings.get("authentication").value() != null) {
+                    throw new IllegalArgumentException("cannot log in at EMQX (expected: an enabled " + BUILT_IN + ")");
+                } else if (method.text("user_id_type", "").equals("clientid")) {
                     throw new IllegalArgumentException(EmqxUsers.BY_CLIENT_ID);
-                } else if (!key.text(0).equals("mqtt:global")) {
+                } else if (!key.text(group).equals("mqtt:global")) {
                     throw new IllegalArgumentException(
-                            "only for " + key.text(0) + " (expected: for all MQTT listeners)");
+                            "only for " + key.text(group) + " (expected: for all MQTT listeners)");
                 }
                 return hashes.secretOf(row.text(2), row.text(3).getBytes(StandardCharsets.UTF_8), contents);
             });
-        });
+        };
+        forEachRow("emqx_authn_mnesia", user);
+        forEachRow("emqx_authn_mnesia_ns", user);
     }
 
     private static HashKind hashKindOf(EmqxSettings algorithm) {
@@ -113,10 +113,28 @@ final class EmqxBackup {
         }
     }
 
-    /** The keys are 2 and a client id, 1 and a user, or 0 for all. EMQX asks them in this order. */
+    /** EMQX asks the global rules for a client without rules in its namespace. Ours cannot, so only their denials stay. */
     private void readRuleTable() throws IOException {
-        List<Tuple> rows = new ArrayList<>();
-        forEachRow("emqx_acl", rows::add);
+        List<Tuple> own = new ArrayList<>();
+        forEachRow("emqx_acl_ns", row -> {
+            Tuple key = Erlang.tuple(row.get(1));
+            if (contents.takes("rules of " + key, key.text(0))) {
+                own.add(new Tuple(List.of(row.get(0), key.get(1), row.get(2))));
+            }
+        });
+        List<Tuple> global = new ArrayList<>();
+        if (own.stream().allMatch(row -> row.get(1) instanceof Tuple || Erlang.list(row.get(2)).isEmpty())) {
+            forEachRow("emqx_acl", global::add);
+        }
+        addRules(own, true);
+        addRules(global, own.isEmpty());
+        if (!own.isEmpty() && !global.isEmpty()) {
+            contents.note("a namespace with its own rules gets only the denials of the global built-in database");
+        }
+    }
+
+    /** The keys are 2 and a client id, 1 and a user, or 0 for all. EMQX asks them in this order. */
+    private void addRules(List<Tuple> rows, boolean mayAllow) {
         rows.sort(Comparator.comparing(
                 row -> row.get(1) instanceof Tuple key ? key.text(0) : "0", Comparator.reverseOrder()));
         for (Tuple row : rows) {
@@ -125,6 +143,9 @@ final class EmqxBackup {
                     : EmqxRules.ALL;
             for (Object each : Erlang.list(row.get(2))) {
                 Tuple rule = Erlang.tuple(each);
+                if (!mayAllow && rule.text(0).equals("allow")) {
+                    continue;
+                }
                 int action = rule.items().size() > 3 ? 2 : 1; // later versions have conditions before it
                 Object who = action == 1 ? owner : new Tuple(List.of("and", List.of(owner, rule.get(1))));
                 EmqxRules.add(

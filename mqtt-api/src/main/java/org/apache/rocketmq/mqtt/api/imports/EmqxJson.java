@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.Reader;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -20,7 +21,10 @@ import java.util.regex.Pattern;
 import org.apache.rocketmq.mqtt.common.internal.EmqxClients;
 import org.apache.rocketmq.mqtt.common.internal.EmqxRule;
 
-/** Reads the list of users of EMQX 5, or the data export of EMQX 4, one entry at a time. Used once, by one thread. */
+/**
+ * Reads the list of users of EMQX 5, or the data export of EMQX 4, one entry at a time. It passes the members of mosquitto's
+ * file to {@link DynamicSecurity}. Used once, by one thread.
+ */
 final class EmqxJson {
 
     /** Keeps the digits of a name that is written as a number. */
@@ -84,9 +88,12 @@ final class EmqxJson {
     }
 
     private void readExport() throws IOException {
+        Map<String, Object> ofMosquitto = new HashMap<>();
         json.beginObject();
         while (json.hasNext()) {
-            switch (json.nextName()) {
+            String name = json.nextName();
+            switch (name) {
+                case "clients", "groups", "roles", "anonymousGroup", "defaultACLAccess" -> ofMosquitto.put(name, VALUES.read(json));
                 case "auth_mnesia" -> forEachEntry(users::addOf4);
                 case "acl_mnesia" -> forEachEntry((place, entry) -> rules.add(new RuleOf4(place, entry)));
                 case "auth_username", "auth_clientid" ->
@@ -97,6 +104,9 @@ final class EmqxJson {
             }
         }
         json.endObject();
+        if (ofMosquitto.containsKey("clients") || ofMosquitto.containsKey("defaultACLAccess")) {
+            new DynamicSecurity(ofMosquitto, contents).read();
+        }
         // EMQX 4 asks the newest rule of a client first
         Comparator<RuleOf4> oldestFirst =
                 Comparator.comparingLong(RuleOf4::createdAt).thenComparing(rule -> rule.text("topic"));

@@ -19,11 +19,9 @@ record EmqxUsers(HashKind hashes, Contents contents) {
     /** An entry of EMQX 5. */
     void add(Object place, Map<?, ?> entry) {
         String superuser = text(entry, "is_superuser").toLowerCase(Locale.ROOT);
-        contents.user(place, text(entry, "user_id"), superuser.equals("true"), () -> {
+        contents.user(place, text(entry, "namespace"), text(entry, "user_id"), superuser.equals("true"), () -> {
             if (!List.of("true", "false", "0", "").contains(superuser)) {
                 throw new IllegalArgumentException("is_superuser: " + superuser + " (expected: true or false)");
-            } else if (!text(entry, "namespace").isEmpty()) {
-                throw new IllegalArgumentException("a user in a namespace (expected: none)");
             }
             String hash = text(entry, "password_hash");
             return hash.isEmpty()

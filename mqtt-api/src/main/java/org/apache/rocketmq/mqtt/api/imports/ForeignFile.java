@@ -15,8 +15,12 @@ import org.apache.rocketmq.mqtt.common.file.EncodingException;
 import org.apache.rocketmq.mqtt.common.file.FileText;
 import org.apache.rocketmq.mqtt.common.internal.RuleText;
 
-/** A file of users or rules. Its beginning tells the format. */
-public record ForeignFile(Path path, HashKind hashes) {
+/**
+ * A file of users or rules. Its beginning tells the format.
+ *
+ * @param namespace that of EMQX whose users and rules are read; empty for the users without one
+ */
+public record ForeignFile(Path path, HashKind hashes, String namespace) {
 
     private static final int SAMPLE_LINES = 50;
     private static final Pattern HASH =
@@ -29,7 +33,7 @@ public record ForeignFile(Path path, HashKind hashes) {
      * @param faults gets each entry that cannot be translated, with its place and the reason
      */
     public Contents read(Consumer<ImportedUser> users, Consumer<String> faults) {
-        Contents contents = new Contents(path.toString(), users, faults);
+        Contents contents = new Contents(path.toString(), namespace, users, faults);
         try {
             if (!Files.isRegularFile(path)) {
                 throw new IOException("not found, or not a regular file");
@@ -38,10 +42,10 @@ public record ForeignFile(Path path, HashKind hashes) {
             } else {
                 readText(contents);
             }
-            if (contents.userCount() + contents.faultCount() + contents.rules().size() == 0) {
+            if (namespace.isEmpty() && contents.namespaces().isEmpty() && contents.userCount() + contents.faultCount() + contents.rules().size() == 0) {
                 contents.fault(
                         "1",
-                        "neither users nor rules (expected: lines of user:hash, a table with the column user_id, rules, or a data export of EMQX)",
+                        "neither users nor rules (expected: lines of user:hash, a table with the column user_id, rules, dynamic-security.json, or a data export of EMQX)",
                         false);
             }
         } catch (EncodingException e) {

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.internal.RuleText;
+import org.apache.rocketmq.mqtt.common.model.SystemTopics;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * about each message, and accepts every SUBSCRIBE.
  */
 final class MosquittoRules {
+
+    /** Here these topics show other clients. In mosquitto they are empty, so no right was meant for them. */
+    private static final String CLIENT_EVENTS = SystemTopics.CLIENTS + "#";
 
     private static final List<String> BRIDGE_STATE = List.of("$SYS", "broker", "connection", "+", "state");
 
@@ -76,6 +80,9 @@ final class MosquittoRules {
                         rest[rest.length - 1]));
             }
         }
+        if (entries.stream().anyMatch(entry -> entry.access.startsWith("read") && mayShowClients(entry.topic))) {
+            hideClients(contents);
+        }
         entries.sort(Comparator.comparing(Entry::isPattern).thenComparing(Entry::allows));
         entries.forEach(entry -> contents.rule(entry.line, !entry.allows(), entry::translate));
         contents.rule(text.getLineNumber(), true, () -> List.of("allow partial", "deny both"));
@@ -85,8 +92,18 @@ final class MosquittoRules {
                         + " docs/reference/authorization.md has the cost of many such subscriptions");
     }
 
+    /** A client can choose the text of a placeholder. */
+    static boolean mayShowClients(String topic) {
+        return topic.matches("\\$(SYS/(#|\\+|brokers)|(SYS/)?[^/]*%[cu]).*");
+    }
+
+    static void hideClients(Contents contents) {
+        contents.rule(1, true, () -> List.of("deny subscribe topic=" + CLIENT_EVENTS));
+        contents.note("its rights do not include " + CLIENT_EVENTS + ", which shows other clients here");
+    }
+
     /** Below {@code $SYS}, mosquitto lets clients write only this. Returns null if the filter matches none of it. */
-    private static @Nullable String bridgeStateIn(String filter) {
+    static @Nullable String bridgeStateIn(String filter) {
         List<String> common = new ArrayList<>(BRIDGE_STATE);
         String[] levels = filter.split("/", -1);
         for (int i = 0; i < levels.length && !levels[i].equals("#"); i++) {

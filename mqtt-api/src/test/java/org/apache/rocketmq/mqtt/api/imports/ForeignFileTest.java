@@ -19,6 +19,7 @@ import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class ForeignFileTest {
@@ -29,6 +30,7 @@ final class ForeignFileTest {
     @TempDir
     private Path folder;
 
+    private String namespace = "";
     private final List<String> users = new ArrayList<>();
     private final List<String> faults = new ArrayList<>();
 
@@ -38,7 +40,7 @@ final class ForeignFileTest {
 
     private Contents read(byte[] content, HashKind hashes) throws IOException {
         Path file = Files.write(folder.resolve("file"), content);
-        return new ForeignFile(file, hashes)
+        return new ForeignFile(file, hashes, namespace)
                 .read(
                         user -> users.add(user.name() + ":" + user.secret().text()),
                         fault -> faults.add(fault.replace(file + ":", "")));
@@ -56,6 +58,7 @@ final class ForeignFileTest {
         topic readwrite $SYS/#
         """).rules())
                 .containsExactly(
+                        "deny subscribe topic=$SYS/brokers/#",
                         "deny both user=\"ann lee\" topic=\"home/my safe\"",
                         "allow subscribe user=\"\" topic=public/%%u",
                         "allow both user=\"ann lee\" topic=home/#",
@@ -88,7 +91,7 @@ final class ForeignFileTest {
     @Test
     void namesEachLineThatItCannotTranslate() throws IOException {
         Contents contents = read("""
-        {allow, {user, {re, "a+"}}, all, ["a"]}.
+        {allow, {user, {re, "(a+)+"}}, all, ["a"]}.
         {allow, {user, "a*"}, all, ["a"]}.
 
         {deny, {zone, "z"}, all, ["a"]}.
@@ -190,5 +193,60 @@ final class ForeignFileTest {
         assertThat(faults).singleElement().asString().startsWith("no_match: deny");
         assertThat(contents.lacksDenial()).isTrue();
         assertThat(contents.rules()).endsWith("deny both");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"$SYS/+/#, true", "$SYS/%c/#, true", "$%u/#, true", "$SYS/brokers/a, true", "$SYS/broker/%c, false", "'#', false"})
+    void noRightOfMosquittoShowsOtherClients(String topic, boolean needsDenial) throws IOException {
+        assertThat(read("pattern read " + topic).rules().get(0)).startsWith(needsDenial ? "deny" : "allow");
+    }
+
+    @Test
+    void keepsARegularExpressionThatIsNoPrefix() throws IOException {
+        assertThat(read("{allow, {clientid, {re, \"^pump-[0-9]{4}$\"}}, publish, [\"a\"]}.").rules())
+                .containsExactly("allow publish client~=\"^pump-[0-9]{4}$\" topic=a");
+    }
+
+    @Test
+    void translatesDynamicSecurity() throws IOException {
+        String text = """
+                {"clients": [
+                  {"username": "a", "password": "aA==", "salt": "cw==", "iterations": 101, "roles": [{"rolename": "own"}]},
+                  {"username": "b", "clientid": "c", "roles": [{"rolename": "own"}]},
+                  {"username": "off", "disabled": true, "encoded_password": "x", "roles": [{"rolename": "own"}]}],
+                 "groups": [{"groupname": "g", "roles": [{"rolename": "wide"}], "clients": [{"username": "a"}]}],
+                 "roles": [
+                  {"rolename": "own", "acls": [{"acltype": "publishClientSend", "topic": "d/%u", "allow": true}]},
+                  {"rolename": "wide", "acls": [
+                    {"acltype": "subscribePattern", "topic": "d/#", "allow": true},
+                    {"acltype": "publishClientReceive", "topic": "+/+", "allow": true},
+                    {"acltype": "publishClientReceive", "topic": "d/x", "allow": false, "priority": 1}]}]}
+                """.replace("\n", "\r\n");
+
+        assertThat(read(text.getBytes(StandardCharsets.UTF_16), HashKind.AUTO).rules())
+                .containsExactly(
+                        "allow partial user=a topic=d/#",
+                        "deny subscribe user=a topic=d/x",
+                        "allow subscribe user=a topic=d/+",
+                        "allow publish user=a topic=d/%u",
+                        "allow publish user=b client=c topic=d/%u",
+                        "deny both");
+        assertThat(users).containsExactly("a:$7$101$cw==$aA==");
+        assertThat(faults).isEmpty();
+        assertThat(read("{\"clients\": [null]}").lacksDenial()).isTrue();
+    }
+
+    /** A script wrote this archive after the records in EMQX's source. */
+    @Test
+    void readsOneNamespaceOfAnExport() throws IOException {
+        namespace = "acme";
+        try (InputStream in = ForeignFileTest.class.getResourceAsStream("emqx-namespaces.tar.gz")) {
+            Contents contents = read(Objects.requireNonNull(in).readAllBytes(), HashKind.AUTO);
+
+            assertThat(contents.namespaces()).containsExactly("acme", "beta");
+            assertThat(contents.rules()).containsExactly("allow both user=ann topic=own", "deny both topic=secret", "deny both");
+        }
+        assertThat(users).containsExactly("ann:$md5$any" + SALT_AND_HASH);
+        assertThat(faults).isEmpty();
     }
 }
