@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.internal.RulesOfClients;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -171,7 +172,7 @@ final class FakeClients implements ConnectedClients, RulesOfClients {
 
     /** Any denial ends all subscriptions. */
     @Override
-    public synchronized CompletionStage<Preview> preview(Draft draft) {
+    public synchronized CompletionStage<Preview> preview(Draft draft, Executor thread) {
         List<Loss> all = connections.values().stream()
                 .filter(each -> Tenant.of(each.client()).equals(draft.tenant()))
                 .map(each -> new Loss(each.client().value(), each.user(), "subscribe", FILTER.value(), true))

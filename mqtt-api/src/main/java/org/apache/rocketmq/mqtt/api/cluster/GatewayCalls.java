@@ -60,11 +60,6 @@ public final class GatewayCalls {
         return host;
     }
 
-    /** For work that would hold up the thread of a reply. */
-    public Executor threads() {
-        return threads;
-    }
-
     public Nodes nodes() {
         return nodes;
     }

@@ -80,8 +80,7 @@ public record StoredRuleResource(AccessSource source, AccessStore store, AccessB
 
     private CompletionStage<?> preview(Request request) {
         String text = checked(request.body(NewRules.class).text, maxBytes(request));
-        return read(request)
-                .thenComposeAsync(old -> previews.of(request.scope(), text, isFirst(old)), calls.threads());
+        return previews.of(request.scope(), text, read(request).thenApply(this::isFirst));
     }
 
     private static int maxBytes(Request request) {

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.common.internal;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.LoginRules;
@@ -14,8 +15,8 @@ public interface RulesOfClients {
     /** Empty if the client is not connected here. */
     LoginRules rulesOf(ClientId client);
 
-    /** Finds the clients that would lose a right. Blocks while it parses the draft. */
-    CompletionStage<Preview> preview(Draft draft);
+    /** Finds the clients that would lose a right. Blocks while it parses the draft, and compares on the given thread. */
+    CompletionStage<Preview> preview(Draft draft, Executor thread);
 
     /** @param isFirst whether {@link AccessStore#NEW_RULES} would be stored with these rules */
     record Draft(Tenant tenant, String text, boolean isFirst) {}

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -39,8 +40,7 @@ import org.jspecify.annotations.Nullable;
 /** Shows the connected clients of this node to operators, and disconnects them. Costs nothing while it is not used. */
 public final class LocalClients implements ConnectedClients, RulesOfClients {
 
-    /** A preview must answer before the request of another gateway times out. */
-    private static final long PREVIEW_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long PREVIEW_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     private final NodeServices node;
     private final EventExecutor loop;
@@ -94,7 +94,7 @@ public final class LocalClients implements ConnectedClients, RulesOfClients {
     }
 
     @Override
-    public CompletionStage<Preview> preview(Draft draft) {
+    public CompletionStage<Preview> preview(Draft draft, Executor thread) {
         if (!(node.ports().authorizer() instanceof RuleAuthorizer rules)) {
             throw new GatewayException(GatewayException.Category.REFUSED, "a plug-in decides instead of rules");
         }
@@ -107,7 +107,7 @@ public final class LocalClients implements ConnectedClients, RulesOfClients {
                                 each.view().person().client(),
                                 each.view().login(),
                                 each.view().subscriptions().stream().map(state -> state.wanted).toList()))
-                .thenApply(logins -> compare(logins, change, () -> node.host().nanos() - end < 0));
+                .thenApplyAsync(logins -> compare(logins, change, () -> node.host().nanos() - end < 0), thread);
     }
 
     private record Login(ClientId id, Person person, List<Subscription> subscriptions) {}
