@@ -132,7 +132,7 @@ final class StoredRulesTest {
 
     private static boolean wasWithheld(RuleAuthorizer rules, Tenant tenant, long millis) {
         Message message = new Message(tenant.qualify(new TopicName("b")), Payload.EMPTY, QOS, false, null);
-        return new Permissions(Host.system(), ConnectSettings.builder().build().limits(), rules, ReplyProofs.local(), ClientEvents.UNUSED, new CountingMeters())
+        return new Permissions(Host.system(), ConnectSettings.builder().build().clientLimits(), rules, ReplyProofs.local(), ClientEvents.UNUSED, new CountingMeters())
                 .wasWithheld(
                         TestRules.person(tenant.qualify("ann"), tenant.qualify("c")),
                         tenant.qualify(new TopicFilter("#")),
