@@ -91,6 +91,15 @@ final class CtlTest {
     }
 
     @Test
+    void previewsAFileOfRules(@TempDir Path folder) throws Exception {
+        gateway.clients.connect("valve", "plant");
+        Path rules = Files.writeString(folder.resolve("rules"), "deny both\r\n", StandardCharsets.UTF_16);
+
+        assertThat(run("rules", "preview", rules.toString())).isZero();
+        assertThat(printed()).contains("valve", "subscribe", "a/#");
+    }
+
+    @Test
     void generatesUsersAndPrintsOnlyPasswordsThatAreStored(@TempDir Path folder) throws Exception {
         Path first = Files.writeString(folder.resolve("first"), "meter-1\n");
         Path all = Files.writeString(

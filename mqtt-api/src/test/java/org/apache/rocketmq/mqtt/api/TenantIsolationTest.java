@@ -98,6 +98,7 @@ final class TenantIsolationTest extends TwoGateways {
             GET /users 200 of-acme =
             GET /rules 200 - =
             GET /rules/stored 200 of-acme =
+            POST /rules/preview 200 "user":"anna" = {"text":"deny both topic=#"}
             GET /rules/decision 200 "user":"anna" /rules/decision?client=car&action=publish&topic=plant/1
             GET /bans 200 of-acme =
             GET /tokens 200 of-acme =
@@ -142,7 +143,6 @@ final class TenantIsolationTest extends TwoGateways {
             PUT /users/{name} 200 - /users/bob {"password":"new"}
             POST /users/import 200 "added":1 = {"users":[{"name":"carl","hash":"hash"}]}
             DELETE /users/{name} 200 - /users/anna
-            POST /rules/preview 200 "user":"anna" = {"text":"deny both topic=#"}
             PUT /rules/stored 200 - = {"text":"deny both topic=#"}
             PUT /tokens/{name} 200 - /tokens/new {"role":"admin"}
             DELETE /tokens/{name} 200 - /tokens/ci

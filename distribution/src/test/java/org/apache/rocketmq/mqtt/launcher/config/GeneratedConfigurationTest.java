@@ -126,6 +126,7 @@ final class GeneratedConfigurationTest {
                         .map(Key::name)
                         .filter(name -> !image.contains("-e 's/^" + name + "=/#&/'")))
                 .containsExactlyInAnyOrder(
+                        "aclDefault",
                         "privateP2pMessages",
                         "otherTopics",
                         "maxNumberedTopics",

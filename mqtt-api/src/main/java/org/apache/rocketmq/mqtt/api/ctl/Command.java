@@ -120,7 +120,7 @@ record Command(
 
     /** Whether the options are the properties of a JSON body. Otherwise they belong to the query. */
     boolean hasJsonBody() {
-        return method.equals("PUT") && bodyIndex() < 0;
+        return (method.equals("PUT") || parameters.contains(TEXT_FILE)) && bodyIndex() < 0;
     }
 
     /** Index of the parameter that is the body; -1 if there is none. */

@@ -16,7 +16,6 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.apache.rocketmq.mqtt.common.file.WatchedFiles;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore;
-import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.RulesOfClients;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
@@ -87,10 +86,10 @@ public final class RuleAuthorizer implements Authorizer {
      * @throws GatewayException FATAL if the file cannot be read or has errors; the message names all of them
      */
     public static RuleAuthorizer open(@Nullable Path file, boolean allowByDefault, Meters meters) {
-        return open(file, allowByDefault ? AclDefault.ALLOW : AclDefault.DENY, () -> Host.system().millis(), meters);
+        return open(file, allowByDefault ? AclDefault.ALLOW : AclDefault.DENY, () -> 0, meters);
     }
 
-    /** The same with a clock, which dates the changes of the file. */
+    /** The same with a clock, without which former versions of the file never apply. */
     public static RuleAuthorizer open(@Nullable Path file, AclDefault otherwise, LongSupplier millis, Meters meters) {
         WatchedFiles<RuleFile> watched = file == null
                 ? null

@@ -27,7 +27,7 @@ final class RuleHistory {
     void useRows(Collection<AccessStore.Row> rows, BiFunction<Tenant, String, RuleFile> parser) {
         Map<Tenant, NavigableMap<Long, RuleFile>> next = new HashMap<>();
         for (AccessStore.Row row : rows) {
-            if (Tenant.localStartsWith(row.name(), AccessStore.FORMER_RULES)) {
+            if (Tenant.local(row.name()).startsWith(AccessStore.FORMER_RULES)) {
                 Tenant tenant = Tenant.of(row.name());
                 long end = Long.parseLong(Tenant.local(row.name()).substring(AccessStore.FORMER_RULES.length()));
                 RuleFile known = storedOf(tenant).get(end);
