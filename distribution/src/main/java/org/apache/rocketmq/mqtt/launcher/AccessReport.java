@@ -183,9 +183,7 @@ record AccessReport(
         if (authorizer instanceof RuleAuthorizer own) {
             List<String> texts =
                     own.listing().rules().stream().map(RuleListing.Line::text).toList();
-            digests.put(
-                    "aclFile or aclDefault",
-                    texts.hashCode() + " " + own.allowsOtherwise(Tenant.DEFAULT));
+            digests.put("aclFile or aclDefault", texts.hashCode() + " " + own.allowsOtherwise(Tenant.DEFAULT));
         }
         return digests;
     }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
-import org.slf4j.event.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +15,7 @@ import org.apache.rocketmq.mqtt.launcher.meters.PrometheusMeters;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The monitoring pages of a node until its gateway opens its own on the same port. Owns their metrics. Safe for any
@@ -26,10 +26,10 @@ final class WaitingPages implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WaitingPages.class);
 
     /** Nodes start one after another, so a shorter wait is no fault. */
-private static final Duration USUAL_WAIT = Duration.ofMinutes(2);
+    private static final Duration USUAL_WAIT = Duration.ofMinutes(2);
 
-private final Settings settings;
-private final Supplier<Level> level;
+    private final Settings settings;
+    private final Supplier<Level> level;
     private final LogThrottle throttle;
     private final Supplier<Optional<LocalMember>> member;
     private final PrometheusMeters meters = new PrometheusMeters();
@@ -46,8 +46,8 @@ private final Supplier<Level> level;
         this.settings = settings;
         this.throttle = LogThrottle.everyTenSeconds(nanoClock);
         this.member = member;
-long begin = nanoClock.getAsLong();
-this.level = () -> nanoClock.getAsLong() - begin < USUAL_WAIT.toNanos() ? Level.INFO : Level.WARN;
+        long begin = nanoClock.getAsLong();
+        this.level = () -> nanoClock.getAsLong() - begin < USUAL_WAIT.toNanos() ? Level.INFO : Level.WARN;
     }
 
     /** @throws StartException if the port is in use */
@@ -81,9 +81,9 @@ this.level = () -> nanoClock.getAsLong() - begin < USUAL_WAIT.toNanos() ? Level.
                             + settings.admin().scheme() + "://" + Listening.text(server.address())));
         }
         Level now = level.get();
-if (server != null && isAnnounced && !logged.equals(now + text) && throttle.isDue()) {
-logged = now + text;
-LOG.atLevel(now).log(text);
+        if (server != null && isAnnounced && !logged.equals(now + text) && throttle.isDue()) {
+            logged = now + text;
+            LOG.atLevel(now).log(text);
         }
         reason = text;
     }

@@ -72,7 +72,11 @@ final class AccessAgreementTest {
         final AccessFeed feed = new AccessFeed(this, Runnable::run, () -> nanos);
         final Tokens tokens = new Tokens(folder.resolve("tokens"), Map.of(), InstantSource.system(), feed);
         final Authorizer rules = AccessControl.authorizer(
-                new AclChoice(Optional.empty(), false, Optional.empty()), feed, scheduler, new CountingMeters(), Host.system());
+                new AclChoice(Optional.empty(), false, Optional.empty()),
+                feed,
+                scheduler,
+                new CountingMeters(),
+                Host.system());
         final FileAuthenticator logins = new FileAuthenticator(
                 Host.system(),
                 new FileAuthenticator.Settings(folder.resolve("users"), 1, ""),

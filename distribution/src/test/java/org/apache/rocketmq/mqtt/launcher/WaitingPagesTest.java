@@ -51,6 +51,12 @@ final class WaitingPagesTest {
         }
 
         assertThat(lines.list)
-                .extracting(line -> line.getLevel() + " " + line.getFormattedMessage()).containsExactly("INFO waiting: entry 2", "INFO waiting: entry 12", "INFO waiting: entry 22", "INFO waiting: entry 25", "WARN waiting: entry 25");
+                .extracting(line -> line.getLevel() + " " + line.getFormattedMessage())
+                .containsExactly(
+                        "INFO waiting: entry 2",
+                        "INFO waiting: entry 12",
+                        "INFO waiting: entry 22",
+                        "INFO waiting: entry 25",
+                        "WARN waiting: entry 25");
     }
 }

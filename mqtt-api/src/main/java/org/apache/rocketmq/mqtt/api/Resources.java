@@ -243,7 +243,8 @@ final class Resources {
         Tenants tenants = ports.devices().ports().tenants();
         routes.addAll(new AuditResource(access.audit(), tenants, calls).routes());
         routes.addAll(new UserResource(source, store, barrier, files, tenants, calls).routes());
-        routes.addAll(new StoredRuleResource(source, store, barrier, new RulePreviews(ports.clients(), calls), calls).routes());
+        routes.addAll(new StoredRuleResource(source, store, barrier, new RulePreviews(ports.clients(), calls), calls)
+                .routes());
         routes.addAll(new RuleResource(
                         source, checks, new KnownPersons(operations, ports.clients(), ports.history(), calls), calls)
                 .routes());

@@ -585,14 +585,18 @@ final class ConsoleTest {
         gateway.send("PUT", "/rules/stored", "{\"text\":\"allow both user=other\"}");
 
         saveRules("changed meanwhile");
-        assertThat(browser.run("return document.querySelector('[name=rules]').value").getAsString()).endsWith("mine");
+        assertThat(browser.run("return document.querySelector('[name=rules]').value")
+                        .getAsString())
+                .endsWith("mine");
         assertThat(gateway.send("GET", "/rules/stored", "").body()).contains("user=other");
         browser.click("button", "Discard the draft");
     }
 
     private void previewRules(String text, String expected) throws Exception {
         browser.type("[name=rules]", text);
-        assertThat(browser.run("return document.querySelector('.editor').textContent").getAsString()).doesNotContain("Save");
+        assertThat(browser.run("return document.querySelector('.editor').textContent")
+                        .getAsString())
+                .doesNotContain("Save");
         browser.click("button", "Show the effect");
         browser.await(".editor [role=status]", expected);
     }

@@ -84,9 +84,14 @@ final class CtlTest {
 
         assertThat(run("import", users.toString(), rules.toString())).isZero();
 
-        assertThat(gateway.get("/users?tenant=acme", "UserPage").toString()).contains("boss").doesNotContain("pump");
-        assertThat(gateway.get("/users", "UserPage").toString()).contains("pump").doesNotContain("\"boss");
-        assertThat(gateway.get("/rules/stored?tenant=acme", "StoredRules").toString()).contains("boss", "deny both");
+        assertThat(gateway.get("/users?tenant=acme", "UserPage").toString())
+                .contains("boss")
+                .doesNotContain("pump");
+        assertThat(gateway.get("/users", "UserPage").toString())
+                .contains("pump")
+                .doesNotContain("\"boss");
+        assertThat(gateway.get("/rules/stored?tenant=acme", "StoredRules").toString())
+                .contains("boss", "deny both");
         assertThat(gateway.get("/rules/stored", "StoredRules").toString()).doesNotContain("boss");
     }
 

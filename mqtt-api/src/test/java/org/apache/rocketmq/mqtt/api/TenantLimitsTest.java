@@ -278,7 +278,10 @@ final class TenantLimitsTest extends TwoGateways {
             }
         }
 
-        assertThat(log.all()).hasSize(11_050).filteredOn(each -> each.tenant() == null).hasSize(3);
+        assertThat(log.all())
+                .hasSize(11_050)
+                .filteredOn(each -> each.tenant() == null)
+                .hasSize(3);
     }
 
     @Test
@@ -292,7 +295,9 @@ final class TenantLimitsTest extends TwoGateways {
                 assertThat(sockets.get(i).getInputStream().read()).isPositive();
             }
             ask(sockets.get(0), sample, "beta", "close");
-            assertThat(sockets.get(0).getInputStream()).asString(StandardCharsets.UTF_8).contains("connection: close");
+            assertThat(sockets.get(0).getInputStream())
+                    .asString(StandardCharsets.UTF_8)
+                    .contains("connection: close");
         } finally {
             for (Socket socket : sockets) {
                 socket.close();
@@ -301,8 +306,9 @@ final class TenantLimitsTest extends TwoGateways {
     }
 
     private static void ask(Socket socket, HttpRequest sample, String tenant, String connection) throws Exception {
-        String request = "GET /api/v1/bans?tenant=" + tenant + " HTTP/1.1\r\nHost: localhost\r\nConnection: " + connection
-                + "\r\nAuthorization: " + sample.headers().firstValue("Authorization").orElseThrow() + "\r\n\r\n";
+        String request = "GET /api/v1/bans?tenant=" + tenant + " HTTP/1.1\r\nHost: localhost\r\nConnection: "
+                + connection + "\r\nAuthorization: "
+                + sample.headers().firstValue("Authorization").orElseThrow() + "\r\n\r\n";
         socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -197,7 +197,11 @@ final class UsersAndRulesTest extends TwoGateways {
     }
 
     private List<AccessStore.Row> ruleRows(String prefix) {
-        return directory.access.list(AccessStore.RULES, prefix, "", AccessStore.MAX_NAMES).toCompletableFuture().join();
+        return directory
+                .access
+                .list(AccessStore.RULES, prefix, "", AccessStore.MAX_NAMES)
+                .toCompletableFuture()
+                .join();
     }
 
     @Test
@@ -205,7 +209,8 @@ final class UsersAndRulesTest extends TwoGateways {
         one.clients.connect("a", "plant");
         two.clients.connect("b", "plant");
 
-        assertThat(SignInCluster.success(one.send("POST", "/rules/preview", "{\"text\":\"deny both\"}"), "RulePreview").toString())
+        assertThat(SignInCluster.success(one.send("POST", "/rules/preview", "{\"text\":\"deny both\"}"), "RulePreview")
+                        .toString())
                 .contains("\"connected\":2", "\"affected\":2", "\"a\"", "\"b\"");
         assertThat(ruleRows("")).isEmpty();
     }

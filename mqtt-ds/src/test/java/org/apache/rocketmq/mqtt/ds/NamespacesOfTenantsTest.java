@@ -448,7 +448,8 @@ final class NamespacesOfTenantsTest {
         QueueName letters = LmqNames.ofDeadLetterQueue(client);
         var inspector = GATEWAY.server.inspector();
         done(GATEWAY.server.retries().bury(client, former, "ignored"));
-        await().until(() -> done(inspector.waiting(letters, StartPoint.EARLIEST)).messages() == 1);
+        await().until(() ->
+                done(inspector.waiting(letters, StartPoint.EARLIEST)).messages() == 1);
         done(GATEWAY.server.store().appendOnce(former, level, false));
         String id = GATEWAY.server.archive().idOf(former.topic(), level);
         long createdAt = found(id).storedAtMillis() + 1;
@@ -460,7 +461,8 @@ final class NamespacesOfTenantsTest {
         publish(acme, level, "new");
 
         assertThat(done(inspector.latest(letters, 10))).isEmpty();
-        assertThat(done(inspector.waiting(letters, StartPoint.EARLIEST)).messages()).isZero();
+        assertThat(done(inspector.waiting(letters, StartPoint.EARLIEST)).messages())
+                .isZero();
 
         assertThat(done(GATEWAY.server.archive().find(id))).isEmpty();
         await().atMost(30, SECONDS)

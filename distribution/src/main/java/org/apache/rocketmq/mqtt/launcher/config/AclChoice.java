@@ -50,9 +50,6 @@ public record AclChoice(Optional<Path> file, AclDefault otherwise, Optional<Own>
             default -> hasRules ? AclDefault.DENY : decision.isEmpty() ? AclDefault.UNSET : AclDefault.DENY_IF_NEW;
         };
         return new AclChoice(
-                file,
-                otherwise,
-                className.map(name -> new Own(name, properties)),
-                checked.get(AclKeys.COVERS_READING));
+                file, otherwise, className.map(name -> new Own(name, properties)), checked.get(AclKeys.COVERS_READING));
     }
 }

@@ -116,7 +116,13 @@ final class AclChoiceTest {
     void theShippedDefaultFitsStoredRulesAFileAndAClass() {
         String key = "MQTT_ACL_DEFAULT";
         assertThat(load(Map.of(key, "denyIfNew")).acl().otherwise()).isEqualTo(AclDefault.DENY_IF_NEW);
-        assertThat(load(Map.of(key, "denyIfNew", "MQTT_ACL_FILE", "conf/acl.conf")).acl().otherwise()).isEqualTo(AclDefault.DENY);
-        assertThat(load(Map.of(key, "denyIfNew", "MQTT_ACL_CLASS", "org.example.OwnTopics")).acl().own()).isPresent();
+        assertThat(load(Map.of(key, "denyIfNew", "MQTT_ACL_FILE", "conf/acl.conf"))
+                        .acl()
+                        .otherwise())
+                .isEqualTo(AclDefault.DENY);
+        assertThat(load(Map.of(key, "denyIfNew", "MQTT_ACL_CLASS", "org.example.OwnTopics"))
+                        .acl()
+                        .own())
+                .isPresent();
     }
 }

@@ -117,7 +117,10 @@ final class HelmChartTest {
 
     @Test
     void membersPreferOrRequireDifferentZones() throws Exception {
-        assertThat(nodes("pods.labels.team=devices")).contains("topology.kubernetes.io/zone", "devices").doesNotContain("requiredDuring");
-        assertThat(nodes("pods.oneMemberPerZone=true")).containsPattern("requiredDuring[^]]*topology.kubernetes.io/zone");
+        assertThat(nodes("pods.labels.team=devices"))
+                .contains("topology.kubernetes.io/zone", "devices")
+                .doesNotContain("requiredDuring");
+        assertThat(nodes("pods.oneMemberPerZone=true"))
+                .containsPattern("requiredDuring[^]]*topology.kubernetes.io/zone");
     }
 }

@@ -27,7 +27,9 @@ final class RuleChangesTest extends AccessFixture {
 
         PacketClient returned = socket(other);
         assertThat(returned.resume(id, USER, PASSWORD)).isEqualTo("CONNACK session present 0");
-        assertThat(returned.receiveUntil(text -> text.endsWith("later")).toString()).contains("owed").doesNotContain("earlier");
+        assertThat(returned.receiveUntil(text -> text.endsWith("later")).toString())
+                .contains("owed")
+                .doesNotContain("earlier");
     }
 
     @Test
@@ -36,8 +38,8 @@ final class RuleChangesTest extends AccessFixture {
         assertThat(device.begin(id, USER, PASSWORD)).isEqualTo("CONNACK 0");
         subscribed(device, secret);
         amqp(USER);
-        String text = "# larger than a request between gateways\n".repeat(30_000)
-                + "deny subscribe user=" + USER + " topic=" + secret + "\nallow replay\nallow both";
+        String text = "# larger than a request between gateways\n".repeat(30_000) + "deny subscribe user=" + USER
+                + " topic=" + secret + "\nallow replay\nallow both";
 
         JsonObject preview = admin("POST", "/rules/preview", "{\"text\":" + new JsonPrimitive(text) + "}");
 

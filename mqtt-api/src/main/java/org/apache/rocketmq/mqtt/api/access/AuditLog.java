@@ -161,7 +161,9 @@ public final class AuditLog {
         }
         publishes.put(publisher, new Publishes(entry.counted(count), count, loggedAt));
         if (publishes.size() > PUBLISHERS) {
-            publishes.remove(FairShares.largest(publishes.entrySet(), each -> tenantOf(each.getValue().last)).get(0).getKey());
+            publishes.remove(FairShares.largest(publishes.entrySet(), each -> tenantOf(each.getValue().last))
+                    .get(0)
+                    .getKey());
         }
     }
 

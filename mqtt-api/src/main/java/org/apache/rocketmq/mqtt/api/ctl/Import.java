@@ -69,7 +69,8 @@ final class Import {
             boolean isComplete = store(new ImportCalls(api, reason), faults);
             for (String namespace : namespaces) {
                 JsonObject unused = new ImportCalls(api, reason).send("PUT", "/tenants/" + namespace, new JsonObject());
-                tell("note: the namespace " + namespace + " becomes a tenant, whose users log in as " + namespace + ":USER");
+                tell("note: the namespace " + namespace + " becomes a tenant, whose users log in as " + namespace
+                        + ":USER");
                 isComplete &= store(new ImportCalls(api.within(namespace), reason), readFiles(namespace));
             }
             return isComplete;
@@ -100,7 +101,8 @@ final class Import {
                     Path.of(name),
                     new HashKind(
                             options.getOrDefault("hash", HashKind.AUTO.name()),
-                            options.getOrDefault("salt", HashKind.AUTO.saltPosition())), namespace);
+                            options.getOrDefault("salt", HashKind.AUTO.saltPosition())),
+                    namespace);
         } catch (IllegalArgumentException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }

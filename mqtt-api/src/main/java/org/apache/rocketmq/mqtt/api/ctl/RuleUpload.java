@@ -37,7 +37,8 @@ record RuleUpload(ImportCalls calls, Consumer<String> messages) {
         stored.getAsJsonArray("warnings").forEach(warning -> messages.accept("warning: " + warning.getAsString()));
         if (!lines.contains("deny both") && !lines.contains("allow both")) {
             messages.accept("note: a request that no rule matches is "
-                    + (stored.get("allowsOtherwise").getAsBoolean() ? "allowed" : "denied") + " (expected: deny both or allow both as the last rule, as in the source)");
+                    + (stored.get("allowsOtherwise").getAsBoolean() ? "allowed" : "denied")
+                    + " (expected: deny both or allow both as the last rule, as in the source)");
         }
         return stored.get("rules").getAsLong();
     }

@@ -98,8 +98,11 @@ public final class Traces implements Tracer {
                 .filter(each -> isCounted.test(Tenant.of(each.trace().name())))
                 .toList();
         if (counted.size() >= most) {
-            List<Recording> largest = FairShares.largest(counted, each -> Tenant.of(each.trace().name()));
-            long own = counted.stream().filter(each -> Tenant.of(each.trace().name()).equals(tenant)).count();
+            List<Recording> largest =
+                    FairShares.largest(counted, each -> Tenant.of(each.trace().name()));
+            long own = counted.stream()
+                    .filter(each -> Tenant.of(each.trace().name()).equals(tenant))
+                    .count();
             Recording displaced = counted.stream()
                     .filter(each ->
                             each.hasEnded(Tenant.of(each.trace().name()).equals(tenant) ? now : now - KEPT_MILLIS))

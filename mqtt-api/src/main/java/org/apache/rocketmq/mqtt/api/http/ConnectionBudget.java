@@ -20,7 +20,6 @@ final class ConnectionBudget {
     /** That of the connection's latest request, since a proxy uses one connection for many callers. */
     static final AttributeKey<Tenant> TENANT = AttributeKey.valueOf(ConnectionBudget.class, "tenant");
 
-
     private final Set<Channel> open = new LinkedHashSet<>();
     private final int most;
     private final Rejections rejections;
@@ -46,8 +45,8 @@ final class ConnectionBudget {
     }
 
     private Channel oldestOfLargestGroup() {
-        List<Channel> ofTenant =
-                FairShares.largest(open, each -> Objects.requireNonNullElse(each.attr(TENANT).get(), Tenant.DEFAULT));
+        List<Channel> ofTenant = FairShares.largest(
+                open, each -> Objects.requireNonNullElse(each.attr(TENANT).get(), Tenant.DEFAULT));
         return FairShares.largest(ofTenant, ConnectionBudget::address).get(0);
     }
 

@@ -21,7 +21,8 @@ final class DynamicSecurity {
 
     /** A role or a group. */
     private record Ranked(int priority, String name, Map<?, ?> entry) {
-        static final Comparator<Ranked> ORDER = Comparator.comparingInt(Ranked::priority).reversed().thenComparing(Ranked::name);
+        static final Comparator<Ranked> ORDER =
+                Comparator.comparingInt(Ranked::priority).reversed().thenComparing(Ranked::name);
     }
 
     DynamicSecurity(Map<String, Object> file, Contents contents) {
@@ -53,7 +54,8 @@ final class DynamicSecurity {
     }
 
     private void join(String user, Map<?, ?> member, Map<?, ?> group) {
-        groupsByUser.computeIfAbsent(user, first -> new ArrayList<>())
+        groupsByUser
+                .computeIfAbsent(user, first -> new ArrayList<>())
                 .add(new Ranked(priority(member, -1), EmqxRule.text(group, "groupname"), group));
     }
 
@@ -66,8 +68,14 @@ final class DynamicSecurity {
         } else if (client.get("encoded_password") instanceof String hash) {
             contents.user(place, name, false, () -> new Secret(hash, true));
         } else if (client.get("password") instanceof String hash) {
-            contents.user(place, name, false, () -> new Secret(
-                    "$7$" + EmqxRule.word(client.get("iterations")) + "$" + EmqxRule.text(client, "salt") + "$" + hash, true));
+            contents.user(
+                    place,
+                    name,
+                    false,
+                    () -> new Secret(
+                            "$7$" + EmqxRule.word(client.get("iterations")) + "$" + EmqxRule.text(client, "salt") + "$"
+                                    + hash,
+                            true));
         } else {
             contents.note(place + " has no password, so only its rules are imported");
         }
@@ -76,14 +84,19 @@ final class DynamicSecurity {
 
     /** A user whose rules cannot be translated gets none, so the final denial applies. */
     private void addRules(String place, String name, Map<?, ?> client) {
-        Stream<Map<?, ?>> groups = groupsByUser.getOrDefault(name, List.of()).stream().sorted(Ranked.ORDER).map(Ranked::entry);
+        Stream<Map<?, ?>> groups = groupsByUser.getOrDefault(name, List.of()).stream()
+                .sorted(Ranked.ORDER)
+                .map(Ranked::entry);
         try {
             String who = RuleText.condition("user", name.isEmpty() ? "" : RuleText.exactName(name));
             if (client.get("clientid") instanceof String id && !id.isEmpty()) {
                 who += RuleText.condition("client", RuleText.exactName(id));
-                contents.note("a user with a clientid can log in with another client id, but no rule allows it anything then");
+                contents.note(
+                        "a user with a clientid can log in with another client id, but no rule allows it anything then");
             }
-            List<Map<?, ?>> own = Stream.concat(Stream.of(client), groups).flatMap(this::rolesOf).toList();
+            List<Map<?, ?>> own = Stream.concat(Stream.of(client), groups)
+                    .flatMap(this::rolesOf)
+                    .toList();
             contents.rules().addAll(new RoleRules(who, own, defaults()).lines());
         } catch (IllegalArgumentException e) {
             contents.fault(place, e.getMessage(), false);

@@ -37,7 +37,8 @@ final class EmqxBackup {
         }
         readUsers(chosen);
         for (String table : List.of("emqx_authn_scram_mnesia", "emqx_enhanced_authn_scram_mnesia")) {
-            forEachRow(table, row -> contents.fault(table + " " + row.get(1), "for SCRAM (expected: a password)", false));
+            forEachRow(
+                    table, row -> contents.fault(table + " " + row.get(1), "for SCRAM (expected: a password)", false));
         }
         forEachRow("emqx_banned", row -> contents.note(BANS));
         readRules(settings.get("authorization"));
@@ -54,17 +55,24 @@ final class EmqxBackup {
             Tuple key = Erlang.tuple(row.get(1));
             int group = key.items().size() > 2 ? 1 : 0; // behind the namespace, if there is one
             String name = key.text(group + 1);
-            contents.user("user " + name, group > 0 && key.get(0) instanceof String space ? space : "", name, row.text(4).equals("true"), () -> {
-                if (method.value() == null && settings.get("authentication").value() != null) {
-                    throw new IllegalArgumentException("cannot log in at EMQX (expected: an enabled " + BUILT_IN + ")");
-                } else if (method.text("user_id_type", "").equals("clientid")) {
-                    throw new IllegalArgumentException(EmqxUsers.BY_CLIENT_ID);
-                } else if (!key.text(group).equals("mqtt:global")) {
-                    throw new IllegalArgumentException(
-                            "only for " + key.text(group) + " (expected: for all MQTT listeners)");
-                }
-                return hashes.secretOf(row.text(2), row.text(3).getBytes(StandardCharsets.UTF_8), contents);
-            });
+            contents.user(
+                    "user " + name,
+                    group > 0 && key.get(0) instanceof String space ? space : "",
+                    name,
+                    row.text(4).equals("true"),
+                    () -> {
+                        if (method.value() == null
+                                && settings.get("authentication").value() != null) {
+                            throw new IllegalArgumentException(
+                                    "cannot log in at EMQX (expected: an enabled " + BUILT_IN + ")");
+                        } else if (method.text("user_id_type", "").equals("clientid")) {
+                            throw new IllegalArgumentException(EmqxUsers.BY_CLIENT_ID);
+                        } else if (!key.text(group).equals("mqtt:global")) {
+                            throw new IllegalArgumentException(
+                                    "only for " + key.text(group) + " (expected: for all MQTT listeners)");
+                        }
+                        return hashes.secretOf(row.text(2), row.text(3).getBytes(StandardCharsets.UTF_8), contents);
+                    });
         };
         forEachRow("emqx_authn_mnesia", user);
         forEachRow("emqx_authn_mnesia_ns", user);
@@ -123,7 +131,9 @@ final class EmqxBackup {
             }
         });
         List<Tuple> global = new ArrayList<>();
-        if (own.stream().allMatch(row -> row.get(1) instanceof Tuple || Erlang.list(row.get(2)).isEmpty())) {
+        if (own.stream()
+                .allMatch(row ->
+                        row.get(1) instanceof Tuple || Erlang.list(row.get(2)).isEmpty())) {
             forEachRow("emqx_acl", global::add);
         }
         addRules(own, true);

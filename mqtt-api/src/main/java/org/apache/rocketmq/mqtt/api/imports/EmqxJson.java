@@ -93,7 +93,8 @@ final class EmqxJson {
         while (json.hasNext()) {
             String name = json.nextName();
             switch (name) {
-                case "clients", "groups", "roles", "anonymousGroup", "defaultACLAccess" -> ofMosquitto.put(name, VALUES.read(json));
+                case "clients", "groups", "roles", "anonymousGroup", "defaultACLAccess" ->
+                    ofMosquitto.put(name, VALUES.read(json));
                 case "auth_mnesia" -> forEachEntry(users::addOf4);
                 case "acl_mnesia" -> forEachEntry((place, entry) -> rules.add(new RuleOf4(place, entry)));
                 case "auth_username", "auth_clientid" ->

@@ -42,7 +42,12 @@ public record ForeignFile(Path path, HashKind hashes, String namespace) {
             } else {
                 readText(contents);
             }
-            if (namespace.isEmpty() && contents.namespaces().isEmpty() && contents.userCount() + contents.faultCount() + contents.rules().size() == 0) {
+            if (namespace.isEmpty()
+                    && contents.namespaces().isEmpty()
+                    && contents.userCount()
+                                    + contents.faultCount()
+                                    + contents.rules().size()
+                            == 0) {
                 contents.fault(
                         "1",
                         "neither users nor rules (expected: lines of user:hash, a table with the column user_id, rules, dynamic-security.json, or a data export of EMQX)",

@@ -53,7 +53,8 @@ record RoleRules(String who, List<Map<?, ?>> roles, Map<?, ?> defaults) {
 
     private Set<String> reading(List<Acl> subscribing) {
         List<Acl> receiving = acls("publishClientReceive", "publishClientReceive");
-        boolean hasDenials = Stream.concat(subscribing.stream(), receiving.stream()).anyMatch(acl -> !acl.allows);
+        boolean hasDenials =
+                Stream.concat(subscribing.stream(), receiving.stream()).anyMatch(acl -> !acl.allows);
         Predicate<Acl> isWhole = acl -> !hasDenials
                 && !MosquittoRules.mayShowClients(acl.topics.value())
                 && receiving.stream().anyMatch(each -> FilterComparison.covers(each.topics, acl.topics));
@@ -73,7 +74,8 @@ record RoleRules(String who, List<Map<?, ?>> roles, Map<?, ?> defaults) {
 
     private void addCommon(Acl acl, Acl received, Set<String> lines) {
         // a placeholder may stand for any level of the other filter, so such a denial stays whole
-        boolean staysWhole = !acl.allows && (acl.isLiteral || (acl.topics.value() + received.topics.value()).contains("%"));
+        boolean staysWhole =
+                !acl.allows && (acl.isLiteral || (acl.topics.value() + received.topics.value()).contains("%"));
         TopicFilter common = staysWhole ? acl.topics : FilterComparison.intersection(acl.topics, received.topics);
         if (common != null) {
             lines.add(line(acl.allows, "subscribe", staysWhole && acl.isLiteral, common));
@@ -83,16 +85,23 @@ record RoleRules(String who, List<Map<?, ?>> roles, Map<?, ?> defaults) {
     /** The entries of some types in their order, and then what the default allows. */
     private List<Acl> acls(String nameOfDefault, String... types) {
         Stream<Acl> ofRoles = roles.stream()
-                .flatMap(role -> Stream.of(types).flatMap(type -> DynamicSecurity.entries(role, "acls")
-                        .filter(entry -> EmqxRule.text(entry, "acltype").equalsIgnoreCase(type))
-                        .sorted(Comparator.comparingInt(entry -> -DynamicSecurity.priority(entry, 0)))
-                        .map(entry -> Acl.of(entry, type.equals(LITERAL)))))
-                .filter(acl -> !acl.topics.value().startsWith("$CONTROL") && RuleText.isEffective(acl.allows, acl.topics.value()));
-        Stream<String> rest = Objects.equals(defaults.get(nameOfDefault), true) ? Stream.of("#", "$SYS/#") : Stream.empty();
-        return Stream.concat(ofRoles, rest.map(topics -> new Acl(true, new TopicFilter(topics), false))).toList();
+                .flatMap(role -> Stream.of(types)
+                        .flatMap(type -> DynamicSecurity.entries(role, "acls")
+                                .filter(entry -> EmqxRule.text(entry, "acltype").equalsIgnoreCase(type))
+                                .sorted(Comparator.comparingInt(entry -> -DynamicSecurity.priority(entry, 0)))
+                                .map(entry -> Acl.of(entry, type.equals(LITERAL)))))
+                .filter(acl -> !acl.topics.value().startsWith("$CONTROL")
+                        && RuleText.isEffective(acl.allows, acl.topics.value()));
+        Stream<String> rest =
+                Objects.equals(defaults.get(nameOfDefault), true) ? Stream.of("#", "$SYS/#") : Stream.empty();
+        return Stream.concat(ofRoles, rest.map(topics -> new Acl(true, new TopicFilter(topics), false)))
+                .toList();
     }
 
     private String line(boolean allows, String action, boolean isLiteral, TopicFilter topics) {
-        return (allows ? "allow " : "deny ") + action + who + RuleText.condition(isLiteral ? "filter" : "topic", topics.value());
+        return (allows ? "allow " : "deny ")
+                + action
+                + who
+                + RuleText.condition(isLiteral ? "filter" : "topic", topics.value());
     }
 }

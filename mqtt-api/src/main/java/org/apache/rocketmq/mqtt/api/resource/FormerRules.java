@@ -38,6 +38,8 @@ record FormerRules(AccessStore store, Tenant tenant, int maxLength) {
 
     private CompletionStage<Deque<Row>> readAfter(String name, Deque<Row> rows) {
         return store.list(AccessStore.RULES, tenant.qualify(AccessStore.FORMER_RULES), name, AccessStore.MAX_NAMES)
-                .thenCompose(page -> rows.addAll(page) ? readAfter(rows.getLast().name(), rows) : CompletableFuture.completedStage(rows));
+                .thenCompose(page -> rows.addAll(page)
+                        ? readAfter(rows.getLast().name(), rows)
+                        : CompletableFuture.completedStage(rows));
     }
 }

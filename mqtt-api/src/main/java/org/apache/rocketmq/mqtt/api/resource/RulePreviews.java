@@ -53,12 +53,19 @@ public final class RulePreviews {
     /** @param deflated the text in Base64. Uncompressed, it could be too large for a request between gateways */
     record Question(String id, @Nullable String tenant, String deflated, boolean isFirst) {
         Draft draft() {
-            byte[] text = bytesOf(new InflaterInputStream(new ByteArrayInputStream(Base64.getDecoder().decode(deflated))));
+            byte[] text = bytesOf(new InflaterInputStream(
+                    new ByteArrayInputStream(Base64.getDecoder().decode(deflated))));
             return new Draft(Scope.of(tenant).tenant(), new String(text, StandardCharsets.UTF_8), isFirst);
         }
     }
 
-    record RulePreview(long connected, long unchecked, long affected, List<Loss> items, List<String> warnings, List<Unreached> unreached) {}
+    record RulePreview(
+            long connected,
+            long unchecked,
+            long affected,
+            List<Loss> items,
+            List<String> warnings,
+            List<Unreached> unreached) {}
 
     public RulePreviews(Supplier<ConnectedClients> local, GatewayCalls calls) {
         this.local = local;
@@ -77,15 +84,18 @@ public final class RulePreviews {
         }
         CompletableFuture<Preview> result = comparisons.computeIfAbsent(
                 question.id,
-                id -> CompletableFuture.supplyAsync(() -> own.preview(question.draft(), thread), thread).thenCompose(stage -> stage));
-        return calls.host().within(POLL, result)
+                id -> CompletableFuture.supplyAsync(() -> own.preview(question.draft(), thread), thread)
+                        .thenCompose(stage -> stage));
+        return calls.host()
+                .within(POLL, result)
                 .handle((done, late) -> new Answer(calls.nodes().self(), result.getNow(null)));
     }
 
     CompletionStage<RulePreview> of(Scope scope, String text, CompletionStage<Boolean> isFirst) {
         String id = calls.nodes().self() + "/" + calls.host().nanos();
-        String deflated = Base64.getEncoder().encodeToString(
-                bytesOf(new DeflaterInputStream(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)))));
+        String deflated = Base64.getEncoder()
+                .encodeToString(bytesOf(
+                        new DeflaterInputStream(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)))));
         return isFirst.thenCompose(first -> collect(
                 new Question(id, scope.name(), deflated, first),
                 calls.nodes().living().stream().map(Node::name).toList(),
@@ -93,12 +103,20 @@ public final class RulePreviews {
                 new ArrayList<>()));
     }
 
-    private CompletionStage<RulePreview> collect(Question question, List<String> gateways, List<Preview> parts, List<Unreached> unreached) {
+    private CompletionStage<RulePreview> collect(
+            Question question, List<String> gateways, List<Preview> parts, List<Unreached> unreached) {
         return preview.askEach(gateways, gateway -> question).thenCompose(all -> {
             unreached.addAll(all.unreached());
-            all.answers().stream().flatMap(each -> Stream.ofNullable(each.result)).forEach(parts::add);
-            List<String> busy = all.answers().stream().filter(each -> each.result == null).map(Answer::gateway).toList();
-            return busy.isEmpty() ? CompletableFuture.completedStage(sum(parts, unreached)) : collect(question, busy, parts, unreached);
+            all.answers().stream()
+                    .flatMap(each -> Stream.ofNullable(each.result))
+                    .forEach(parts::add);
+            List<String> busy = all.answers().stream()
+                    .filter(each -> each.result == null)
+                    .map(Answer::gateway)
+                    .toList();
+            return busy.isEmpty()
+                    ? CompletableFuture.completedStage(sum(parts, unreached))
+                    : collect(question, busy, parts, unreached);
         });
     }
 
@@ -109,7 +127,8 @@ public final class RulePreviews {
                 parts.stream().mapToLong(Preview::affected).sum(),
                 parts.stream().flatMap(each -> each.items().stream()).toList(),
                 parts.stream().flatMap(each -> each.warnings().stream()).toList());
-        return new RulePreview(sum.connected(), sum.unchecked(), sum.affected(), sum.items(), sum.warnings(), unreached);
+        return new RulePreview(
+                sum.connected(), sum.unchecked(), sum.affected(), sum.items(), sum.warnings(), unreached);
     }
 
     private static byte[] bytesOf(InputStream in) {

@@ -23,7 +23,8 @@ import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.jspecify.annotations.Nullable;
 
 /** The rules in the metadata. They are one text, because their order decides. */
-public record StoredRuleResource(AccessSource source, AccessStore store, AccessBarrier barrier, RulePreviews previews, GatewayCalls calls) {
+public record StoredRuleResource(
+        AccessSource source, AccessStore store, AccessBarrier barrier, RulePreviews previews, GatewayCalls calls) {
     private static final int MAX_BYTES = 3 << 20;
     /** The rules of all tenants share the memory of a gateway. */
     private static final int MAX_BYTES_OF_TENANT = 64 << 10;
@@ -98,13 +99,16 @@ public record StoredRuleResource(AccessSource source, AccessStore store, AccessB
     private CompletionStage<Boolean> write(Request request, Edit edit, String text) {
         Tenant tenant = request.scope().tenant();
         boolean mayBePartial = text.contains("partial")
-                || source.rules(tenant).items().stream().anyMatch(rule -> rule.text().contains("partial"));
+                || source.rules(tenant).items().stream()
+                        .anyMatch(rule -> rule.text().contains("partial"));
         return read(request).thenCompose(old -> {
             CompletionStage<?> kept = hasFormat5() && edit.accepts(old) && edit.changes(old)
-                    ? new FormerRules(store, tenant, 2 * maxBytes(request)).add(old.value(), calls.host().millis(), mayBePartial)
+                    ? new FormerRules(store, tenant, 2 * maxBytes(request))
+                            .add(old.value(), calls.host().millis(), mayBePartial)
                     : CompletableFuture.completedStage(null);
             return kept.thenCompose(done -> store.write(
-                    AccessStore.RULES, isFirst(old) ? List.of(edit, new Edit(AccessStore.NEW_RULES, "")) : List.of(edit)));
+                    AccessStore.RULES,
+                    isFirst(old) ? List.of(edit, new Edit(AccessStore.NEW_RULES, "")) : List.of(edit)));
         });
     }
 

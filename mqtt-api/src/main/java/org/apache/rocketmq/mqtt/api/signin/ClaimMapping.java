@@ -85,7 +85,8 @@ public record ClaimMapping(String nameClaim, String roleClaim, Map<String, Grant
         if (isUnverified(claims, nameClaim)) {
             throw new ApiException(
                     Code.FORBIDDEN,
-                    "email: " + name + " (expected: one that the provider has verified, with email_verified=true or xms_edov=true)");
+                    "email: " + name
+                            + " (expected: one that the provider has verified, with email_verified=true or xms_edov=true)");
         }
         return name;
     }
@@ -111,8 +112,7 @@ public record ClaimMapping(String nameClaim, String roleClaim, Map<String, Grant
     }
 
     private static boolean isUnverified(Map<String, Object> claims, String claim) {
-        return claim.equals("email")
-                && !String.valueOf(verificationIn(claims)).equals("true");
+        return claim.equals("email") && !String.valueOf(verificationIn(claims)).equals("true");
     }
 
     /** Entra ID has its own claim: the owner of the address's domain is verified. */
@@ -123,7 +123,8 @@ public record ClaimMapping(String nameClaim, String roleClaim, Map<String, Grant
     /** Entra ID sends only a link for more than 200 groups (OpenID Connect Core, section 5.6.2). */
     String whyNoRole(Map<String, Object> claims) {
         return find(claims, "_claim_names." + roleClaim) == null
-                ? "the claim " + roleClaim + " has " + roleValuesIn(claims) + " (expected: a value that oidcRoles lists)"
+                ? "the claim " + roleClaim + " has " + roleValuesIn(claims)
+                        + " (expected: a value that oidcRoles lists)"
                 : "the provider has left out the claim " + roleClaim + ", as Entra ID does above 200 groups (expected: "
                         + "only the groups assigned to the application, or app roles with oidcRoleClaim=roles)";
     }

@@ -90,9 +90,7 @@ public final class ProviderSignIn {
         Grant grant = mapping.grantIn(claims).orElse(null);
         if (grant == null) {
             return signOut(identity, null).thenApply(done -> {
-                throw new ApiException(
-                        Code.FORBIDDEN,
-                        local + " has no role: " + mapping.whyNoRole(claims));
+                throw new ApiException(Code.FORBIDDEN, local + " has no role: " + mapping.whyNoRole(claims));
             });
         }
         String name = grant.tenant().qualify(local);

@@ -196,14 +196,22 @@ final class ForeignFileTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"$SYS/+/#, true", "$SYS/%c/#, true", "$%u/#, true", "$SYS/brokers/a, true", "$SYS/broker/%c, false", "'#', false"})
+    @CsvSource({
+        "$SYS/+/#, true",
+        "$SYS/%c/#, true",
+        "$%u/#, true",
+        "$SYS/brokers/a, true",
+        "$SYS/broker/%c, false",
+        "'#', false"
+    })
     void noRightOfMosquittoShowsOtherClients(String topic, boolean needsDenial) throws IOException {
         assertThat(read("pattern read " + topic).rules().get(0)).startsWith(needsDenial ? "deny" : "allow");
     }
 
     @Test
     void keepsARegularExpressionThatIsNoPrefix() throws IOException {
-        assertThat(read("{allow, {clientid, {re, \"^pump-[0-9]{4}$\"}}, publish, [\"a\"]}.").rules())
+        assertThat(read("{allow, {clientid, {re, \"^pump-[0-9]{4}$\"}}, publish, [\"a\"]}.")
+                        .rules())
                 .containsExactly("allow publish client~=\"^pump-[0-9]{4}$\" topic=a");
     }
 
@@ -244,7 +252,8 @@ final class ForeignFileTest {
             Contents contents = read(Objects.requireNonNull(in).readAllBytes(), HashKind.AUTO);
 
             assertThat(contents.namespaces()).containsExactly("acme", "beta");
-            assertThat(contents.rules()).containsExactly("allow both user=ann topic=own", "deny both topic=secret", "deny both");
+            assertThat(contents.rules())
+                    .containsExactly("allow both user=ann topic=own", "deny both topic=secret", "deny both");
         }
         assertThat(users).containsExactly("ann:$md5$any" + SALT_AND_HASH);
         assertThat(faults).isEmpty();

@@ -88,8 +88,10 @@ final class ClaimMappingTest {
         Map<String, Object> token = Map.of("email", "anna", "xms_edov", true, "_claim_names", Map.of("groups", "src1"));
 
         assertThat(mapping.nameIn(token)).isEqualTo("anna");
-        assertThat(mapping.nameIn(ClaimMapping.merge(token, Map.of("email", "anna")))).isEqualTo("anna");
-        assertThatThrownBy(() -> mapping.nameIn(ClaimMapping.merge(Map.of("email", "other"), token))).hasMessageContaining("xms_edov");
+        assertThat(mapping.nameIn(ClaimMapping.merge(token, Map.of("email", "anna"))))
+                .isEqualTo("anna");
+        assertThatThrownBy(() -> mapping.nameIn(ClaimMapping.merge(Map.of("email", "other"), token)))
+                .hasMessageContaining("xms_edov");
         assertThat(mapping.whyNoRole(token)).contains("oidcRoleClaim=roles");
     }
 }

@@ -28,7 +28,8 @@ public final class FairQueue<T> extends AbstractCollection<T> {
     @Override
     public boolean add(T element) {
         size++;
-        return queues.computeIfAbsent(tenantOf.apply(element), first -> new ArrayDeque<>()).add(element);
+        return queues.computeIfAbsent(tenantOf.apply(element), first -> new ArrayDeque<>())
+                .add(element);
     }
 
     /** The elements of the tenant that is served next, the oldest first. Only for reading; there must be one. */

@@ -24,7 +24,8 @@ public final class RuleText {
     private static final String GROUP =
             "\\((?:\\?:)?" + CHOICE + "(?:\\|" + CHOICE + ")*+\\)(?:\\?|\\{\\d(?:,\\d)?})?+";
     /** These mean the same in Java and in EMQX. Each choice reads a character, so a limit of reads limits the work. */
-    private static final Pattern EXPRESSION = Pattern.compile("(?:\\(\\?i\\))?(?:[$^|]|" + REPEATED + "|" + GROUP + ")++");
+    private static final Pattern EXPRESSION =
+            Pattern.compile("(?:\\(\\?i\\))?(?:[$^|]|" + REPEATED + "|" + GROUP + ")++");
 
     private static final int MAX_EXPRESSION = 200;
     private static final Pattern WITH_EXPRESSION = Pattern.compile("(user|client)~=");
@@ -34,8 +35,9 @@ public final class RuleText {
     /** Returns a regular expression that rules support. */
     public static String expression(String text) {
         if (text.length() > MAX_EXPRESSION || !EXPRESSION.matcher(text).matches()) {
-            throw new IllegalArgumentException("regular expression " + text
-                    + " (expected: characters, classes, repetitions and simple groups; see docs/reference/authorization.md)");
+            throw new IllegalArgumentException(
+                    "regular expression " + text
+                            + " (expected: characters, classes, repetitions and simple groups; see docs/reference/authorization.md)");
         }
         return Pattern.compile(text).pattern();
     }

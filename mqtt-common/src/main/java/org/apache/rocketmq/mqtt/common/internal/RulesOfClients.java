@@ -36,7 +36,8 @@ public interface RulesOfClients {
         /** Keeps the first entries. Rights that subscriptions use come before the others. */
         public Preview {
             items = items.stream()
-                    .sorted(Comparator.comparing((Loss each) -> !each.isSubscribed).thenComparing(Loss::client))
+                    .sorted(Comparator.comparing((Loss each) -> !each.isSubscribed)
+                            .thenComparing(Loss::client))
                     .limit(MAX_SHOWN)
                     .toList();
             warnings = warnings.stream().distinct().limit(MAX_SHOWN).toList();

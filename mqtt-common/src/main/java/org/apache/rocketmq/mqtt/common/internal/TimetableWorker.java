@@ -70,7 +70,8 @@ public final class TimetableWorker implements Duty {
         List<CompletionStage<Void>> start(List<Entry> entries, BooleanSupplier sure);
     }
 
-    public TimetableWorker(Timetable timetable, Work work, Tenants tenants, Scheduler scheduler, Meters meters, Host host) {
+    public TimetableWorker(
+            Timetable timetable, Work work, Tenants tenants, Scheduler scheduler, Meters meters, Host host) {
         this.host = host;
         this.timetable = timetable;
         this.work = work;
@@ -172,7 +173,8 @@ public final class TimetableWorker implements Duty {
         private void resumeDeferred() {
             if (!isRecovering) {
                 resumed = deferred.stream()
-                        .filter(each -> units.of(each) == 0 || FairShares.hasRoom(units.of(each) + PAGE, units.total(), ROOM))
+                        .filter(each ->
+                                units.of(each) == 0 || FairShares.hasRoom(units.of(each) + PAGE, units.total(), ROOM))
                         .findFirst()
                         .orElse(null);
                 isRecovering = resumed != null && deferred.remove(resumed);
@@ -183,13 +185,21 @@ public final class TimetableWorker implements Duty {
         /** @return when to look again */
         private CompletionStage<Long> recover() {
             Set<String> known = Set.copyOf(inProgress); // they may be finished before the page arrives
-            Selection begun = resumed == null ? Selection.BEGUN : new Selection(true, Long.MAX_VALUE, null, resumed.prefix());
-            return timetable.list(begun, recoveredTo, PAGE).thenApplyAsync(page -> {
-                start(page.entries().stream().filter(entry -> !known.contains(entry.id())).map(Entry::perhapsDone).toList());
-                isRecovering = page.next() != null && (resumed == null || !deferred.contains(resumed));
-                recoveredTo = page.next();
-                return 0L;
-            }, owner);
+            Selection begun =
+                    resumed == null ? Selection.BEGUN : new Selection(true, Long.MAX_VALUE, null, resumed.prefix());
+            return timetable
+                    .list(begun, recoveredTo, PAGE)
+                    .thenApplyAsync(
+                            page -> {
+                                start(page.entries().stream()
+                                        .filter(entry -> !known.contains(entry.id()))
+                                        .map(Entry::perhapsDone)
+                                        .toList());
+                                isRecovering = page.next() != null && (resumed == null || !deferred.contains(resumed));
+                                recoveredTo = page.next();
+                                return 0L;
+                            },
+                            owner);
         }
 
         private CompletionStage<Long> take(Page page) {
@@ -315,7 +325,9 @@ public final class TimetableWorker implements Duty {
             if (failures == 0) {
                 order.release(batch);
             } else {
-                if (!tenants.all().isEmpty() && failing.add(failed.get(0).entry().tenant()) && mustLookAgain) {
+                if (!tenants.all().isEmpty()
+                        && failing.add(failed.get(0).entry().tenant())
+                        && mustLookAgain) {
                     look();
                 }
                 scheduler.after(RETRIES.pauseMillis(failures - 1), () -> {

@@ -26,7 +26,8 @@ record NameExpression(boolean isForUser, Pattern pattern) {
     boolean matches(Person person, boolean allows) {
         String name = isForUser ? person.user() : person.client().value();
         try {
-            return !name.isEmpty() && pattern.matcher(new CountedText(bytesOf(name))).find();
+            return !name.isEmpty()
+                    && pattern.matcher(new CountedText(bytesOf(name))).find();
         } catch (CancellationException e) {
             return !allows;
         }

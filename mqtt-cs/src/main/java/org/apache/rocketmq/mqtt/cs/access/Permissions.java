@@ -214,7 +214,8 @@ public final class Permissions {
 
     /** Whether a subscription was partial and lacked the right to a message when that was stored. */
     public boolean wasWithheld(Person person, TopicFilter filter, Qos qos, StoredMessage stored) {
-        RuleSources then = gatewayRules == null ? null : gatewayRules.formerAt(person.tenant(), stored.storedAtMillis());
+        RuleSources then =
+                gatewayRules == null ? null : gatewayRules.formerAt(person.tenant(), stored.storedAtMillis());
         return then != null
                 && then.allows(AccessRequest.partial(person, Tenant.local(filter), qos))
                 && Stream.of(filter, TopicFilter.exactly(stored.message().topic()))

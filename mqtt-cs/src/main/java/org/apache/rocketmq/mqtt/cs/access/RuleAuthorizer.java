@@ -77,7 +77,9 @@ public final class RuleAuthorizer implements Authorizer {
         this.file = file;
         this.otherwise = otherwise;
         this.millis = millis;
-        byTenant.put(Tenant.DEFAULT, new RuleSources(NO_STORED, file == null ? NO_FILE : file.current(), otherwise != AclDefault.DENY));
+        byTenant.put(
+                Tenant.DEFAULT,
+                new RuleSources(NO_STORED, file == null ? NO_FILE : file.current(), otherwise != AclDefault.DENY));
     }
 
     /**
@@ -123,7 +125,9 @@ public final class RuleAuthorizer implements Authorizer {
 
     /** The same for rules that are about to be stored. Here a denial in the syntax of another program is an error. */
     public static RuleListing checkStored(String text) {
-        RuleListing listing = RuleFile.parse(STORED, text, true).withMostExpressions(MAX_STORED_EXPRESSIONS).listing();
+        RuleListing listing = RuleFile.parse(STORED, text, true)
+                .withMostExpressions(MAX_STORED_EXPRESSIONS)
+                .listing();
         for (RuleListing.Line line : listing.rules()) {
             String fault = Tenant.faultOfLocal(line.text());
             if (fault != null) {
@@ -151,7 +155,9 @@ public final class RuleAuthorizer implements Authorizer {
                 .filter(row -> Tenant.local(row.name()).equals(AccessStore.RULES))
                 .forEach(row -> next.put(Tenant.of(row.name()), row.value()));
         isNew = rows.stream().anyMatch(row -> row.name().equals(AccessStore.NEW_RULES));
-        history.useRows(rows, (tenant, text) -> text.equals(texts.get(tenant)) ? of(tenant).stored() : parse(tenant, text));
+        history.useRows(
+                rows,
+                (tenant, text) -> text.equals(texts.get(tenant)) ? of(tenant).stored() : parse(tenant, text));
         Set<Tenant> tenants = new LinkedHashSet<>(next.keySet());
         tenants.addAll(texts.keySet());
         for (Tenant tenant : tenants) {
@@ -212,11 +218,12 @@ public final class RuleAuthorizer implements Authorizer {
     }
 
     private boolean allowsOtherwise(Tenant tenant, RuleFile stored, boolean areNew) {
-        return !tenant.isDefault() || switch (otherwise) {
-            case ALLOW, UNSET -> true;
-            case DENY -> false;
-            case DENY_IF_NEW -> !areNew || stored.rules().rules.isEmpty();
-        };
+        return !tenant.isDefault()
+                || switch (otherwise) {
+                    case ALLOW, UNSET -> true;
+                    case DENY -> false;
+                    case DENY_IF_NEW -> !areNew || stored.rules().rules.isEmpty();
+                };
     }
 
     /** Whether a request without a matching rule is allowed. */
@@ -239,7 +246,8 @@ public final class RuleAuthorizer implements Authorizer {
         RuleFile stored = formerStored == null ? now.stored() : formerStored;
         return formerStored == null && formerFile == null
                 ? null
-                : new RuleSources(stored, formerFile == null ? now.file() : formerFile, allowsOtherwise(tenant, stored, isNew));
+                : new RuleSources(
+                        stored, formerFile == null ? now.file() : formerFile, allowsOtherwise(tenant, stored, isNew));
     }
 
     /** The listener runs on the thread that changed the rules, when the new ones are in use. */

@@ -40,14 +40,21 @@ public final class RuleChange {
     }
 
     public List<String> warnings() {
-        return Stream.of(after.stored(), after.file()).flatMap(each -> each.listing().warningTexts().stream()).toList();
+        return Stream.of(after.stored(), after.file())
+                .flatMap(each -> each.listing().warningTexts().stream())
+                .toList();
     }
 
     /** Returns one example for each action, with a local topic. The list may lack some when the time is over. */
     public List<Loss> lossesOf(ClientId id, Person person, List<Subscription> subscriptions, BooleanSupplier hasTime) {
         List<Rule> old = before.rulesOf(person);
         List<Rule> next = after.rulesOf(person);
-        Search search = new Search(id, person, Stream.of(old, next, LoginAuthorizer.rulesOf(person)).flatMap(List::stream).toList());
+        Search search = new Search(
+                id,
+                person,
+                Stream.of(old, next, LoginAuthorizer.rulesOf(person))
+                        .flatMap(List::stream)
+                        .toList());
         subscriptions.forEach(each -> search.trySubscription(Tenant.local(each.filter()), each.qos()));
 
         // two rules that both keep their place decide as before
@@ -57,17 +64,24 @@ public final class RuleChange {
             head++;
         }
         int tail = 0;
-        while (head + tail < common && old.get(old.size() - 1 - tail).text().equals(next.get(next.size() - 1 - tail).text())) {
+        while (head + tail < common
+                && old.get(old.size() - 1 - tail)
+                        .text()
+                        .equals(next.get(next.size() - 1 - tail).text())) {
             tail++;
         }
         List<Rule> changed = new ArrayList<>();
         old.subList(head, old.size() - tail).stream().filter(Rule::allows).forEach(changed::add);
-        next.subList(head, next.size() - tail).stream().filter(rule -> !rule.allows()).forEach(changed::add);
+        next.subList(head, next.size() - tail).stream()
+                .filter(rule -> !rule.allows())
+                .forEach(changed::add);
         if (before.allowByDefault() && !after.allowByDefault()) {
             changed.add(REST);
         }
         for (Rule rule : changed) {
-            Stream.concat((rule.allows() ? next : old).stream().filter(other -> other.allows() != rule.allows()), Stream.of(REST))
+            Stream.concat(
+                            (rule.allows() ? next : old).stream().filter(other -> other.allows() != rule.allows()),
+                            Stream.of(REST))
                     .takeWhile(other -> hasTime.getAsBoolean())
                     .forEach(other -> search.tryPair(rule, other));
         }
@@ -91,7 +105,11 @@ public final class RuleChange {
             levels = rules.stream().anyMatch(rule -> rule.minQos() != REST.minQos() || rule.maxQos() != REST.maxQos())
                     ? List.of(Qos.values())
                     : List.of(Qos.AT_LEAST_ONCE);
-            depth = 1 + rules.stream().mapToInt(rule -> RuleKeys.of(rule, false).levels().size()).max().orElse(0);
+            depth = 1
+                    + rules.stream()
+                            .mapToInt(rule -> RuleKeys.of(rule, false).levels().size())
+                            .max()
+                            .orElse(0);
         }
 
         void trySubscription(TopicFilter filter, Qos qos) {
@@ -141,7 +159,8 @@ public final class RuleChange {
             }
             Stream<String> samples = Stream.concat(
                             Stream.of(area),
-                            partial.stream().flatMap(each -> Stream.ofNullable(FilterComparison.intersection(area, each))))
+                            partial.stream()
+                                    .flatMap(each -> Stream.ofNullable(FilterComparison.intersection(area, each))))
                     .flatMap(part -> FilterComparison.samplesOf(part).limit(depth));
             Stream.concat(samples, isMessage ? Stream.empty() : Stream.of(area.value()))
                     .filter(sample -> TopicFilter.fault(prefix + sample) == null)
@@ -150,8 +169,12 @@ public final class RuleChange {
 
         private void tryRequest(String action, String sample, String shown) {
             if (levels.stream().anyMatch(qos -> isLost(action, sample, qos))) {
-                add(action, shown, action.equals("subscribe")
-                        && partial.stream().anyMatch(each -> FilterComparison.covers(each, new TopicFilter(sample))));
+                add(
+                        action,
+                        shown,
+                        action.equals("subscribe")
+                                && partial.stream()
+                                        .anyMatch(each -> FilterComparison.covers(each, new TopicFilter(sample))));
             }
         }
 

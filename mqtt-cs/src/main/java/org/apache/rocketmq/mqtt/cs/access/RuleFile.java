@@ -98,8 +98,9 @@ record RuleFile(RuleSet rules, RuleListing listing) {
     /** The same rules, with a warning at the last one if they leave requests undecided. */
     RuleFile withWarningIfOpen() {
         List<Rule> all = rules.rules;
-        if (all.isEmpty() || Stream.of(Rule.Actions.PUBLISH, Rule.Actions.SUBSCRIBE)
-                .allMatch(action -> all.stream().anyMatch(rule -> Shadow.matchesAll(rule, action)))) {
+        if (all.isEmpty()
+                || Stream.of(Rule.Actions.PUBLISH, Rule.Actions.SUBSCRIBE)
+                        .allMatch(action -> all.stream().anyMatch(rule -> Shadow.matchesAll(rule, action)))) {
             return this;
         }
         List<Line> warnings = new ArrayList<>(listing.warnings());

@@ -39,11 +39,15 @@ final class RuleHistory {
     }
 
     void fileEnds(RuleSources last, long millis) {
-        if (!files.isEmpty() || Stream.of(last.stored(), last.file())
-                .flatMap(each -> each.rules().rules.stream())
-                .anyMatch(rule -> rule.actions() == Rule.Actions.PARTIAL)) {
+        if (!files.isEmpty()
+                || Stream.of(last.stored(), last.file())
+                        .flatMap(each -> each.rules().rules.stream())
+                        .anyMatch(rule -> rule.actions() == Rule.Actions.PARTIAL)) {
             while (files.size() >= AccessStore.MAX_FORMER_RULES
-                    || files.values().stream().mapToInt(each -> each.rules().rules.size()).sum() > MAX_RULES_OF_FILES) {
+                    || files.values().stream()
+                                    .mapToInt(each -> each.rules().rules.size())
+                                    .sum()
+                            > MAX_RULES_OF_FILES) {
                 files.pollFirstEntry();
             }
             files.putIfAbsent(millis, last.file());

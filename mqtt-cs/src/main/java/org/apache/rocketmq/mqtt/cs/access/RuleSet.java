@@ -76,7 +76,9 @@ final class RuleSet {
         RuleIndex.Search all = new RuleIndex.Search() {
             @Override
             public @Nullable String valueOf(int property) {
-                return property == RuleKeys.CLIENT ? person.client().value() : property == RuleKeys.USER ? person.user() : null;
+                return property == RuleKeys.CLIENT
+                        ? person.client().value()
+                        : property == RuleKeys.USER ? person.user() : null;
             }
 
             @Override

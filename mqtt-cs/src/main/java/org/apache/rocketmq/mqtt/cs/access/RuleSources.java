@@ -10,7 +10,11 @@ import org.jspecify.annotations.Nullable;
 record RuleSources(RuleFile stored, RuleFile file, boolean allowByDefault, boolean isEmpty) {
 
     RuleSources(RuleFile stored, RuleFile file, boolean allowByDefault) {
-        this(stored, file, allowByDefault, stored.rules().rules.isEmpty() && file.rules().rules.isEmpty());
+        this(
+                stored,
+                file,
+                allowByDefault,
+                stored.rules().rules.isEmpty() && file.rules().rules.isEmpty());
     }
 
     @Nullable
@@ -36,7 +40,9 @@ record RuleSources(RuleFile stored, RuleFile file, boolean allowByDefault, boole
 
     /** Those that can apply to a client, in their order. */
     List<Rule> rulesOf(Person person) {
-        return Stream.of(stored, file).flatMap(each -> each.rules().rulesOf(person.local())).toList();
+        return Stream.of(stored, file)
+                .flatMap(each -> each.rules().rulesOf(person.local()))
+                .toList();
     }
 
     int size() {

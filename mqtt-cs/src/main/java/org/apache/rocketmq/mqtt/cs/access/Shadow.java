@@ -54,8 +54,7 @@ final class Shadow implements RuleIndex.Search {
             return Map.of(Actions.BOTH, overPublish);
         }
         // a rule without conditions is meant for what the others leave
-        boolean isForTheRest = found.size() == 1
-                && matchesAll(hidden, Actions.BOTH);
+        boolean isForTheRest = found.size() == 1 && matchesAll(hidden, Actions.BOTH);
         return isForTheRest ? Map.of() : found;
     }
 

@@ -115,7 +115,8 @@ final class VerifierPool<T> implements AutoCloseable {
         List<Waiter<T>> refused = new ArrayList<>();
         synchronized (this) {
             if (!waiter.result().isCancelled()) {
-                Check<T> check = unfinished.computeIfAbsent(key, absent -> enqueue(new Check<>(key, attempt.tenant(), bytes, task)));
+                Check<T> check = unfinished.computeIfAbsent(
+                        key, absent -> enqueue(new Check<>(key, attempt.tenant(), bytes, task)));
                 join(check, waiter, refused);
                 trim(check, waiter, refused);
                 startChecks(refused);
@@ -145,7 +146,11 @@ final class VerifierPool<T> implements AutoCloseable {
         boolean isRenewal = newcomer.attempt().equals(LoginAttempt.RENEWAL);
         while (joined.waiters.containsKey(newcomer.id())
                 && (waitingBytes > limits.waitingBytes() || (queue.size() > limits.queued() && !isRenewal))) {
-            Check<T> last = queue.isEmpty() ? joined : order == Order.OLDEST_FIRST ? queue.longest().getLast() : queue.longest().getFirst();
+            Check<T> last = queue.isEmpty()
+                    ? joined
+                    : order == Order.OLDEST_FIRST
+                            ? queue.longest().getLast()
+                            : queue.longest().getFirst();
             Waiter<T> waiter = last.waiters.values().iterator().next();
             if (waiter.attempt().equals(LoginAttempt.RENEWAL) && waitingBytes <= limits.waitingBytes()) {
                 last = joined;
@@ -183,7 +188,9 @@ final class VerifierPool<T> implements AutoCloseable {
 
     private void startChecks(List<Waiter<T>> refused) {
         while (running < limits.threads() && !queue.isEmpty() && !executor.isShutdown()) {
-            Check<T> next = order == Order.OLDEST_FIRST ? queue.next().getFirst() : queue.next().getLast();
+            Check<T> next = order == Order.OLDEST_FIRST
+                    ? queue.next().getFirst()
+                    : queue.next().getLast();
             if (running > 0 && runningBytes + next.bytes > limits.runningBytes()) {
                 return;
             }

@@ -219,7 +219,13 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
     private void logIn(Connect connect, Credentials credentials, PendingLogin pending) {
         ClientId id = credentials.client();
         if (isLimited(node.connectionLimiter()
-                .reasonToReject(tenants.intended(), credentials.tenant().qualify(id), null, tenants.isDecided(), address(), now()))) {
+                .reasonToReject(
+                        tenants.intended(),
+                        credentials.tenant().qualify(id),
+                        null,
+                        tenants.isDecided(),
+                        address(),
+                        now()))) {
             return;
         }
         String method = connect.properties().text(Property.AUTHENTICATION_METHOD);
@@ -240,7 +246,8 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
                 + (will == null ? 0 : will.message(id, 0).weight());
         Tenant intended = tenants.intended();
         return new PendingLogin(
-                id, intended,
+                id,
+                intended,
                 weight,
                 () -> node.connectionLimiter().isAddressBanned(intended, id, null, credentials.remoteAddress(), now()),
                 this::now);

@@ -32,7 +32,8 @@ final class PendingLogin implements LoginAttempt {
     private long waitedNanos;
     private boolean hasEnded;
 
-    PendingLogin(@Nullable ClientId session, Tenant tenant, int weight, BooleanSupplier isBanned, LongSupplier nanoClock) {
+    PendingLogin(
+            @Nullable ClientId session, Tenant tenant, int weight, BooleanSupplier isBanned, LongSupplier nanoClock) {
         this.session = session;
         this.tenant = tenant;
         this.weight = weight;

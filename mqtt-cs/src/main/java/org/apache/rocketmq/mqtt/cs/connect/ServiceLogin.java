@@ -120,8 +120,8 @@ public final class ServiceLogin {
             return;
         }
         Tenant intended = tenants.intended();
-        RejectReason limit =
-                node.connectionLimiter().reasonToReject(intended, entrance.qualify(requested), userName, false, address(), now());
+        RejectReason limit = node.connectionLimiter()
+                .reasonToReject(intended, entrance.qualify(requested), userName, false, address(), now());
         if (limit != null) {
             finish(Result.TURNED_AWAY);
             then.unavailable(limit.tag());
@@ -135,9 +135,11 @@ public final class ServiceLogin {
                 ConnectionOrigin.of(channel).certificate(),
                 entrance);
         PendingLogin attempt = new PendingLogin(
-                null, intended,
+                null,
+                intended,
                 PendingLogin.weightOf(credentials),
-                () -> node.connectionLimiter().isAddressBanned(intended, requested, userName, credentials.remoteAddress(), now()),
+                () -> node.connectionLimiter()
+                        .isAddressBanned(intended, requested, userName, credentials.remoteAddress(), now()),
                 this::now);
         login = attempt;
         PortCall.call(
@@ -148,7 +150,8 @@ public final class ServiceLogin {
     }
 
     private void judge(Verdict verdict, ClientId requested, Callbacks then) {
-        Runnable countFailure = () -> node.connectionLimiter().countAuthFailure(tenants.intended(), requested, userName, address(), now());
+        Runnable countFailure = () ->
+                node.connectionLimiter().countAuthFailure(tenants.intended(), requested, userName, address(), now());
         if (verdict instanceof Accepted accepted) {
             TenantCheck.Denial denial = tenants.afterLogin(
                     accepted,

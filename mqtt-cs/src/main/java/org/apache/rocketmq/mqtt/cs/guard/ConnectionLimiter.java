@@ -64,7 +64,7 @@ public final class ConnectionLimiter {
     final AddressCounts connectionsByAddress;
     final AddressCounts pendingByAddress;
     private final BanList clientBans;
-    
+
     /** For an address within one tenant. */
     private final BanList addressBans;
 
@@ -254,8 +254,13 @@ public final class ConnectionLimiter {
     }
 
     /** @param tenant the one that the client names; failed logins count in each tenant */
-    public @Nullable RejectReason reasonToReject(Tenant tenant,
-            ClientId client, @Nullable String serviceUser, boolean checksFlapping, String address, long now) {
+    public @Nullable RejectReason reasonToReject(
+            Tenant tenant,
+            ClientId client,
+            @Nullable String serviceUser,
+            boolean checksFlapping,
+            String address,
+            long now) {
         RejectReason reason = null;
         if (draining.getAsBoolean()) {
             reason = RejectReason.DRAINING;
@@ -277,9 +282,11 @@ public final class ConnectionLimiter {
         return isAddressBanned(Tenant.of(client), client, serviceUser, address, now);
     }
 
-    public boolean isAddressBanned(Tenant tenant, ClientId client, @Nullable String serviceUser, String address, long now) {
+    public boolean isAddressBanned(
+            Tenant tenant, ClientId client, @Nullable String serviceUser, String address, long now) {
         long key = keyOf(address);
-        return (addressBans.isBanned(key + hash(tenant.name()), now) || bansInAllTenants.isBanned(key, now)) && !knownClients.contains(keyOf(client, serviceUser, address));
+        return (addressBans.isBanned(key + hash(tenant.name()), now) || bansInAllTenants.isBanned(key, now))
+                && !knownClients.contains(keyOf(client, serviceUser, address));
     }
 
     /** Counts a failed authentication for the client's address. */
@@ -291,7 +298,8 @@ public final class ConnectionLimiter {
         countAuthFailure(Tenant.of(client), client, serviceUser, address, now);
     }
 
-    public void countAuthFailure(Tenant tenant, ClientId client, @Nullable String serviceUser, String address, long now) {
+    public void countAuthFailure(
+            Tenant tenant, ClientId client, @Nullable String serviceUser, String address, long now) {
         knownClients.remove(keyOf(client, serviceUser, address));
         long inTenant = keyOf(address) + hash(tenant.name());
         boolean isInAll = !addressBans.isBanned(inTenant, now) && bansInAllTenants.add(keyOf(address), now);

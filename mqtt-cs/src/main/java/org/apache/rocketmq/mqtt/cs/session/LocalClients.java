@@ -106,8 +106,11 @@ public final class LocalClients implements ConnectedClients, RulesOfClients {
                         each -> new Login(
                                 each.view().person().client(),
                                 each.view().login(),
-                                each.view().subscriptions().stream().map(state -> state.wanted).toList()))
-                .thenApplyAsync(logins -> compare(logins, change, () -> node.host().nanos() - end < 0), thread);
+                                each.view().subscriptions().stream()
+                                        .map(state -> state.wanted)
+                                        .toList()))
+                .thenApplyAsync(
+                        logins -> compare(logins, change, () -> node.host().nanos() - end < 0), thread);
     }
 
     private record Login(ClientId id, Person person, List<Subscription> subscriptions) {}
@@ -117,7 +120,9 @@ public final class LocalClients implements ConnectedClients, RulesOfClients {
         int affected = 0;
         int unchecked = 0;
         for (Login each : logins) {
-            List<Loss> losses = hasTime.getAsBoolean() ? change.lossesOf(each.id, each.person, each.subscriptions, hasTime) : List.of();
+            List<Loss> losses = hasTime.getAsBoolean()
+                    ? change.lossesOf(each.id, each.person, each.subscriptions, hasTime)
+                    : List.of();
             if (all.addAll(losses)) {
                 affected++;
             } else if (!hasTime.getAsBoolean()) {

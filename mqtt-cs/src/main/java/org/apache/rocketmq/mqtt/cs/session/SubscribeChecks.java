@@ -125,8 +125,11 @@ final class SubscribeChecks {
     /** Counts and logs that the gateway has no room for a replay. @return the reason for the client */
     String noRoomForReplay(ClientId client) {
         return permissions
-                .reached(Limit.REPLAYS, client, "too many replays on this gateway (expected: at most "
-                        + (Tenant.of(client).isDefault() ? "" : "this tenant's share of ") + "maxReplays)")
+                .reached(
+                        Limit.REPLAYS,
+                        client,
+                        "too many replays on this gateway (expected: at most "
+                                + (Tenant.of(client).isDefault() ? "" : "this tenant's share of ") + "maxReplays)")
                 .detail();
     }
 

@@ -110,7 +110,10 @@ final class Subscriptions {
             Person person = context.connection().client().person();
             boolean isWhole = permissions.maySubscribe(person, subscription.filter, qos);
             subscription.delivery.restrictTo(
-                    isWhole ? null : topic -> permissions.mayRead(context.connection().client().person(), topic, qos));
+                    isWhole
+                            ? null
+                            : topic -> permissions.mayRead(
+                                    context.connection().client().person(), topic, qos));
             if (!isWhole || (subscription.delivery.isResumed() && permissions.hasFormerRules(person))) {
                 subscription.delivery.withholdIf(stored -> permissions.wasWithheld(
                         context.connection().client().person(), subscription.filter, qos, stored));

@@ -80,7 +80,8 @@ final class StoredRulesTest {
             .*,                         '',         false
             """)
     void searchesNamesAsEmqxDoes(String expression, String user, boolean matches) {
-        assertThat(mayPublish(stored(AclDefault.DENY, true, "allow both user~=" + expression), TestRules.person(user, "c")))
+        assertThat(mayPublish(
+                        stored(AclDefault.DENY, true, "allow both user~=" + expression), TestRules.person(user, "c")))
                 .isEqualTo(matches);
     }
 
@@ -89,17 +90,22 @@ final class StoredRulesTest {
         Person person = TestRules.person("ann", "a".repeat(200));
         String rule = " both client~=" + ".*a".repeat(20) + "b";
 
-        assertThat(mayPublish(stored(AclDefault.DENY, true, "allow" + rule), person)).isFalse();
-        assertThat(mayPublish(stored(AclDefault.ALLOW, true, "deny" + rule), person)).isFalse();
+        assertThat(mayPublish(stored(AclDefault.DENY, true, "allow" + rule), person))
+                .isFalse();
+        assertThat(mayPublish(stored(AclDefault.ALLOW, true, "deny" + rule), person))
+                .isFalse();
     }
 
     @Test
     void refusesExpressionsWithUnlimitedWorkOrAnotherMeaning() {
         for (String text : List.of("", "(a+)+", "(a?|b?)", "(|)", "[[:digit:]]", "[a&&b]", "(a)\\1", "[z-a]")) {
-            assertThatThrownBy(() -> RuleAuthorizer.checkStored("deny both user~=" + text)).hasMessageContaining("rules:1");
+            assertThatThrownBy(() -> RuleAuthorizer.checkStored("deny both user~=" + text))
+                    .hasMessageContaining("rules:1");
         }
-        assertThatThrownBy(() -> RuleAuthorizer.checkStored("deny both user~=a\n".repeat(101))).hasMessageContaining("at most 100");
-        assertThatThrownBy(() -> LoginAuthorizer.check(LoginRules.of("deny both user~=a"))).hasMessageContaining("regular expression");
+        assertThatThrownBy(() -> RuleAuthorizer.checkStored("deny both user~=a\n".repeat(101)))
+                .hasMessageContaining("at most 100");
+        assertThatThrownBy(() -> LoginAuthorizer.check(LoginRules.of("deny both user~=a")))
+                .hasMessageContaining("regular expression");
     }
 
     /** An exclamation mark stands for a right that the subscription uses. */
@@ -124,7 +130,13 @@ final class StoredRulesTest {
         RuleChange change = stored(AclDefault.DENY_IF_NEW, !before.isEmpty(), before)
                 .changeTo(new RulesOfClients.Draft(Tenant.DEFAULT, after.replace(';', '\n'), before.isEmpty()));
 
-        assertThat(change.lossesOf(PUMP.client(), PUMP, List.of(new Subscription(new TopicFilter(filter), QOS)), () -> true).stream()
+        assertThat(change
+                        .lossesOf(
+                                PUMP.client(),
+                                PUMP,
+                                List.of(new Subscription(new TopicFilter(filter), QOS)),
+                                () -> true)
+                        .stream()
                         .map(loss -> loss.action() + " " + loss.topic() + (loss.isSubscribed() ? "!" : ""))
                         .collect(Collectors.joining(";")))
                 .isEqualTo(expected);
@@ -132,7 +144,13 @@ final class StoredRulesTest {
 
     private static boolean wasWithheld(RuleAuthorizer rules, Tenant tenant, long millis) {
         Message message = new Message(tenant.qualify(new TopicName("b")), Payload.EMPTY, QOS, false, null);
-        return new Permissions(Host.system(), ConnectSettings.builder().build().clientLimits(), rules, ReplyProofs.local(), ClientEvents.UNUSED, new CountingMeters())
+        return new Permissions(
+                        Host.system(),
+                        ConnectSettings.builder().build().clientLimits(),
+                        rules,
+                        ReplyProofs.local(),
+                        ClientEvents.UNUSED,
+                        new CountingMeters())
                 .wasWithheld(
                         TestRules.person(tenant.qualify("ann"), tenant.qualify("c")),
                         tenant.qualify(new TopicFilter("#")),
@@ -149,7 +167,8 @@ final class StoredRulesTest {
                 new Row(acme.qualify(AccessStore.FORMER_RULES + 20), "allow partial\ndeny both topic=b", 2),
                 new Row(acme.qualify(AccessStore.FORMER_RULES + 30), "allow partial\ndeny both topic=c", 3)));
 
-        assertThat(Stream.of(9, 10, 19, 20, 30).filter(time -> wasWithheld(rules, acme, time))).containsExactly(10, 19);
+        assertThat(Stream.of(9, 10, 19, 20, 30).filter(time -> wasWithheld(rules, acme, time)))
+                .containsExactly(10, 19);
         assertThat(wasWithheld(rules, Tenant.DEFAULT, 10)).isFalse();
     }
 
@@ -161,6 +180,7 @@ final class StoredRulesTest {
         rules.reloadIfChanged();
         rules.reloadIfChanged();
 
-        assertThat(Stream.of(9, 10).filter(time -> wasWithheld(rules, Tenant.DEFAULT, time))).containsExactly(9);
+        assertThat(Stream.of(9, 10).filter(time -> wasWithheld(rules, Tenant.DEFAULT, time)))
+                .containsExactly(9);
     }
 }

@@ -240,7 +240,8 @@ final class ConnectionLimiterTest {
         for (int i = 0; i < 100; i++) {
             limiter.countAuthFailure(new Tenant("gone"), client, null, ADDRESS, NOW);
         }
-        assertThat(limiter.isAddressBanned(new Tenant("gone"), client, null, ADDRESS, NOW)).isTrue();
+        assertThat(limiter.isAddressBanned(new Tenant("gone"), client, null, ADDRESS, NOW))
+                .isTrue();
         assertThat(limiter.reasonToReject(client, ADDRESS, NOW)).isNull();
 
         for (int i = 0; i < 18; i++) {

@@ -61,11 +61,16 @@ public final class ReceiptPublisher implements TimetableWorker.Work {
                 .collect(Collectors.groupingBy(Message::getTopic))
                 .forEach((name, own) -> unsent.put(name, events.sendOnce(own).thenApply(Set::copyOf)));
         return IntStream.range(0, entries.size())
-                .mapToObj(i -> publish(entries.get(i), subscribers).thenAcceptBoth(Objects.requireNonNull(unsent.get(messages.get(i).getTopic())), (done, failed) -> {
-                    if (failed.contains(messages.get(i))) {
-                        throw new GatewayException(Category.RETRY, "topic " + topic + " has not stored it");
-                    }
-                }))
+                .mapToObj(i -> publish(entries.get(i), subscribers)
+                        .thenAcceptBoth(
+                                Objects.requireNonNull(
+                                        unsent.get(messages.get(i).getTopic())),
+                                (done, failed) -> {
+                                    if (failed.contains(messages.get(i))) {
+                                        throw new GatewayException(
+                                                Category.RETRY, "topic " + topic + " has not stored it");
+                                    }
+                                }))
                 .toList();
     }
 

@@ -155,8 +155,7 @@ public record MessageFinder(Cluster cluster, ParentTopics parents, String dispat
     /** A message of a service, as the reference at a position has added it to light queues. */
     private CompletionStage<Optional<Found>> readPart(Broker broker, long position, int number) {
         return cluster.calls().messageAt(broker, position).thenCompose(stored -> {
-            Reference reference = stored.map(Reference::decode)
-                    .orElse(null);
+            Reference reference = stored.map(Reference::decode).orElse(null);
             if (reference == null || number >= reference.targets().size()) {
                 return CompletableFuture.completedStage(Optional.empty());
             }

@@ -100,9 +100,7 @@ public record MessageHistory(Cluster cluster, ParentTopics parents, BucketUse bu
 
     private @Nullable Hit hitOfTopic(TopicName topic, Broker broker, MessageExt stored) {
         parents.removeCopiedProperties(stored);
-        return topic.equals(MessageCodec.topicOf(stored))
-                ? hitOf(broker, stored)
-                : null;
+        return topic.equals(MessageCodec.topicOf(stored)) ? hitOf(broker, stored) : null;
     }
 
     private static @Nullable Hit hitOf(Broker broker, MessageExt stored) {

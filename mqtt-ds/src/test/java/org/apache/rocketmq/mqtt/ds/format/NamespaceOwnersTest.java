@@ -47,7 +47,8 @@ final class NamespaceOwnersTest {
     @ParameterizedTest
     @CsvSource({"99, 99, true, false", "100, 99, false, true", "99, 100, true, true", "99, 100, false, false"})
     void hidesMessagesFromBeforeTheTenant(long storedAt, long bornAt, boolean isOfGateway, boolean isShown) {
-        assertThat(tenants.replace(ACME, null, new TenantEntry(ACME, TenantEntry.State.ACTIVE, 100, List.of()))).isCompleted();
+        assertThat(tenants.replace(ACME, null, new TenantEntry(ACME, TenantEntry.State.ACTIVE, 100, List.of())))
+                .isCompleted();
         MessageExt stored = new MessageExt();
         stored.setTopic("acme%demo");
         stored.setStoreTimestamp(storedAt);
@@ -60,7 +61,9 @@ final class NamespaceOwnersTest {
         new NamespaceOwners(Set.of(), tenants).assign(stored, false);
 
         assertThat(MessageCodec.decode(stored) != null).isEqualTo(isShown);
-        assertThat(Namespaces.mayEnter(stored, LmqNames.of(ACME.qualify(new TopicFilter("#"))).value())).isEqualTo(isShown);
+        assertThat(Namespaces.mayEnter(
+                        stored, LmqNames.of(ACME.qualify(new TopicFilter("#"))).value()))
+                .isEqualTo(isShown);
     }
 
     private static boolean reachesDefaultTenant(Tenants known) {

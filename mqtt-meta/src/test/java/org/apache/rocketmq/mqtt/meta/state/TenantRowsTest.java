@@ -138,7 +138,9 @@ final class TenantRowsTest extends StateTestBase {
     @Test
     void withFormat5ATenantWithoutAQuotaLeavesRoomInATimetable() {
         assertThat(fill(ACME, "receipts", "a")).isEqualTo(16);
-        writer.done("n1", new Command.JoinNode("n1", 1, "n1:1", null, Set.of(Feature.FLEETS.name(), Feature.FORMAT_5.name())));
+        writer.done(
+                "n1",
+                new Command.JoinNode("n1", 1, "n1:1", null, Set.of(Feature.FLEETS.name(), Feature.FORMAT_5.name())));
 
         assertThat(fill(ACME, "delayed", "a")).isEqualTo(8);
         assertThat(fill(NEIGHBOUR, "delayed", "b")).isEqualTo(4);

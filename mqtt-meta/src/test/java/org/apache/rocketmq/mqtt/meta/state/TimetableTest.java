@@ -266,7 +266,8 @@ final class TimetableTest extends StateTestBase {
     @CsvSource({"acme, '', false", "'', acme, false", "acme, acme2, true"})
     void stuckEntriesOfATenantDelayNoOtherAndKeepTheirOrder(String stuck, String other, boolean restarts) {
         Tenant acme = new Tenant("acme");
-        assertThat(tenants.replace(acme, null, new TenantEntry(acme, TenantEntry.State.ACTIVE, 0, List.of()))).isCompleted();
+        assertThat(tenants.replace(acme, null, new TenantEntry(acme, TenantEntry.State.ACTIVE, 0, List.of())))
+                .isCompleted();
         List<String> ids = IntStream.range(0, 100).mapToObj(Integer::toString).toList();
         ids.forEach(id -> addLarge(stuck, id));
         List<String> done = new ArrayList<>();
