@@ -206,6 +206,15 @@ final class ClientsTest extends TwoGateways {
     }
 
     @Test
+    void opensATopicAtAllGateways() throws Exception {
+        checked(one.send("PUT", "/open-topics/meters", ""), "OpenedTopic");
+        assertThat(one.send("PUT", "/open-topics/TBW102", "").statusCode()).isEqualTo(400);
+
+        assertThat(one.system.openedTopics).containsExactly("meters");
+        assertThat(two.system.openedTopics).containsExactly("meters");
+    }
+
+    @Test
     void findsAClientWithAnyId() throws Exception {
         for (String path : List.of("/clients/plant%2F7%20%C3%A9", "/clients/-?id=plant/7%20%C3%A9")) {
             JsonObject details = get(path, "ClientDetails");

@@ -5,6 +5,8 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,6 +31,7 @@ final class FakeSystem implements SystemSource, LocalSubscriptions {
     private final Instant startedAt = Instant.now();
 
     volatile SystemSource.@Nullable OwnStore store;
+    final Set<String> openedTopics = ConcurrentHashMap.newKeySet();
     volatile String brokerState = "ok";
     volatile List<Group> groups = List.of();
     volatile List<String> filters = List.of();
@@ -37,6 +40,13 @@ final class FakeSystem implements SystemSource, LocalSubscriptions {
 
     FakeSystem(FakeClients clients) {
         this.clients = clients;
+    }
+
+    @Override
+    public Optional<CompletionStage<Void>> openTopic(String topic) {
+        return topic.equals("TBW102")
+                ? Optional.empty()
+                : Optional.of(CompletableFuture.completedStage(topic).thenAccept(openedTopics::add));
     }
 
     @Override

@@ -10,8 +10,10 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.rocketmq.mqtt.common.tls.Pem;
 import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
+import org.apache.rocketmq.mqtt.cs.peer.AlsoAccepted;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -97,6 +99,41 @@ final class ClusterTlsTest {
         environment.put("MQTT_PEER_TLS_TRUST", "gateway-trust.pem");
         assertThat(gateway().peers().orElseThrow().tls()).isEqualTo(others);
         assertThat(gateway().metadata().tls()).contains(files);
+    }
+
+    @Test
+    void nodesTrustTheSecretAndTheAuthorityOnlyDuringAChange() throws IOException {
+        metadata();
+        environment.remove("MQTT_META_ADDR");
+        environment.putAll(Map.of(
+                "MQTT_CLUSTER_NODES",
+                "127.0.0.1,127.0.0.2,127.0.0.3",
+                "MQTT_CLUSTER_SECRET",
+                "a".repeat(32),
+                "MQTT_CLUSTER_TLS_OPTIONAL",
+                "true",
+                "MQTT_META_TLS",
+                "false"));
+        assertThat(ofNode().key()).isNotEqualTo(files.key());
+        assertThat(Pem.certificates(ofNode().trust())).hasSize(2);
+        assertThat(gateway().peers().orElseThrow().accepted().optionalTls()).isEqualTo(files);
+
+        environment.put("MQTT_META_TLS", "true");
+        assertThat(ofNode().key()).isEqualTo(files.key());
+        assertThat(Pem.certificates(ofNode().trust())).hasSize(2);
+
+        environment.remove("MQTT_CLUSTER_TLS_OPTIONAL");
+        environment.put("MQTT_OTHER_CLUSTER_SECRET", "b".repeat(32));
+        assertThat(ofNode()).isEqualTo(files);
+        assertThat(gateway().peers().orElseThrow().accepted()).isEqualTo(new AlsoAccepted("b".repeat(32), null));
+    }
+
+    private TlsFiles ofNode() throws IOException {
+        return gateway()
+                .metadata()
+                .nodes()
+                .orElseThrow()
+                .tls(home.resolve("derived"), gateway().metadata().tls());
     }
 
     @Test

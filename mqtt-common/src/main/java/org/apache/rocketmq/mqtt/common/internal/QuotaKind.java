@@ -21,6 +21,9 @@ public enum QuotaKind {
     CONNECT_RATE,
     USERS;
 
+    /** Stands in place of a {@link #tag} when the disk of the metadata is full. */
+    public static final String FULL_DISK = "disk";
+
     public static final Codec<QuotaKind> CODEC = Codec.numbered("kind of quota", List.of(values()));
 
     /** Whether it limits what a whole tenant does in a second, instead of what exists. */

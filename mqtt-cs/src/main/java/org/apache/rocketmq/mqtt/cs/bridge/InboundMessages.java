@@ -10,6 +10,7 @@ import org.apache.rocketmq.mqtt.common.internal.Bridge;
 import org.apache.rocketmq.mqtt.common.internal.DelayedTopic;
 import org.apache.rocketmq.mqtt.common.internal.Forward;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore.Retaining;
+import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.SpecialTopics;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -177,7 +178,8 @@ final class InboundMessages {
     /** The metadata also refuses a message because another gateway has the bridge, and that one must get it. */
     private static Message notRetained(Throwable fault) {
         GatewayException cause = GatewayException.of(fault);
-        throw cause.isTooLarge() || cause.quota() != null ? cause : new GatewayException(Category.RETRY, textOf(cause));
+        boolean isFinal = cause.isTooLarge() || (cause.quota() != null && !QuotaKind.FULL_DISK.equals(cause.quota()));
+        throw isFinal ? cause : new GatewayException(Category.RETRY, textOf(cause));
     }
 
     @Nullable

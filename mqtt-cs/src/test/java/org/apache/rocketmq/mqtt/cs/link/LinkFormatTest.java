@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.cs.link;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Duration;
@@ -19,9 +20,12 @@ import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.cs.FrontConnection.Handover;
+import org.apache.rocketmq.mqtt.cs.peer.AlsoAccepted;
+import org.apache.rocketmq.mqtt.cs.peer.PeerHandshake;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The bytes of version 1. Running fronts depend on them, so they must never change. */
@@ -122,6 +126,33 @@ final class LinkFormatTest {
                 .isEqualTo(bytes("00000029 00000000 02 00000020"
                         + "435e2cbd32310f1f79b4439e377eeb2878dd296398d71c6b43204aae16f2af30"));
         assertThat(front.isComplete()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"new,true", "old,true", "third,false"})
+    void aGatewayAcceptsBothSecretsDuringAChange(String ofFront, boolean isAccepted) {
+        EmbeddedChannel channel = new EmbeddedChannel();
+        LinkHandshake gateway = new LinkHandshake(
+                false,
+                new LinkSecurity("new", null, new AlsoAccepted("old", null)),
+                Payload.ofUtf8("G"),
+                channel,
+                new LinkOutput(channel));
+        PeerHandshake proofs = new PeerHandshake(
+                "rocketmq-mqtt front",
+                "1",
+                String.valueOf(LinkFrame.VERSION),
+                Payload.ofUtf8("F"),
+                Payload.ofUtf8("G"),
+                Payload.EMPTY);
+        gateway.read(new LinkFrame.Hello(1, Payload.ofUtf8("F")));
+
+        assertThat(gateway.read(new LinkFrame.Proof(proofs.callerProof(ofFront))))
+                .isEqualTo(isAccepted);
+        assertThat(ByteBufUtil.hexDump(sent(channel))
+                        .endsWith(HexFormat.of()
+                                .formatHex(proofs.calledProof(ofFront).bytes())))
+                .isEqualTo(isAccepted);
     }
 
     @Test

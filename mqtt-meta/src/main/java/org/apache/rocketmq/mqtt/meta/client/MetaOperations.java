@@ -5,6 +5,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.RouteCopy;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -76,7 +77,7 @@ final class MetaOperations {
         if (result instanceof Result.OverQuota over) {
             throw quotaLog.refused(over.refused());
         } else if (result.equals(Result.DISK_FULL)) {
-            throw GatewayException.overQuota("disk", Result.DISK_FULL.why());
+            throw GatewayException.overQuota(QuotaKind.FULL_DISK, Result.DISK_FULL.why());
         }
     }
 

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.meta.client;
 
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.Precedence;
+import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.RetainedOrder;
 import org.apache.rocketmq.mqtt.common.internal.RetainedOrder.Put;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -43,7 +44,16 @@ record MetaRetainedStore(MetaOperations meta, Nodes nodes, NodeLease lease, Reta
                 origin instanceof Origin.Backend backend && (backend.isStored() || !lease.offers(Feature.SENT_AHEAD))
                         ? new Command.Retain(nodes.self(), message, backend.storedAtMillis(), origin, false, precedence)
                         : new Command.Retain(nodes.self(), message, meta.host().millis(), origin, true, precedence);
-        return meta.done(retain).thenApply(Outcome::result);
+        CompletionStage<Result> result = meta.done(retain).thenApply(Outcome::result);
+        return origin instanceof Origin.Backend ? result.exceptionally(MetaRetainedStore::retryIfDiskIsFull) : result;
+    }
+
+    /** Beyond a quota, a message of the API or a delayed one is delivered without RETAIN. A full disk must not lose its value. */
+    private static Result retryIfDiskIsFull(Throwable fault) {
+        GatewayException cause = GatewayException.of(fault);
+        throw QuotaKind.FULL_DISK.equals(cause.quota())
+                ? new GatewayException(Category.RETRY, Result.DISK_FULL.why())
+                : cause;
     }
 
     static Put putOf(Result result) {

@@ -131,6 +131,12 @@ final class GroupFinder {
         }
         List<String> before = kept.map(GroupFile::configured).orElse(List.of());
         if (isBackupOfOtherHosts(before, stored)) {
+            if (groupAdmin.askAll(others()).values().stream()
+                    .anyMatch(group -> group.id().equals(id))) {
+                throw refused(
+                        directory
+                                + " has a backup of a group that still runs (expected: an empty folder to join it; or stop all members, and restore the backup on each)");
+            }
             LOG.info("the backup of the members {} continues with {}", stored, configured);
             return Optional.of(
                     new GroupFile(log.get().moveToRestoredGroup(configured).id(), configured, configured));
@@ -202,7 +208,7 @@ final class GroupFinder {
                 settings.listKey() + ": " + String.join(",", configured) + ", but " + directory
                         + " has the metadata of the group " + String.join(",", stored)
                         + " (expected: " + String.join(",", stored)
-                        + "; the list does not change a group: start with the old one, then run: meta.sh members add|replace|remove)");
+                        + "; the list does not change a group: start with the old one, then run: meta.sh members add|replace|remove. If the list was wrong after a restore, restore again)");
     }
 
     /**

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Looks for damage while a member runs: compares its checksums with those of the others, watches the disks, and reads its log again from
- * time to time. Owns the thread {@code mqtt-meta-audit}; any thread reads the findings.
+ * time to time. Owns the threads {@code mqtt-meta-audit} and {@code mqtt-meta-disk}; any thread reads the findings.
  */
 final class MemberAudit implements AutoCloseable {
 
@@ -38,6 +38,10 @@ final class MemberAudit implements AutoCloseable {
     final Comparisons comparisons = new Comparisons();
 
     private final ThreadScheduler thread;
+
+    /** The other thread can wait for a member. */
+    private final ThreadScheduler diskThread;
+
     private final Path directory;
     private final String self;
     private final StateChecksums checksums;
@@ -57,6 +61,7 @@ final class MemberAudit implements AutoCloseable {
     MemberAudit(
             MetaSettings settings, StateChecksums checksums, DiskRoom disk, GroupAdminClient groupAdmin, Host host) {
         this.disk = disk;
+        this.diskThread = host.newScheduler("mqtt-meta-disk");
         this.thread = host.newScheduler("mqtt-meta-audit");
         this.directory = settings.directory();
         this.self = RaftMembers.self(settings);
@@ -78,7 +83,7 @@ final class MemberAudit implements AutoCloseable {
     }
 
     void watchDisk() {
-        thread.every(DISK_PAUSE_MILLIS, disk::check);
+        diskThread.every(DISK_PAUSE_MILLIS, disk::check);
     }
 
     private void askForDisks(RaftServer.Division division) {
@@ -178,5 +183,6 @@ final class MemberAudit implements AutoCloseable {
     @Override
     public void close() {
         thread.close();
+        diskThread.close();
     }
 }

@@ -108,12 +108,16 @@ public final class MetaMember implements AutoCloseable {
     }
 
     MetaMember(MetaSettings settings, Host host, DiskRoom disk) throws IOException {
+        disk.check();
+        if (disk.isExhausted()) { // tables that cannot be opened would count as damaged
+            throw new IOException(disk.problem().orElse("the disk is full"));
+        }
         this.disk = disk;
         this.host = host;
         this.scheduler = host.newScheduler("mqtt-meta-member");
         this.names = host.newScheduler("mqtt-meta-names");
         this.settings = settings;
-        disk.check();
+
         this.times = new SystemTimes(settings.directory(), host::millis);
         this.machine = new MetaStateMachine(
                 settings.directory(),

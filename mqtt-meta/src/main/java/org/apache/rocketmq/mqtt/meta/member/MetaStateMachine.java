@@ -288,7 +288,7 @@ final class MetaStateMachine extends BaseStateMachine implements Replica.Owner {
     public long takeSnapshot() throws IOException {
         MetaState state = live.state();
         DiskRoom room = disk;
-        boolean isDue = room != null && room.level().isFull()
+        boolean isDue = (room != null && room.level().isFull())
                 ? snapshots.freesRoom(state.clockMillis())
                 : snapshots.isDue(state.appliedIndex(), state.clockMillis());
         if (!isDue || (room != null && room.isExhausted())) {

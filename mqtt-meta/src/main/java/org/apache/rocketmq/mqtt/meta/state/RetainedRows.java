@@ -66,9 +66,7 @@ record RetainedRows(
         if (command.numbered() && isWill && last != null && isSuperseded(command, claim.epoch(), last)) {
             return new Result.Retained(0);
         }
-        return transaction.refusesGrowth && !isWill && grows(message)
-                ? Result.DISK_FULL
-                : replaceLast(command, last, claim.epoch());
+        return replaceLast(command, last, claim.epoch());
     }
 
     /** A device can still update its state, whose size varies a little. */
@@ -173,7 +171,9 @@ record RetainedRows(
     }
 
     private Result replaceLast(Command.Retain command, @Nullable LastWrite last, long epoch) {
-        Result refusal = charge(command);
+        boolean lacksRoom =
+                transaction.refusesGrowth && !(command.origin() instanceof Origin.OfWill) && grows(command.message());
+        Result refusal = lacksRoom ? Result.DISK_FULL : charge(command);
         if (refusal != null) {
             return refusal;
         }

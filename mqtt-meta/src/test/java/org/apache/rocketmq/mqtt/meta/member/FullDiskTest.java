@@ -127,6 +127,10 @@ final class FullDiskTest {
         assertThatThrownBy(() -> done(retain(node, claim, "new", "1")))
                 .satisfies(
                         fault -> assertThat(GatewayException.of(fault).quota()).isEqualTo("disk"));
+        Message ofApi = new Message(new TopicName("new"), Payload.ofUtf8("1"), Qos.AT_LEAST_ONCE, true, null);
+        assertThatThrownBy(() -> done(node.retained().put(ofApi, new Origin.Backend(1, false))))
+                .satisfies(fault ->
+                        assertThat(GatewayException.of(fault).category()).isEqualTo(GatewayException.Category.RETRY));
         done(retain(node, claim, "state", "22"));
         done(retain(node, claim, "picture", ""));
 
