@@ -150,7 +150,6 @@ final class QuicListenerTest {
                 relay.changeAddress("127.0.0." + (1 + i / 2)); // every second change is one of the port only
                 if (isPlanned) {
                     await().until(() -> car.connection.nextDestinationConnectionId() != null);
-                    car.connection.retireDestinationConnectionId(i - 1);
                 }
                 watcher.send(Bytes.publish("t/b", "down " + i)); // is lost on its way to the former address
                 watcher.ping();
@@ -158,6 +157,10 @@ final class QuicListenerTest {
 
                 assertThat(watcher.receivePublish()).isEqualTo("up " + i);
                 car.expect(Bytes.publish("t/b", "down " + i));
+                if (isPlanned) { // only now, because a packet must not retire its own ID (RFC 9000, 19.16)
+                    car.connection.retireDestinationConnectionId(i - 1);
+                    car.ping(); // Kwik sends that frame with its next data
+                }
                 long changes = i;
                 await().until(() -> server.fakes.meters.count("mqtt_quic_address_changes") >= changes);
             }
