@@ -268,7 +268,10 @@ public sealed interface Command {
      * Tells how far the clock of the state is behind the system clock, because it stands still without a leader. The leader
      * adds it to the end of an entry. There it takes effect before the other commands, and has no result.
      */
-    record SetClockLag(long millis) implements Command {}
+    record SetClockLag(long millis) implements Command {
+        /** The leader adds this, so that a correct time of a gateway does not seem to be in the future. */
+        public static final long MARGIN_MILLIS = 100;
+    }
 
     /**
      * Tells that the state continues from a backup, which was made in a term of Raft. The leader adds it to its first

@@ -51,8 +51,6 @@ public final class Replica implements AutoCloseable {
         }
     }
 
-    private static final long LAG_TOLERANCE_MILLIS = 100;
-
     final Leadership leadership;
     final RoutePolls routePolls;
 
@@ -130,10 +128,9 @@ public final class Replica implements AutoCloseable {
         return term > state().backupTerm() ? Optional.of(new Command.Restored(term)) : Optional.empty();
     }
 
-    /** The stored lag is rather too high, so that a correct time of a gateway does not seem to be in the future. */
     Optional<Command> newClockLag() {
-        long lag = host.millis() - clockMillis() + LAG_TOLERANCE_MILLIS;
-        return Math.abs(lag - state().clockLag().orElse(lag)) > LAG_TOLERANCE_MILLIS + 1
+        long lag = host.millis() - clockMillis() + Command.SetClockLag.MARGIN_MILLIS;
+        return Math.abs(lag - state().clockLag().orElse(lag)) > Command.SetClockLag.MARGIN_MILLIS + 1
                 ? Optional.of(new Command.SetClockLag(lag))
                 : Optional.empty();
     }

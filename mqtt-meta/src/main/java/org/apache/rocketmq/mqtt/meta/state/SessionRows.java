@@ -220,9 +220,10 @@ record SessionRows(
         if (row.transit() instanceof Transit.Drained drained) {
             ended = drained.sinceMillis();
         } else if (row.isParked()) {
-            ended = row.endedAt();
+            ended = transaction.systemMillisOf(row.endedAt());
         } else if (row.node() != null) {
-            ended = NodeRemains.lastRenewal(transaction, row.node());
+            long renewed = NodeRemains.lastRenewal(transaction, row.node());
+            ended = renewed == 0 ? 0 : transaction.systemMillisOf(renewed);
         }
         long asked = row.delaysWill()
                 ? Math.min(
@@ -230,7 +231,7 @@ record SessionRows(
                                 row.expirySeconds() == ClaimRequest.LONGEST ? Long.MAX_VALUE : row.expirySeconds())
                         * 1_000
                 : 0;
-        return ended == 0 ? 0 : ended + asked + transaction.head.clockLag;
+        return ended == 0 ? 0 : ended + asked;
     }
 
     /** @param filters get a route to the node of the claim */

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import org.apache.rocketmq.mqtt.common.internal.Codec;
+import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Homes;
 import org.jspecify.annotations.Nullable;
 
@@ -107,6 +108,11 @@ final class StateTransaction implements AutoCloseable {
     /** About what the leader's system clock shows, for comparisons with the times of gateways and brokers. */
     long systemMillis() {
         return nowMillis + head.clockLag;
+    }
+
+    /** The same for a recent time of the state, and without the margin. Each election since then makes it later. */
+    long systemMillisOf(long stateMillis) {
+        return stateMillis + (head.clockLag == 0 ? 0 : head.clockLag - Command.SetClockLag.MARGIN_MILLIS);
     }
 
     /**

@@ -30,7 +30,7 @@ sealed interface Transit {
     /**
      * The gateway closes the connection, or has done so. The will waits, and the row stays even without a session.
      *
-     * @param sinceMillis 0 before format 5
+     * @param sinceMillis in Unix milliseconds; 0 before format 5
      */
     record Drained(long willDelayMillis, long sinceMillis) implements Transit {}
 

@@ -94,10 +94,10 @@ record TransitRows(
     Result delayWill(Command.DelayWill command) {
         ClaimRow row = claims.live(command.claim());
         if (row != null && command.millis() > 0) {
-            claims.put(
-                    command.claim().client(),
-                    row.with(new Transit.Drained(
-                            command.millis(), transaction.head.uses(Feature.FORMAT_5) ? transaction.nowMillis : 0)));
+            // A rolling restart elects a leader while the will waits, so the time is converted now.
+            long since =
+                    transaction.head.uses(Feature.FORMAT_5) ? transaction.systemMillisOf(transaction.nowMillis) : 0;
+            claims.put(command.claim().client(), row.with(new Transit.Drained(command.millis(), since)));
         }
         return Result.DONE;
     }

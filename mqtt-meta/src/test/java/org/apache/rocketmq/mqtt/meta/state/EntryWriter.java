@@ -34,6 +34,11 @@ final class EntryWriter {
                 .get(0);
     }
 
+    void setClockLag(long millis) {
+        index++;
+        state.apply(1, index, new Entry(now, "leader", index, List.of(new Command.SetClockLag(millis))));
+    }
+
     /** The sender has the name of the joined node. */
     void join(String node, long incarnation) {
         expectDone(apply(node, new Command.JoinNode(node, incarnation, node + ":1", null)));

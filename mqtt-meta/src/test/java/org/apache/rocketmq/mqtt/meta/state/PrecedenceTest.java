@@ -66,6 +66,19 @@ final class PrecedenceTest extends StateTestBase {
         assertThat(dueWills()).extracting(DueWill::heldSinceMillis).containsExactly(1_000L);
     }
 
+    @Test
+    void anElectionDoesNotMoveTheTimeOfADrain() {
+        writer.setClockLag(500 + Command.SetClockLag.MARGIN_MILLIS);
+        Claim claim = connect("n1", "old", "offline");
+        writer.done("n1", new Command.DelayWill(claim, 60_000));
+        writer.apply("n1", new Command.EndSession("n1", claim, List.of()));
+        writer.setClockLag(2_000);
+        writer.now = 63_000;
+        writer.done("leader", new Command.ExpireNodes(0));
+
+        assertThat(dueWills()).extracting(DueWill::heldSinceMillis).containsExactly(1_500L);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"online", ""})
     void aHeldWillReplacesOnlyWhatIsOlderThanItsEnd(String value) {

@@ -76,7 +76,7 @@ final class RetainedAgesTest extends StateTestBase {
     void theTimeWithoutALeaderCounts() {
         limit("a:1h");
         writer.done("n1", retain("a"));
-        setLag(3_600_000);
+        writer.setClockLag(3_600_000);
 
         assertThat(found("a")).isEmpty();
     }
@@ -85,7 +85,7 @@ final class RetainedAgesTest extends StateTestBase {
     void theLagOfTheClockBeforeAnUpgradeMakesNoMessageOlder() {
         writer.done("n1", retain("a")); // by the clock of the state, as in release 9dc8cae3
         writer.now += 60_000;
-        setLag(2 * DAY);
+        writer.setClockLag(2 * DAY);
         limit("#:1d");
         assertThat(deleteTooOld()).isZero();
 
@@ -97,7 +97,7 @@ final class RetainedAgesTest extends StateTestBase {
 
     @Test
     void theLagOfTheClockMakesNoMessageYoungerThatIsRetainedAfterAnUpgrade() {
-        setLag(2 * DAY);
+        writer.setClockLag(2 * DAY);
         limit();
         writer.now += 1_000;
         long at = writer.now + 2 * DAY;
@@ -106,14 +106,6 @@ final class RetainedAgesTest extends StateTestBase {
         limit("#:1d");
 
         assertThat(deleteTooOld()).isOne();
-    }
-
-    private void setLag(long millis) {
-        long next = state.appliedIndex() + 1;
-        state.apply(1, next, new Entry(writer.now, "n2", next, List.of(new Command.SetClockLag(millis))));
-        long now = writer.now;
-        writer = new EntryWriter(state);
-        writer.now = now;
     }
 
     @Test
