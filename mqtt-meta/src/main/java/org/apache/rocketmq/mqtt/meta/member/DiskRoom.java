@@ -88,6 +88,11 @@ final class DiskRoom {
         return freeBytes.getAsLong() + reserve.toFile().length();
     }
 
+    /** What a compaction of the tables may take. The rest is for the log, and for the writes meanwhile. */
+    long roomForRewrites() {
+        return Math.max(0, freeBytes.getAsLong() - 2 * unit);
+    }
+
     void check() {
         try {
             keepReserve();

@@ -11,12 +11,14 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
+import org.apache.rocketmq.mqtt.meta.state.MetaState;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,8 +84,14 @@ final class MemberAudit implements AutoCloseable {
         thread.every(OTHER_DISKS_PAUSE_MILLIS, () -> askForDisks(division));
     }
 
-    void watchDisk() {
-        diskThread.every(DISK_PAUSE_MILLIS, disk::check);
+    void watchDisk(Supplier<@Nullable MetaState> state) {
+        diskThread.every(DISK_PAUSE_MILLIS, () -> {
+            disk.check();
+            MetaState open = state.get();
+            if (open != null) {
+                open.limitRewrites(disk.roomForRewrites());
+            }
+        });
     }
 
     private void askForDisks(RaftServer.Division division) {

@@ -204,7 +204,7 @@ public final class MetaMember implements AutoCloseable {
             thread.shutdown();
         }
         scheduler.every(expiry.pauseMillis(), this::handOverIfUnfit);
-        audit.watchDisk();
+        audit.watchDisk(machine::state);
         scheduler.every(expiry.pauseMillis(), this::requestChecksums);
         expiry.start();
         scheduler.every(expiry.pauseMillis(), this::observeTime);

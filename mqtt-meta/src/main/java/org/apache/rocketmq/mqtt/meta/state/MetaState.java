@@ -252,6 +252,11 @@ public final class MetaState implements AutoCloseable {
         });
     }
 
+    /** See {@link Storage#limitRewrites}. No effect on a closed state. */
+    public void limitRewrites(long roomBytes) {
+        boolean unused = ifOpen(() -> storage.limitRewrites(roomBytes));
+    }
+
     /** Registers a listener for entries that may change answers about routes. It must not block. */
     public void onRouteChange(Runnable listener) {
         listeners.add(listener);

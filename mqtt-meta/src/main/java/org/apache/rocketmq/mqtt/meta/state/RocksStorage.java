@@ -9,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,6 +31,7 @@ import org.rocksdb.FlushOptions;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
+import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -73,6 +75,9 @@ final class RocksStorage implements Storage {
     /** A file is compacted at once if half of so many adjacent keys are deleted, because scans pass them one by one. */
     private static final long DELETION_WINDOW = 20_000;
 
+    /** About what a compaction writes at most, with RocksDB's default sizes of files and levels. */
+    private static final long LARGEST_COMPACTION = 1L << 30;
+
     static {
         RocksLibrary.load();
     }
@@ -83,6 +88,9 @@ final class RocksStorage implements Storage {
     private final ReadOptions readOptions = own(new ReadOptions());
     private final Set<Snapshot> snapshots = ConcurrentHashMap.newKeySet();
     private final RocksDB db;
+
+    /** The tables that wait for room. Of the thread that calls {@link #limitRewrites}. */
+    private final Set<String> uncompacted = new HashSet<>();
 
     /** Opens the tables in a directory, and creates missing ones. */
     RocksStorage(Path directory) {
@@ -299,6 +307,22 @@ final class RocksStorage implements Storage {
         try (Checkpoint checkpoint = Checkpoint.create(db)) {
             run("checkpoint in " + newDirectory, () -> checkpoint.createCheckpoint(newDirectory.toString()));
         }
+    }
+
+    /** RocksDB itself looks at the free space only after a write has failed. */
+    @Override
+    public void limitRewrites(long roomBytes) {
+        families.forEach((table, family) -> run("limit of compactions", () -> {
+            boolean lacksRoom = roomBytes < LARGEST_COMPACTION
+                    && roomBytes < db.getLongProperty(family, "rocksdb.live-sst-files-size");
+            if (lacksRoom ? uncompacted.add(table) : uncompacted.remove(table)) {
+                db.setOptions(
+                        family,
+                        MutableColumnFamilyOptions.builder()
+                                .setDisableAutoCompactions(lacksRoom)
+                                .build());
+            }
+        }));
     }
 
     private ColumnFamilyHandle family(String table) {

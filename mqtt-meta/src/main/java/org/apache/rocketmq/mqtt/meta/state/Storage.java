@@ -34,4 +34,7 @@ public interface Storage extends View {
     void flush();
 
     void checkpoint(Path newDirectory);
+
+    /** Postpones background work that would write more than so many bytes. */
+    default void limitRewrites(long roomBytes) {}
 }

@@ -2,11 +2,13 @@
 package org.apache.rocketmq.mqtt.meta.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +36,33 @@ final class RocksStorageTest {
 
             assertRows(storage, rows);
         }
+    }
+
+    /** With so many files, RocksDB would stop all writes until a compaction has joined them. */
+    @Test
+    void aCompactionWaitsForRoomWhileWritesGoOn(@TempDir Path directory) {
+        int files = 40;
+        try (RocksStorage storage = new RocksStorage(directory)) {
+            for (int file = 1; file <= files; file++) {
+                try (Storage.Batch batch = storage.newBatch()) {
+                    batch.put(Table.RETAINED.name(), new byte[] {1}, new byte[] {(byte) file});
+                    batch.put(Table.RETAINED.name(), new byte[] {2}, new byte[0]); // so that the files overlap
+                    batch.commit();
+                }
+                storage.flush();
+                storage.limitRewrites(0);
+            }
+            assertThat(countTableFiles(directory)).isEqualTo(files);
+
+            storage.limitRewrites(1 << 20);
+
+            await().until(() -> countTableFiles(directory) == 1);
+            assertThat(storage.get(Table.RETAINED.name(), new byte[] {1})).containsExactly(files);
+        }
+    }
+
+    private static int countTableFiles(Path directory) {
+        return Objects.requireNonNull(directory.toFile().list((folder, name) -> name.endsWith(".sst"))).length;
     }
 
     private static void assertRows(Storage storage, int rows) {
