@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -93,6 +94,51 @@ final class CtlTest {
         assertThat(gateway.get("/rules/stored?tenant=acme", "StoredRules").toString())
                 .contains("boss", "deny both");
         assertThat(gateway.get("/rules/stored", "StoredRules").toString()).doesNotContain("boss");
+    }
+
+    @Test
+    void aNamespaceGetsNoMoreThanTheDefaultTenant(@TempDir Path folder) throws Exception {
+        String users = usersOfANamespace(folder);
+        Path rules = Files.writeString(folder.resolve("rules"), "{allow, all, all, [\"a\"]}.");
+        Path more = Files.writeString(folder.resolve("more"), "{allow, all, all, [\"b\"]}.");
+
+        assertThat(run("import", users, rules.toString())).isZero();
+        assertThat(run("import", users, rules.toString())).as("repeated").isZero();
+        assertThat(run("import", "--tenant", "acme", more.toString())).isZero();
+
+        assertThat(gateway.get("/rules/stored?tenant=acme", "StoredRules").toString())
+                .containsSubsequence("topic=a", "topic=b", "deny both")
+                .containsOnlyOnce("deny both");
+    }
+
+    @Test
+    void importsNoNamespaceWithoutItsDenials(@TempDir Path folder) throws Exception {
+        Path rules = Files.writeString(folder.resolve("rules"), "{deny, {zone, \"z\"}, all, [\"a\"]}.");
+
+        assertThat(run("import", "--partial", usersOfANamespace(folder), rules.toString()))
+                .isOne();
+
+        assertThat(gateway.get("/tenants", "TenantPage").toString()).doesNotContain("acme");
+    }
+
+    @Test
+    void importsIntoAnotherTenantOnlyIfItIsNamed(@TempDir Path folder) throws Exception {
+        String users = usersOfANamespace(folder);
+        assertThat(run("tenants", "add", "acme")).isZero();
+        assertThat(run("tenants", "add", "acne")).isZero();
+
+        assertThat(run("import", users)).isOne();
+        assertThat(run("import", "--tenant", "acne", users)).isNotZero();
+        assertThat(gateway.get("/users?tenant=acme", "UserPage").toString()).doesNotContain("boss");
+
+        assertThat(run("import", "--tenant", "acme", users)).isZero();
+        assertThat(gateway.get("/users?tenant=acme", "UserPage").toString()).contains("boss");
+    }
+
+    private static String usersOfANamespace(Path folder) throws IOException {
+        return Files.writeString(
+                        folder.resolve("users"), "user_id,password,is_superuser,namespace\nboss,p,false,acme\n")
+                .toString();
     }
 
     @Test

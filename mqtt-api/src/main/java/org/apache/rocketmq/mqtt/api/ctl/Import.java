@@ -8,6 +8,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -18,6 +19,7 @@ import org.apache.rocketmq.mqtt.api.imports.Contents;
 import org.apache.rocketmq.mqtt.api.imports.ForeignFile;
 import org.apache.rocketmq.mqtt.api.imports.HashKind;
 import org.apache.rocketmq.mqtt.api.imports.ImportedUser;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The command {@code import}. It reads the files twice: first to name all faults, then to send the users. Each namespace of EMQX
@@ -51,6 +53,10 @@ final class Import {
         if (!namespaces.isEmpty() && (tenant != null || print != null)) {
             boolean isChosen = tenant != null && namespaces.contains(tenant);
             faults = isChosen ? readFiles(Objects.requireNonNull(tenant)) : faults;
+            if (tenant != null && !isChosen && userCount() == 0) {
+                throw new UsageException(
+                        "--tenant " + tenant + " (expected: one of the namespaces " + namespaces + ")");
+            }
             tell("note: only the users " + (isChosen ? "of " + tenant : "without a namespace")
                     + " are taken; --tenant chooses one of the namespaces " + namespaces);
             namespaces.clear();
@@ -66,12 +72,10 @@ final class Import {
         }
         try {
             String reason = arguments.options().get("reason");
-            boolean isComplete = store(new ImportCalls(api, reason), faults);
+            ImportCalls calls = new ImportCalls(api, reason);
+            boolean isComplete = store(calls, faults, null);
             for (String namespace : namespaces) {
-                JsonObject unused = new ImportCalls(api, reason).send("PUT", "/tenants/" + namespace, new JsonObject());
-                tell("note: the namespace " + namespace + " becomes a tenant, whose users log in as " + namespace
-                        + ":USER");
-                isComplete &= store(new ImportCalls(api.within(namespace), reason), readFiles(namespace));
+                isComplete &= storeAsTenant(calls, namespace);
             }
             return isComplete;
         } catch (ImportCalls.RefusedException e) {
@@ -81,6 +85,33 @@ final class Import {
             tell("the import is not complete, and can be repeated");
             throw new IOException(e.getMessage(), e);
         }
+    }
+
+    private boolean storeAsTenant(ImportCalls calls, String namespace) {
+        long faults = readFiles(namespace);
+        ImportCalls within = new ImportCalls(calls.api().within(namespace), calls.reason());
+        if (lacksDenial()) { // a tenant without rules allows all
+            tell("the namespace " + namespace + " is not imported, because a denial is not translated (expected: "
+                    + "corrected files, or a tenant with its rules and then --tenant " + namespace + ")");
+            return false;
+        } else if (calls.exists("/tenants/" + namespace) && !new RuleUpload(within, this::tell).isMadeFrom(files)) {
+            tell("the namespace " + namespace + " is not imported, because a tenant has that name (expected: --tenant "
+                    + namespace + ", if the users belong there)");
+            return false;
+        }
+        JsonObject unused = calls.send("PUT", "/tenants/" + namespace, new JsonObject());
+        tell("note: the namespace " + namespace + " becomes a tenant, whose users log in as " + namespace + ":USER");
+        // A tenant allows what no rule denies, also where the default tenant does not.
+        boolean allowsRest = new RuleUpload(calls, this::tell).allowsOtherwise();
+        return store(within, faults, allowsRest ? List.of() : List.of("deny both"));
+    }
+
+    private boolean lacksDenial() {
+        return files.values().stream().anyMatch(Contents::lacksDenial);
+    }
+
+    private long userCount() {
+        return files.values().stream().mapToLong(Contents::userCount).sum();
     }
 
     private long readFiles(String namespace) {
@@ -127,8 +158,8 @@ final class Import {
     }
 
     /** The rules come first, so that no new user connects without them. */
-    private boolean store(ImportCalls calls, long faults) {
-        long total = files.values().stream().mapToLong(Contents::userCount).sum();
+    private boolean store(ImportCalls calls, long faults, @Nullable List<String> lastRules) {
+        long total = userCount();
         if (total > 0) { // rules for users that the gateway cannot take would lock all clients out
             JsonObject unused = calls.send("GET", "/users?limit=1", null);
         }
@@ -136,11 +167,11 @@ final class Import {
         if (calls.api().tenant() != null) {
             result.addProperty("tenant", calls.api().tenant());
         }
-        if (files.values().stream().anyMatch(Contents::lacksDenial)) {
+        if (lacksDenial()) {
             tell(
                     "no rules are imported, because they might allow too much without a deny (expected: --print rules, corrected and imported)");
         } else {
-            result.addProperty("storedRules", new RuleUpload(calls, this::tell).store(files));
+            result.addProperty("storedRules", new RuleUpload(calls, this::tell).store(files, lastRules));
         }
         boolean isComplete;
         try (ProgressBar progress = new ProgressBar(messages, total)) {

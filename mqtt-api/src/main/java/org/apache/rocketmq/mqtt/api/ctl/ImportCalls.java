@@ -22,6 +22,14 @@ record ImportCalls(ApiClient api, @Nullable String reason) {
         }
     }
 
+    boolean exists(String path) {
+        try {
+            return api.send("GET", path, null).status() != 404;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     JsonObject send(String method, String path, @Nullable JsonObject body) {
         String query = reason == null || body == null ? "" : "?reason=" + ApiClient.encode(reason);
         try {

@@ -3,31 +3,52 @@ package org.apache.rocketmq.mqtt.api.ctl;
 
 import com.google.gson.JsonObject;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.api.imports.Contents;
 import org.apache.rocketmq.mqtt.api.imports.ForeignFile;
+import org.jspecify.annotations.Nullable;
 
 /** Adds the rules of files to the stored rules. Comments mark those of each file, so that its next import replaces them. */
 record RuleUpload(ImportCalls calls, Consumer<String> messages) {
 
     private static final String PATH = "/rules/stored";
+    private static final String BEGIN = "# begin: ";
+    private static final String NAMESPACE = "last rule of the namespace";
 
-    /** @return how many rules are stored now */
-    long store(Map<ForeignFile, Contents> files) {
+    /** Whether the tenant was made from a namespace in one of these files. */
+    boolean isMadeFrom(Map<ForeignFile, Contents> files) {
+        return !Collections.disjoint(linesOf(calls.send("GET", PATH, null)), originsOf(files));
+    }
+
+    boolean allowsOtherwise() {
+        return calls.send("GET", PATH, null).get("allowsOtherwise").getAsBoolean();
+    }
+
+    /**
+     * @param lastRules null unless the tenant is made from a namespace. They apply if the files have no last rule
+     * @return how many rules are stored now
+     */
+    long store(Map<ForeignFile, Contents> files, @Nullable List<String> lastRules) {
         JsonObject stored = calls.send("GET", PATH, null);
-        List<String> before = stored.get("text").getAsString().lines().toList();
+        List<String> before = linesOf(stored);
         List<String> lines = new ArrayList<>(before);
         files.forEach((file, contents) -> {
-            String name =
-                    Printer.printable(file.path().toAbsolutePath().normalize().toString());
             // an empty or wrong file must not remove the denials of its last import
             if (contents.faultCount() == 0 || !contents.rules().isEmpty()) {
-                replace(lines, "rules of " + name, contents.rules(), lines.size());
+                int last = lines.indexOf(BEGIN + NAMESPACE);
+                replace(lines, "rules of " + nameOf(file), contents.rules(), last < 0 ? lines.size() : last);
             }
-            replace(lines, "superusers of " + name, contents.superusers(), 0);
+            replace(lines, "superusers of " + nameOf(file), contents.superusers(), 0);
         });
+        if (lastRules != null) {
+            replace(lines, NAMESPACE, List.of(), 0);
+            List<String> end = new ArrayList<>(originsOf(files));
+            end.addAll(hasLastRule(lines) ? List.of() : lastRules);
+            replace(lines, NAMESPACE, end, lines.size());
+        }
         if (!lines.equals(before)) {
             JsonObject change = new JsonObject();
             change.addProperty("text", lines.isEmpty() ? "" : String.join("\n", lines) + "\n");
@@ -35,7 +56,7 @@ record RuleUpload(ImportCalls calls, Consumer<String> messages) {
             stored = calls.send("PUT", PATH, change);
         }
         stored.getAsJsonArray("warnings").forEach(warning -> messages.accept("warning: " + warning.getAsString()));
-        if (!lines.contains("deny both") && !lines.contains("allow both")) {
+        if (!hasLastRule(lines)) {
             messages.accept("note: a request that no rule matches is "
                     + (stored.get("allowsOtherwise").getAsBoolean() ? "allowed" : "denied")
                     + " (expected: deny both or allow both as the last rule, as in the source)");
@@ -43,8 +64,27 @@ record RuleUpload(ImportCalls calls, Consumer<String> messages) {
         return stored.get("rules").getAsLong();
     }
 
+    private static boolean hasLastRule(List<String> lines) {
+        return lines.contains("deny both") || lines.contains("allow both");
+    }
+
+    private static List<String> linesOf(JsonObject stored) {
+        return stored.get("text").getAsString().lines().toList();
+    }
+
+    private static List<String> originsOf(Map<ForeignFile, Contents> files) {
+        return files.entrySet().stream()
+                .filter(each -> !each.getValue().namespaces().isEmpty())
+                .map(each -> "# namespace in " + nameOf(each.getKey()))
+                .toList();
+    }
+
+    private static String nameOf(ForeignFile file) {
+        return Printer.printable(file.path().toAbsolutePath().normalize().toString());
+    }
+
     private static void replace(List<String> lines, String title, List<String> rules, int indexIfNew) {
-        String begin = "# begin: " + title;
+        String begin = BEGIN + title;
         String end = "# end: " + title;
         int from = lines.indexOf(begin);
         int to = lines.indexOf(end);

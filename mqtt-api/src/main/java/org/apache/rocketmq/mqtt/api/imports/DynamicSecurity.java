@@ -4,19 +4,21 @@ package org.apache.rocketmq.mqtt.api.imports;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.EmqxRule;
 import org.apache.rocketmq.mqtt.common.internal.RuleText;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 
 /** Reads mosquitto's {@code dynamic-security.json}: its users, and the roles of each in the order in which it asks them. */
 final class DynamicSecurity {
 
     private final Map<String, Object> file;
     private final Contents contents;
-    private final Map<String, Map<?, ?>> roles = new HashMap<>();
+    private final Map<String, Map<?, ?>> roles = new LinkedHashMap<>();
     private final Map<String, List<Ranked>> groupsByUser = new HashMap<>();
 
     /** A role or a group. */
@@ -46,7 +48,24 @@ final class DynamicSecurity {
         });
         entries(file, "clients").forEach(this::readClient);
         addRules("anonymousGroup", "", Map.of());
-        contents.rule("end", true, () -> List.of("deny both"));
+        // The plug-in compares a shared subscription with its group, so the right to a filter does not allow to join.
+        boolean allowsGroups = Objects.equals(defaults().get("subscribe"), true);
+        contents.rule("end", true, () -> allowsGroups ? List.of("deny both") : List.of("deny join", "deny both"));
+        if (!allowsGroups) {
+            roles.forEach(this::reportGroups);
+        }
+    }
+
+    private void reportGroups(String name, Map<?, ?> role) {
+        entries(role, "acls")
+                .filter(acl -> EmqxRule.text(acl, "acltype").regionMatches(true, 0, "subscribe", 0, 9)
+                        && Objects.equals(acl.get("allow"), true))
+                .map(acl -> EmqxRule.text(acl, "topic"))
+                .filter(topic -> topic.startsWith(TopicFilter.SHARED))
+                .forEach(topic -> contents.fault(
+                        "role " + name,
+                        topic + " (expected: own rules allow join and allow subscribe, which also opens the filter)",
+                        false));
     }
 
     private Map<?, ?> defaults() {

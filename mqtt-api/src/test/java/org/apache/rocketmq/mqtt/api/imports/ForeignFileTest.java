@@ -238,10 +238,23 @@ final class ForeignFileTest {
                         "allow subscribe user=a topic=d/+",
                         "allow publish user=a topic=d/%u",
                         "allow publish user=b client=c topic=d/%u",
+                        "deny join",
                         "deny both");
         assertThat(users).containsExactly("a:$7$101$cw==$aA==");
         assertThat(faults).isEmpty();
         assertThat(read("{\"clients\": [null]}").lacksDenial()).isTrue();
+    }
+
+    @Test
+    void namesARightOfDynamicSecurityToAGroup() throws IOException {
+        String text = """
+                {"clients": [{"username": "worker", "roles": [{"rolename": "work"}]}],
+                 "roles": [{"rolename": "work", "acls": [
+                   {"acltype": "subscribePattern", "topic": "$share/workers/orders/#", "allow": true}]}]}
+                """;
+
+        assertThat(read(text).rules()).containsExactly("deny join", "deny both");
+        assertThat(faults).singleElement().asString().startsWith("role work: $share/workers/orders/#");
     }
 
     /** A script wrote this archive after the records in EMQX's source. */

@@ -83,7 +83,7 @@ public final class RuleText {
         return topic.replace("%", "%%").replace("${", "%${");
     }
 
-    /** Whether a rule for this topic can apply: mosquitto, EMQX and the gateway check a filter without its group. */
+    /** Whether a rule for this topic can apply: mosquitto's ACL file, EMQX and the gateway check a filter without its group. */
     public static boolean isEffective(boolean allows, String topic) {
         boolean isShared = new TopicFilter(topic).isShared();
         if (isShared && !allows) {
