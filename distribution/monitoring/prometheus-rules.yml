@@ -348,7 +348,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The disk of the metadata fills
-          description: 'Free or add space at {{ $labels.instance }}, before new data is refused.'
+          description: 'Free or add space at {{ $labels.instance }}, before new data is refused (mqtt_meta_disk_low = {{ $value }}).'
           help: docs/operation/operation.md#alerts
 
       - alert: MqttDiskFull
@@ -356,7 +356,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: The disk of the metadata is full
-          description: '{{ $labels.instance }} has no room for new sessions and retained topics. Free or add space.'
+          description: '{{ $labels.instance }} has no room for new sessions and retained topics (mqtt_meta_disk_full = {{ $value }}). Free or add space.'
           help: docs/operation/operation.md#alerts
 
       - alert: MqttTopicClosed

@@ -71,6 +71,8 @@ clusterNodes: plain
 metaAddr: plain
 metaGroups: plain
 clusterSecret: secret
+otherClusterSecret: secret
+clusterTlsOptional: plain
 nodeName: plain
 peerAddress: plain
 csRpcPort: plain
@@ -84,6 +86,7 @@ peerTlsTrust: plain
 frontLinkPort: plain
 frontLinkAddress: plain
 frontSecret: secret
+otherFrontSecret: secret
 frontGateways: plain
 frontName: plain
 frontExporterPort: plain

@@ -139,6 +139,7 @@ public final class Samples {
                 new Command.PassWill("n", new Claim(new ClientId("c"), 7)),
                 new Command.DiscardWill(new Claim(new ClientId("c"), 7)),
                 new Command.SetClockLag(-5),
+                new Command.RefuseGrowth(),
                 new Command.Restored(7),
                 new Command.LimitRetained(FilterLimits.ofAges(List.of("a/b:none", "é/#:7d"))),
                 new Command.ExpireRetained(),
