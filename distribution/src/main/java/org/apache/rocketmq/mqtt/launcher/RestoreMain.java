@@ -32,6 +32,8 @@ final class RestoreMain implements Callable<Integer> {
                 .forEach(line -> System.out.println("restored " + line));
         System.out.println(
                 "RocketMQ topics that are younger than the backup may be closed to devices now. After the start, open each with: mqttctl topics open NAME");
+        System.out.println(
+                "If a tenant was deleted and created again since the backup, delete it before its former users can connect");
         return 0;
     }
 }
