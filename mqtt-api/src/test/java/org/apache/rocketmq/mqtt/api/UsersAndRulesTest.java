@@ -212,13 +212,13 @@ final class UsersAndRulesTest extends TwoGateways {
         assertThat(SignInCluster.success(one.send("POST", "/rules/preview", "{\"text\":\"deny both\"}"), "RulePreview")
                         .toString())
                 .contains("\"connected\":2", "\"affected\":2", "\"a\"", "\"b\"");
-        assertThat(ruleRows("")).isEmpty();
+        assertThat(ruleRows("")).map(AccessStore.Row::name).doesNotContain(AccessStore.RULES);
     }
 
     @Test
     void keepsAFewFormerRulesOnceSubscriptionsCanBePartial() throws Exception {
         storeRules("allow both");
-        assertThat(ruleRows("")).map(AccessStore.Row::name).containsExactly(AccessStore.RULES, AccessStore.NEW_RULES);
+        assertThat(ruleRows(AccessStore.FORMER_RULES)).isEmpty();
 
         for (int i = 0; i < 2 * AccessStore.MAX_FORMER_RULES; i++) {
             assertThat(storeRules("allow partial user=" + i)).isEqualTo(200);

@@ -17,7 +17,7 @@ final class AclKeys {
     static final Key<String> DEFAULT = AUTHORIZATION
             .key("aclDefault", "deny", Syntax.oneOf("deny", "allow", "denyIfNew"))
             .describe(
-                    "Decision if no rule matches; `allow` if neither this key nor `aclFile` is set. The shipped `conf/service.conf` sets `denyIfNew`, which denies with `aclFile` or stored rules, unless the first were stored before format 5.");
+                    "Decision if no rule matches; `allow` if neither this key nor `aclFile` is set. The shipped `conf/service.conf` sets `denyIfNew`, which denies with `aclFile`, and with stored rules if the installation has begun with format 5.");
     static final Key<Boolean> HIDE_DENIALS = AUTHORIZATION
             .key("hideSubscribeDenials", "false", Syntax.flag())
             .describe(

@@ -51,11 +51,11 @@ public final class RulePreviews {
     record Answer(String gateway, @Nullable Preview result) {}
 
     /** @param deflated the text in Base64. Uncompressed, it could be too large for a request between gateways */
-    record Question(String id, @Nullable String tenant, String deflated, boolean isFirst) {
+    record Question(String id, @Nullable String tenant, String deflated) {
         Draft draft() {
             byte[] text = bytesOf(new InflaterInputStream(
                     new ByteArrayInputStream(Base64.getDecoder().decode(deflated))));
-            return new Draft(Scope.of(tenant).tenant(), new String(text, StandardCharsets.UTF_8), isFirst);
+            return new Draft(Scope.of(tenant).tenant(), new String(text, StandardCharsets.UTF_8));
         }
     }
 
@@ -91,16 +91,16 @@ public final class RulePreviews {
                 .handle((done, late) -> new Answer(calls.nodes().self(), result.getNow(null)));
     }
 
-    CompletionStage<RulePreview> of(Scope scope, String text, CompletionStage<Boolean> isFirst) {
+    CompletionStage<RulePreview> of(Scope scope, String text) {
         String id = calls.nodes().self() + "/" + calls.host().nanos();
         String deflated = Base64.getEncoder()
                 .encodeToString(bytesOf(
                         new DeflaterInputStream(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)))));
-        return isFirst.thenCompose(first -> collect(
-                new Question(id, scope.name(), deflated, first),
+        return collect(
+                new Question(id, scope.name(), deflated),
                 calls.nodes().living().stream().map(Node::name).toList(),
                 new ArrayList<>(),
-                new ArrayList<>()));
+                new ArrayList<>());
     }
 
     private CompletionStage<RulePreview> collect(

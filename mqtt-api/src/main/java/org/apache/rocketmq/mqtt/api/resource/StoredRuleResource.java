@@ -81,7 +81,7 @@ public record StoredRuleResource(
 
     private CompletionStage<?> preview(Request request) {
         String text = checked(request.body(NewRules.class).text, maxBytes(request));
-        return previews.of(request.scope(), text, read(request).thenApply(this::isFirst));
+        return previews.of(request.scope(), text);
     }
 
     private static int maxBytes(Request request) {
@@ -90,10 +90,6 @@ public record StoredRuleResource(
 
     private boolean hasFormat5() {
         return calls.nodes().allSupport(Feature.FORMAT_5);
-    }
-
-    private boolean isFirst(Row old) {
-        return old.revision() == Edit.ABSENT && old.name().equals(AccessStore.RULES) && hasFormat5();
     }
 
     private CompletionStage<Boolean> write(Request request, Edit edit, String text) {
@@ -106,9 +102,7 @@ public record StoredRuleResource(
                     ? new FormerRules(store, tenant, 2 * maxBytes(request))
                             .add(old.value(), calls.host().millis(), mayBePartial)
                     : CompletableFuture.completedStage(null);
-            return kept.thenCompose(done -> store.write(
-                    AccessStore.RULES,
-                    isFirst(old) ? List.of(edit, new Edit(AccessStore.NEW_RULES, "")) : List.of(edit)));
+            return kept.thenCompose(done -> store.write(AccessStore.RULES, List.of(edit)));
         });
     }
 

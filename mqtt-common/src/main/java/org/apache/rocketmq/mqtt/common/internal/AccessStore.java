@@ -20,7 +20,7 @@ public interface AccessStore {
     /** The kind, and the name of the row with the text of the rules. Each tenant has a row with the qualified name. */
     String RULES = "rules";
 
-    /** A row of that kind, which exists unless an earlier release has stored the first rules of the default tenant. */
+    /** A row of that kind, which the metadata adds if its first gateway has format 5. */
     String NEW_RULES = "rules/new";
 
     /** Begins the rows of that kind with replaced rules. The time of their end follows, in Unix milliseconds. */

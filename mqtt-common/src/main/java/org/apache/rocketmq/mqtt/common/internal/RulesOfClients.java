@@ -18,8 +18,7 @@ public interface RulesOfClients {
     /** Finds the clients that would lose a right. Blocks while it parses the draft, and compares on the given thread. */
     CompletionStage<Preview> preview(Draft draft, Executor thread);
 
-    /** @param isFirst whether {@link AccessStore#NEW_RULES} would be stored with these rules */
-    record Draft(Tenant tenant, String text, boolean isFirst) {}
+    record Draft(Tenant tenant, String text) {}
 
     /**
      * An example of what a client would lose.

@@ -26,6 +26,7 @@ public abstract class AccessStoreContract {
     @Test
     void writesAllOrNothingAndLogsOnlyChanges() throws Exception {
         AccessStore store = store();
+        long first = get(store.logAfter(-1)).latest();
         CompletableFuture<Void> told = new CompletableFuture<>();
         store.listen(() -> told.complete(null));
 
@@ -35,21 +36,23 @@ public abstract class AccessStoreContract {
                 .isFalse();
         assertThat(get(store.write("k", List.of(new Edit("a", "1"), new Edit("c", null)))))
                 .isTrue();
-        assertThat(get(store.write("k", List.of(new Edit("a", "3", 1), new Edit("b", null)))))
+        assertThat(get(store.write("k", List.of(new Edit("a", "3", first + 1), new Edit("b", null)))))
                 .isTrue();
 
-        assertThat(get(store.find("k", List.of("a", "b", "c")))).containsExactly(new Row("a", "3", 2));
-        assertThat(get(store.logAfter(0)).writes())
+        long last = first + 2;
+        assertThat(get(store.find("k", List.of("a", "b", "c")))).containsExactly(new Row("a", "3", last));
+        assertThat(get(store.logAfter(first)).writes())
                 .containsExactly(
                         new Write("k", List.of("a", "b"), List.of()), new Write("k", List.of(), List.of("a", "b")));
-        assertThat(get(store.logAfter(2))).isEqualTo(new Log(List.of(), 2, 2));
-        assertThat(get(store.logAfter(-1))).isEqualTo(new Log(null, 2, 2)).isEqualTo(get(store.logAfter(3)));
+        assertThat(get(store.logAfter(last))).isEqualTo(new Log(List.of(), last, last));
+        assertThat(get(store.logAfter(-1))).isEqualTo(new Log(null, last, last)).isEqualTo(get(store.logAfter(last + 1)));
         assertThat(told).succeedsWithin(Duration.ofSeconds(30));
     }
 
     @Test
     void listsOneKindInOrderAndReportsAGapInTheLog() throws Exception {
         AccessStore store = store();
+        long first = get(store.logAfter(-1)).latest();
         List<String> names = List.of("a", "b", "b\uFF21", "b\uD83D\uDE00", "c");
         get(store.write("k", names.stream().map(name -> new Edit(name, "")).toList()));
         IntStream.range(0, AccessStore.LOGGED_WRITES)
@@ -61,7 +64,7 @@ public abstract class AccessStoreContract {
         assertThat(get(store.list("k", "b", "", 2))).extracting(Row::name).isEqualTo(names.subList(1, 3));
         assertThat(get(store.list("k", "b", "b", 9))).extracting(Row::name).isEqualTo(names.subList(2, 4));
         assertThat(get(store.list("k", "a", "b", 9))).isEmpty();
-        assertThat(get(store.logAfter(0)).writes()).isNull();
-        assertThat(get(store.logAfter(1)).writes()).hasSize(AccessStore.LOGGED_WRITES);
+        assertThat(get(store.logAfter(first)).writes()).isNull();
+        assertThat(get(store.logAfter(first + 1)).writes()).hasSize(AccessStore.LOGGED_WRITES);
     }
 }

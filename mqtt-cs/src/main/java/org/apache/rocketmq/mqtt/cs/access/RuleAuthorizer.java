@@ -234,7 +234,7 @@ public final class RuleAuthorizer implements Authorizer {
     /** Compares the rules in use with a draft. Not for event loops. */
     public RuleChange changeTo(RulesOfClients.Draft draft) {
         RuleFile stored = RuleFile.parse(STORED, draft.text(), false);
-        return new RuleChange(of(draft.tenant()), sourcesWith(draft.tenant(), stored, isNew || draft.isFirst()));
+        return new RuleChange(of(draft.tenant()), sourcesWith(draft.tenant(), stored, isNew));
     }
 
     /** The rules at an earlier time; null if they are the present ones, or were not kept. */

@@ -127,8 +127,8 @@ final class StoredRulesTest {
             allow subscribe topic=a;allow partial, allow subscribe topic=a, +, subscribe +!
             """)
     void findsWhatAClientWouldLose(String before, String after, String filter, String expected) {
-        RuleChange change = stored(AclDefault.DENY_IF_NEW, !before.isEmpty(), before)
-                .changeTo(new RulesOfClients.Draft(Tenant.DEFAULT, after.replace(';', '\n'), before.isEmpty()));
+        RuleChange change = stored(AclDefault.DENY_IF_NEW, true, before)
+                .changeTo(new RulesOfClients.Draft(Tenant.DEFAULT, after.replace(';', '\n')));
 
         assertThat(change
                         .lossesOf(

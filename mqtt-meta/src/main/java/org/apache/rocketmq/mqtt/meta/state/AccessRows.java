@@ -81,6 +81,11 @@ final class AccessRows {
         return new Result.Compared(true);
     }
 
+    static void markInstallationAsNew(StateTransaction transaction) {
+        Result unused = write(
+                transaction, new Command.WriteAccess(AccessStore.RULES, List.of(new Edit(AccessStore.NEW_RULES, ""))));
+    }
+
     static @Nullable Row get(StateTransaction transaction, String kind, String name) {
         byte[] stored = transaction.get(Table.REMOVED, key(kind, name));
         return stored == null ? null : row(name, stored);

@@ -109,7 +109,11 @@ record NodeRows(StateTransaction transaction, SessionRows sessions, NodeRemains 
                 Keys.of(node),
                 new NodeRow(incarnation, transaction.nowMillis, sender, peerAddress, command.features()));
         transaction.head.format = Math.max(transaction.head.format, DataFormat.neededFor(command.features()));
+        boolean isNew = transaction.head.featuresInUse.isEmpty();
         useCommonFeatures(all());
+        if (isNew && transaction.head.uses(Feature.FORMAT_5) && transaction.head.division.number() == Homes.ROOT) {
+            AccessRows.markInstallationAsNew(transaction);
+        }
         transaction.affectsPolls = true; // completes the poll of the node, which then learns that it has joined
         return Result.DONE;
     }

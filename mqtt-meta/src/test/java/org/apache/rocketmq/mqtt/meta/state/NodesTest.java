@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.common.internal.AccessStore;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
@@ -29,9 +30,26 @@ import org.apache.rocketmq.mqtt.meta.command.Reply;
 import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The runs of nodes: what each leaves behind, and which sender may act for it. */
 final class NodesTest extends StateTestBase {
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anUpgradedInstallationIsNotNew(boolean isUpgraded) {
+        if (isUpgraded) {
+            writer.done("n1", new Command.JoinNode("n1", 1, "n1:1", null, Set.of(Feature.FLEETS.name())));
+        }
+
+        writer.done(
+                "n1",
+                new Command.JoinNode("n1", 2, "n1:1", null, Set.of(Feature.FLEETS.name(), Feature.FORMAT_5.name())));
+
+        Answer found = state.query(new Query.FindAccess(AccessStore.RULES, List.of(AccessStore.NEW_RULES)));
+        assertThat(((Answer.AccessPage) found).rows()).hasSize(isUpgraded ? 0 : 1);
+    }
 
     @Test
     void newRunOfANodeEndsWhatTheOldOneHad() {
