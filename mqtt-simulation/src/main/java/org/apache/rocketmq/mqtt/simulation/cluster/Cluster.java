@@ -45,7 +45,7 @@ public final class Cluster {
     private static final Duration START_LIMIT = Duration.ofSeconds(60);
     private static final Duration READINESS_CHECK = Duration.ofMillis(50);
     private static final int TOPIC_QUEUES = 2;
-    private static final String RULES = "allow replay\nallow subscribe topic=$SYS/#\n";
+    private static final String RULES = "allow replay\nallow subscribe topic=$SYS/#\nallow both\n";
 
     private final World world;
     private final Variant variant;
