@@ -469,6 +469,10 @@ spec:
               valueFrom: {secretKeyRef: {name: "rocketmq-mqtt", key: jwtSecret, optional: true}}
             - name: MQTT_OIDC_CLIENT_SECRET
               valueFrom: {secretKeyRef: {name: "rocketmq-mqtt", key: oidcClientSecret, optional: true}}
+            - name: MQTT_OTHER_CLUSTER_SECRET
+              valueFrom: {secretKeyRef: {name: "rocketmq-mqtt", key: otherClusterSecret, optional: true}}
+            - name: MQTT_OTHER_FRONT_SECRET
+              valueFrom: {secretKeyRef: {name: "rocketmq-mqtt", key: otherFrontSecret, optional: true}}
             - name: MQTT_ROCKETMQ_SECRET_KEY
               valueFrom: {secretKeyRef: {name: "rocketmq-mqtt", key: rocketmqSecretKey, optional: true}}
             - name: MQTT_SECRET_KEY
