@@ -74,7 +74,7 @@ public final class Broker {
     volatile @Nullable Long unansweredSendNanos; // when the latest send failed that the master may still store
     volatile boolean rebuildsQueues; // as the last QueueRebuildCheck found
 
-    volatile long copiedTo; // a log position: see SlaveProgress
+    final CopiedLog copied = new CopiedLog();
 
     private final Host host;
     private final String name;
@@ -189,7 +189,7 @@ public final class Broker {
 
     /** Whether a failover could still lose messages before a mark, as far as {@link SlaveProgress} knows. */
     public boolean mayLoseBefore(long mark) {
-        return hadSlave && mark > copiedTo;
+        return hadSlave && mark > copied.end();
     }
 
     List<Replica> slaves() {

@@ -53,7 +53,7 @@ final class SlaveProgress {
             return CompletableFuture.completedStage(null);
         }
         if (!broker.hasSlave() || broker.showsOnlyCopiedMessages()) {
-            broker.copiedTo = mark;
+            broker.copied.assume(mark);
             return CompletableFuture.completedStage(null);
         }
         CompletableFuture<Void> own = new CompletableFuture<>();
@@ -69,8 +69,9 @@ final class SlaveProgress {
         CompletionStage<?> unused = admin.ends(broker).whenComplete((ends, fault) -> {
             if (fault != null) {
                 LOG.debug("broker={} does not report its replication: {}", broker, fault.toString());
-            } else if (broker.logGeneration() == generation) { // nothing waits for a slave that is not in sync
-                broker.copiedTo = broker.positionOf(ends.slave() < 0 ? ends.master() : ends.slave());
+            } else if (broker.logGeneration() == generation && ends.slave() >= 0) {
+                // A listed slave that has lost its link can still be promoted.
+                broker.copied.report(broker.positionOf(ends.master()), broker.positionOf(ends.slave()));
             }
             answered.complete(null);
         });

@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
@@ -35,8 +34,8 @@ public final class OrphanedBursts implements Duties.Duty {
     private static final Logger LOG = LoggerFactory.getLogger(OrphanedBursts.class);
     private static final String PREFIX = "feed/restored/";
     private static final long INTERVAL_MILLIS = 1_000;
-    /** A gateway that is still listed so long after a failover has restored its own references. */
-    private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
+    /** A gateway that is still listed after this time has restored its own references. A lease lasts at most ten minutes. */
+    private static final long PATIENCE_NANOS = StoredReferences.PATIENCE.plusMinutes(10).toNanos();
 
     private final Senders senders;
     private final StoredReferences references;

@@ -39,7 +39,7 @@ final class StoredReferences implements BrokerListener {
     private static final long MOST_BYTES = 1 << 20;
 
     private static final Backoff PAUSES = new Backoff(1_000, 1_000);
-    private static final Duration PATIENCE = Duration.ofMinutes(10);
+    static final Duration PATIENCE = Duration.ofMinutes(10);
 
     private final Senders senders;
     private final Meters.Counter givenUp;
