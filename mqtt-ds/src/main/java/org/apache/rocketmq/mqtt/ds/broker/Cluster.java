@@ -145,6 +145,7 @@ public final class Cluster implements AutoCloseable {
         nameServer = new NameServerCalls(names);
         unavailable = new UnavailableBrokers(scheduler, this::probe, meters);
         calls = new BrokerCalls(new BrokerConnections(sends, pulls, this::ask, unavailable, meters));
+        unavailable.onReturn(calls.sharedPulls::failOutdated);
         store = new CommitLogStateStore(bookmarks);
         brokers = new BrokerTable(host, store);
         missing = new MissingBrokers(bookmarks, brokers);

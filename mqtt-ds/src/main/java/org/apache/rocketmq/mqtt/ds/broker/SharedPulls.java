@@ -13,13 +13,18 @@ import org.apache.rocketmq.mqtt.ds.broker.topology.Replica;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 
 /**
- * Lets readers that wait at the same offset of a consume queue share one held pull. Each queue of a parent topic has two
- * readers, and a broker with default settings would send each message to both. Thread-safe.
+ * Lets readers that wait at the same offset of a consume queue share one held pull. It ends those that
+ * wait at the wrong server. Thread-safe.
  */
 final class SharedPulls {
     private final Map<Pull, CompletableFuture<RemotingCommand>> held = new ConcurrentHashMap<>();
 
-    record Pull(Replica server, long logGeneration, QueueAddress queue, PullFilter filter, long offset, int max) {}
+    record Pull(Replica server, long logGeneration, QueueAddress queue, PullFilter filter, long offset, int max) {
+        boolean isOutdated() {
+            Broker broker = queue.broker();
+            return logGeneration != broker.logGeneration() || (!server.isMaster() && broker.answers());
+        }
+    }
 
     /** Each caller decodes the answer for itself, because handlers change the messages. */
     CompletionStage<RemotingCommand> join(Pull pull, Supplier<CompletionStage<RemotingCommand>> request) {
@@ -39,14 +44,14 @@ final class SharedPulls {
         return own;
     }
 
-    /** A former master would hold its pulls to their end, while the new one has messages. */
+    /** A former master, or a slave whose master is back, would hold its pulls to their end while the master has messages. */
     void failOutdated() {
-        held.entrySet().stream()
-                .filter(each -> each.getKey().logGeneration()
-                        != each.getKey().queue().broker().logGeneration())
-                .toList()
-                .forEach(each -> each.getValue()
-                        .completeExceptionally(new GatewayException(
-                                Category.RETRY, each.getKey().queue() + " is in a new log generation")));
+        for (Pull pull : held.keySet().stream().filter(Pull::isOutdated).toList()) {
+            CompletableFuture<RemotingCommand> answer = held.remove(pull);
+            if (answer != null) {
+                answer.completeExceptionally(
+                        new GatewayException(Category.RETRY, pull.queue() + " has another master or log generation"));
+            }
+        }
     }
 }

@@ -28,6 +28,7 @@ final class UnavailableBrokers {
     private final Set<Broker> probed = ConcurrentHashMap.newKeySet(); // with a probe that is planned or open
     private volatile Function<Broker, CompletionStage<Boolean>> trial =
             broker -> CompletableFuture.completedStage(true);
+    private volatile Runnable onReturn = () -> {};
     private volatile boolean closed;
 
     /** @param probe sends any request to a broker; fails if there is no answer */
@@ -40,6 +41,11 @@ final class UnavailableBrokers {
     /** @param storing sends a message to a broker; false if it still cannot store */
     void tryWith(Function<Broker, CompletionStage<Boolean>> storing) {
         trial = storing;
+    }
+
+    /** The listener runs when a broker that was left out is used again. */
+    void onReturn(Runnable listener) {
+        onReturn = listener;
     }
 
     /** A request got no answer. */
@@ -90,9 +96,10 @@ final class UnavailableBrokers {
                         : CompletableFuture.completedStage(true));
     }
 
-    private static void useAgain(Broker broker) {
+    private void useAgain(Broker broker) {
         if (broker.outage.update(Outage::end).isLeftOut()) {
             LOG.info("broker={} answers, messages are sent to it again", broker);
+            onReturn.run();
         }
     }
 
@@ -106,6 +113,7 @@ final class UnavailableBrokers {
         if (!broker.outage.get().isNone()
                 && !broker.outage.update(outage -> Outage.NONE).isNone()) {
             LOG.info("broker={} stores messages again", broker);
+            onReturn.run();
         }
     }
 

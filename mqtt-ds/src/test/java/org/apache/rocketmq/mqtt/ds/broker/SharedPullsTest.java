@@ -38,6 +38,20 @@ final class SharedPullsTest {
     }
 
     @Test
+    void endsAPullAtASlaveWhenTheMasterAnswers() {
+        CompletableFuture<RemotingCommand> atSlave = pulls.join(
+                        new SharedPulls.Pull(new Replica(1, "slave"), 0, queue, PullFilter.ALL, 7, 32),
+                        CompletableFuture::new)
+                .toCompletableFuture();
+        CompletableFuture<RemotingCommand> atMaster = pull(0, 7);
+
+        pulls.failOutdated();
+
+        assertThat(atSlave).isCompletedExceptionally();
+        assertThat(atMaster).isNotDone();
+    }
+
+    @Test
     void endsThePullsOfAFormerLog() {
         Brokers.endsAt(queue.broker(), 100);
         CompletableFuture<RemotingCommand> former = pull(0, 7);
