@@ -106,6 +106,7 @@ final class CtlTest {
         assertThat(run("import", users, rules.toString())).as("repeated").isZero();
         assertThat(run("import", "--tenant", "acme", more.toString())).isZero();
 
+        assertThat(messages.toString(StandardCharsets.UTF_8)).contains("the rules of " + rules + " stay in effect");
         assertThat(gateway.get("/rules/stored?tenant=acme", "StoredRules").toString())
                 .containsSubsequence("topic=a", "topic=b", "deny both")
                 .containsOnlyOnce("deny both");

@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.apache.rocketmq.mqtt.api.imports.Contents;
 import org.apache.rocketmq.mqtt.api.imports.ForeignFile;
 import org.jspecify.annotations.Nullable;
@@ -56,12 +57,26 @@ record RuleUpload(ImportCalls calls, Consumer<String> messages) {
             stored = calls.send("PUT", PATH, change);
         }
         stored.getAsJsonArray("warnings").forEach(warning -> messages.accept("warning: " + warning.getAsString()));
+        noteOtherImports(lines, files);
         if (!hasLastRule(lines)) {
             messages.accept("note: a request that no rule matches is "
                     + (stored.get("allowsOtherwise").getAsBoolean() ? "allowed" : "denied")
                     + " (expected: deny both or allow both as the last rule, as in the source)");
         }
         return stored.get("rules").getAsLong();
+    }
+
+    /** A newer export at another path would otherwise seem to replace them. */
+    private void noteOtherImports(List<String> lines, Map<ForeignFile, Contents> files) {
+        Pattern begin = Pattern.compile(BEGIN + "((?:rules|superusers) of (.+))");
+        List<String> names = files.keySet().stream().map(RuleUpload::nameOf).toList();
+        lines.stream()
+                .map(begin::matcher)
+                .filter(line -> line.matches() && !names.contains(line.group(2)))
+                .forEach(
+                        line -> messages.accept(
+                                "warning: the " + line.group(1)
+                                        + " stay in effect (expected: that path to replace them, or mqttctl rules set to remove them)"));
     }
 
     private static boolean hasLastRule(List<String> lines) {

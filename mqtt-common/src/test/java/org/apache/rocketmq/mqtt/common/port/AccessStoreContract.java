@@ -45,7 +45,9 @@ public abstract class AccessStoreContract {
                 .containsExactly(
                         new Write("k", List.of("a", "b"), List.of()), new Write("k", List.of(), List.of("a", "b")));
         assertThat(get(store.logAfter(last))).isEqualTo(new Log(List.of(), last, last));
-        assertThat(get(store.logAfter(-1))).isEqualTo(new Log(null, last, last)).isEqualTo(get(store.logAfter(last + 1)));
+        assertThat(get(store.logAfter(-1)))
+                .isEqualTo(new Log(null, last, last))
+                .isEqualTo(get(store.logAfter(last + 1)));
         assertThat(told).succeedsWithin(Duration.ofSeconds(30));
     }
 

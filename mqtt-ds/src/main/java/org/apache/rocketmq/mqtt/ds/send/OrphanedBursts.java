@@ -35,7 +35,8 @@ public final class OrphanedBursts implements Duties.Duty {
     private static final String PREFIX = "feed/restored/";
     private static final long INTERVAL_MILLIS = 1_000;
     /** A gateway that is still listed after this time has restored its own references. A lease lasts at most ten minutes. */
-    private static final long PATIENCE_NANOS = StoredReferences.PATIENCE.plusMinutes(10).toNanos();
+    private static final long PATIENCE_NANOS =
+            StoredReferences.PATIENCE.plusMinutes(10).toNanos();
 
     private final Senders senders;
     private final StoredReferences references;

@@ -30,7 +30,8 @@ import org.apache.rocketmq.remoting.protocol.ResponseCode;
 public final class RocketMq {
     static final String CLUSTER = "DefaultCluster";
     /** They have copies for light queues, and route requests. */
-    private static final List<String> INTERNAL_TOPICS = List.of("MQTT_DISPATCH", "MQTT_NOTIFY_RETRY", "MQTT_CLIENT_RETRY");
+    private static final List<String> INTERNAL_TOPICS =
+            List.of("MQTT_DISPATCH", "MQTT_NOTIFY_RETRY", "MQTT_CLIENT_RETRY");
 
     private static final Duration SEND_TIMEOUT = Duration.ofSeconds(5);
 
