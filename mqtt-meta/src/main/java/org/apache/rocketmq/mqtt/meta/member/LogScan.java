@@ -74,7 +74,7 @@ final class LogScan {
         return NAME.matcher(String.valueOf(file.getFileName()));
     }
 
-    private static long firstIndex(Path segment) {
+    static long firstIndex(Path segment) {
         return number(segment, isGrowing(segment) ? 1 : 2);
     }
 

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.meta.member;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.impl.ServerImplUtils;
 import org.apache.ratis.server.raftlog.LogProtoUtils;
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogOutputStream;
 import org.apache.rocketmq.mqtt.common.file.AtomicFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -142,7 +144,32 @@ final class RaftLogFolder {
     RaftLogFolder moveToRestoredGroup(List<String> names) throws IOException {
         List<String> sorted = names.stream().sorted().toList();
         String copy = root.getFileName() + " " + term() + " " + lastIndex() + " " + sorted;
-        return moveTo(UUID.nameUUIDFromBytes(copy.getBytes(StandardCharsets.UTF_8)), sorted);
+        RaftLogFolder newGroup = moveTo(UUID.nameUUIDFromBytes(copy.getBytes(StandardCharsets.UTF_8)), sorted);
+        // Otherwise the first leader would log it. If another replaces that entry, the library returns to the former members.
+        newGroup.append(LogEntryProto.parseFrom(Files.readAllBytes(newGroup.configurationFile())));
+        return newGroup;
+    }
+
+    /** Begins a new file with the next entry. A damaged log stays as it is, for the {@link FolderCheck}. */
+    private void append(LogEntryProto entry) throws IOException {
+        LogScan scan = scan(each -> {});
+        if (scan.damage().isPresent()) {
+            return;
+        }
+        for (Path segment : segments()) {
+            long first = LogScan.firstIndex(segment);
+            if (scan.lastIndex() < snapshotIndex() || first > scan.lastIndex()) {
+                Files.delete(segment);
+            } else if (LogScan.isGrowing(segment)) {
+                Files.move(segment, segment.resolveSibling("log_" + first + "-" + scan.lastIndex()));
+            }
+        }
+        Path file = root.resolve("current/log_inprogress_" + entry.getIndex());
+        int bytes = 2 * entry.getSerializedSize() + 1_024;
+        try (SegmentedRaftLogOutputStream out =
+                new SegmentedRaftLogOutputStream(file.toFile(), false, bytes, bytes, ByteBuffer.allocateDirect(bytes))) {
+            out.write(entry);
+        }
     }
 
     private RaftLogFolder moveTo(UUID id, List<String> names) throws IOException {
