@@ -145,7 +145,7 @@ final class RaftLogFolder {
         List<String> sorted = names.stream().sorted().toList();
         String copy = root.getFileName() + " " + term() + " " + lastIndex() + " " + sorted;
         RaftLogFolder newGroup = moveTo(UUID.nameUUIDFromBytes(copy.getBytes(StandardCharsets.UTF_8)), sorted);
-        // Otherwise the first leader would log it. If another replaces that entry, the library returns to the former members.
+        // If a leader logged it, a later one could replace that entry. The library then returns to the old members.
         newGroup.append(LogEntryProto.parseFrom(Files.readAllBytes(newGroup.configurationFile())));
         return newGroup;
     }
@@ -166,8 +166,8 @@ final class RaftLogFolder {
         }
         Path file = root.resolve("current/log_inprogress_" + entry.getIndex());
         int bytes = 2 * entry.getSerializedSize() + 1_024;
-        try (SegmentedRaftLogOutputStream out =
-                new SegmentedRaftLogOutputStream(file.toFile(), false, bytes, bytes, ByteBuffer.allocateDirect(bytes))) {
+        try (SegmentedRaftLogOutputStream out = new SegmentedRaftLogOutputStream(
+                file.toFile(), false, bytes, bytes, ByteBuffer.allocateDirect(bytes))) {
             out.write(entry);
         }
     }

@@ -22,7 +22,7 @@ import org.apache.rocketmq.mqtt.simulation.kernel.Plan;
 import org.apache.rocketmq.mqtt.simulation.kernel.Step;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each bucket holds the filters of three subscribers. Times are in milliseconds. */
 final class SharedBucketsTest {
@@ -43,9 +43,10 @@ final class SharedBucketsTest {
         return LmqNames.bucketOf(LmqNames.of(new TopicFilter(topic)).value());
     }
 
+    /** A second gateway reads its own feed. The count then varies by a fifth with the order of events. */
     @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void tenMessagesCostLessThanOnePull(int gateways) {
+    @CsvSource({"1, 100", "2, 125"})
+    void manyMessagesShareOnePull(int gateways, long mostPulls) {
         subscribeAt(gateways);
         at(15_000, new Action.Connect(reader(0)));
         Outcome before = run();
@@ -56,7 +57,7 @@ final class SharedBucketsTest {
         long pulls = added("mqtt_broker_requests kind pull", before, after);
         long others = added("mqtt_broker_requests kind other", before, after);
         assertThat(added("mqtt_store_bucket_entries", before, after)).isPositive();
-        assertThat(pulls).isBetween(1L, 100L);
+        assertThat(pulls).isBetween(1L, mostPulls);
         assertThat(others).isLessThan(150L);
     }
 
