@@ -44,7 +44,7 @@ final class SharedPulls {
         return own;
     }
 
-    /** A former master, or a slave whose master is back, would hold its pulls to their end while the master has messages. */
+    /** Ends the pulls at a former master or at a slave. They would wait while the master has new messages. */
     void failOutdated() {
         for (Pull pull : held.keySet().stream().filter(Pull::isOutdated).toList()) {
             CompletableFuture<RemotingCommand> answer = held.remove(pull);
