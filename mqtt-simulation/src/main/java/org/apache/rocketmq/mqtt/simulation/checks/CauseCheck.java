@@ -28,6 +28,9 @@ record CauseCheck(History history, Excuses excuses, Verdict verdict) {
     /** The latest deliveries before a message are the likeliest to be overtaken. */
     private static final int CAUSES = 8;
 
+    /** The time in which a gateway learns that its write is stored. */
+    private static final long ANSWER = SECOND / 10;
+
     void run() {
         for (Session session : history.sessions) {
             if (session.client.isMqtt() && !GroupCheck.isMember(session) && !session.hasReplay()) {
@@ -117,8 +120,7 @@ record CauseCheck(History history, Excuses excuses, Verdict verdict) {
             if (delivery.connection == connection
                     && !delivery.retained
                     && !delivery.dup
-                    && message.isDirect()
-                    && message.acknowledged < connection.opened
+                    && waitsSince(message) < connection.opened
                     && isHealthy(message.sent, answered)) {
                 verdict.check(
                         "answer-before-backlog",
@@ -127,6 +129,13 @@ record CauseCheck(History history, Excuses excuses, Verdict verdict) {
                         () -> delivery + ", after the first answer");
             }
         }
+    }
+
+    private static long waitsSince(Message message) {
+        if (message.origin == Message.Origin.SERVICE && message.listed != NEVER) {
+            return message.listed + ANSWER;
+        }
+        return message.isDirect() ? message.acknowledged : NEVER;
     }
 
     /** Only MQTT 5.0 tells the subscription of a message. */
@@ -149,22 +158,14 @@ record CauseCheck(History history, Excuses excuses, Verdict verdict) {
     /** Compares what the first newcomer got after the last write with what the earlier subscribers had then. */
     private void oneValue(List<Message> writes) {
         long from = writes.stream().mapToLong(write -> write.sent).min().orElseThrow();
-        long quiet = writes.stream()
-                .mapToLong(write -> write.writes.isEmpty() ? NEVER : Collections.max(write.writes))
-                .max()
-                .orElseThrow();
+        long quiet = writes.stream().mapToLong(CauseCheck::finished).max().orElseThrow();
         Delivery kept = writes.stream()
                 .flatMap(write -> write.deliveries.stream())
-                .filter(each -> each.retained
-                        && !each.dup
-                        && each.connection.opened - SECOND > quiet
-                        && !each.connection.sessionPresent)
+                .filter(each -> each.retained && !each.dup && isNewcomer(each.connection, quiet))
                 .min(Comparator.comparingLong(each -> each.at))
                 .orElse(null);
-        if (kept == null
-                || !isHealthy(from, kept.at)
-                || writes.stream()
-                        .anyMatch(write -> write.empty || write.mustBeDiscarded || !shareBroker(write, kept.message))) {
+        long to = kept != null ? kept.at : foundCleared(writes, quiet);
+        if (to == NEVER || !isHealthy(from, to) || !writes.stream().allMatch(write -> isOrdered(write, writes))) {
             return;
         }
         Map<Connection, Delivery> last = new LinkedHashMap<>();
@@ -174,18 +175,58 @@ record CauseCheck(History history, Excuses excuses, Verdict verdict) {
                 .sorted(Comparator.comparingLong(each -> each.at))
                 .forEach(each -> last.put(each.connection, each));
         last.forEach((connection, delivery) -> {
-            if (connection.isReceiving(from, kept.at)
+            if (connection.isReceiving(from, to)
                     && Objects.requireNonNull(connection.session).subscriptions.stream()
                             .anyMatch(each -> each.type == Subscription.Type.PLAIN
                                     && each.explains(delivery)
                                     && each.granted < from
-                                    && each.until() > kept.at)) {
+                                    && each.until() > to)) {
+                boolean isCleared = connection.cleared.getOrDefault(delivery.message.topic, 0L) > delivery.at;
                 verdict.check(
                         "retained-differs",
-                        delivery.message == kept.message,
-                        () -> delivery + " last, but " + kept.message + " is retained");
+                        kept == null ? isCleared : !isCleared && delivery.message == kept.message,
+                        () -> delivery + (isCleared ? " before an empty message" : " last") + ", but "
+                                + (kept == null ? "nothing" : kept.message) + " is retained");
             }
         });
+    }
+
+    /** An empty message has no number, so its writes are unknown. */
+    private static long finished(Message write) {
+        if (!write.empty) {
+            return write.writes.isEmpty() ? NEVER : Collections.max(write.writes);
+        }
+        return write.acknowledged == NEVER || write.origin != Message.Origin.SERVICE
+                ? write.acknowledged
+                : write.acknowledged + Checks.PROMPT;
+    }
+
+    private static boolean isNewcomer(Connection connection, long quiet) {
+        return connection.opened - SECOND > quiet && !connection.sessionPresent;
+    }
+
+    /** When the first newcomer that has stayed for a second found the topic empty. */
+    private long foundCleared(List<Message> writes, long quiet) {
+        return writes.stream().noneMatch(write -> write.empty)
+                ? NEVER
+                : history.sessions.stream()
+                        .filter(session -> session.client.isMqtt())
+                        .flatMap(session -> session.subscriptions.stream())
+                        .filter(each -> each.type == Subscription.Type.PLAIN
+                                && each.matches(writes.get(0))
+                                && isNewcomer(each.connection, quiet)
+                                && each.granted < Math.min(each.until(), history.now()) - SECOND
+                                && each.connection.isReceiving(each.granted, each.granted + SECOND))
+                        .mapToLong(each -> each.granted + SECOND)
+                        .min()
+                        .orElse(NEVER);
+    }
+
+    private boolean isOrdered(Message write, List<Message> all) {
+        return !write.mustBeDiscarded
+                && (write.empty
+                        ? excuses.limits().brokers() == 1 && !write.namesQueues
+                        : all.stream().allMatch(other -> other.empty || shareBroker(write, other)));
     }
 
     private void idleMembersFirst(List<Message> jobs) {

@@ -51,6 +51,9 @@ final class Inbox {
     }
 
     private Optional<Delivery> record(Connection connection, MqttPublishMessage packet, byte[] payload) {
+        if (payload.length == 0 && !packet.fixedHeader().isDup()) {
+            connection.cleared.put(packet.variableHeader().topicName(), environment.now());
+        }
         return environment
                 .identify(connection, packet.variableHeader().topicName(), payload)
                 .map(message -> {

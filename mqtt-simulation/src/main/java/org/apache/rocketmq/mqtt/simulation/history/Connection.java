@@ -5,7 +5,9 @@ import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +39,9 @@ public final class Connection {
     public final List<Stall> stalls = new ArrayList<>();
     /** When a PUBLISH or PUBREL arrived that takes a place in the client's window. */
     public final List<Long> windowUses = new ArrayList<>();
+
+    /** When it last got an empty message on a topic. */
+    public final Map<String, Long> cleared = new HashMap<>();
 
     /** Behind the front: the gateways that have claimed its client. */
     public final Set<Integer> servedBy = new TreeSet<>();

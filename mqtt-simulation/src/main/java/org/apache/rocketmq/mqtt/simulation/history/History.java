@@ -161,6 +161,10 @@ public final class History {
         });
     }
 
+    public void listed(byte[] body) {
+        find(body).ifPresent(message -> message.listed = now());
+    }
+
     public void lost(String topic, byte[] body, boolean isLost) {
         original(topic, body).ifPresent(message -> {
             message.lostCopies += isLost ? 1 : -1;

@@ -46,6 +46,9 @@ public final class Message {
     /** When they did. */
     public final List<Long> writes = new ArrayList<>();
 
+    /** When a broker last added it to light queues. */
+    public long listed = NEVER;
+
     /** The consume queue of its first copy, if that has a message group. */
     public @Nullable Queue queueOfGroup;
 

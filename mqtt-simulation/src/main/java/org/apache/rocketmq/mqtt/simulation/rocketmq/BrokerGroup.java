@@ -166,7 +166,7 @@ public final class BrokerGroup {
         // The message may repair a loss, which the checks must know before its second delivery.
         cluster.brokers().forEach(BrokerGroup::reportAtMaster);
         stored.add(message);
-        cluster.stored(message);
+        cluster.stored(message, stored);
     }
 
     private void everySecond() {

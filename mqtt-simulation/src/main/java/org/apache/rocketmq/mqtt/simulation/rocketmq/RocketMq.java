@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.rocketmq;
 
+import com.google.common.collect.Lists;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,6 +45,7 @@ public final class RocketMq {
     private BiConsumer<StoredMessage, Boolean> onLost = (message, isLost) -> {};
     private Consumer<byte[]> onDestroyed = body -> {};
     private Consumer<byte[]> onEntryDestroyed = body -> {};
+    private Consumer<byte[]> onListed = body -> {};
     private long sent;
 
     public RocketMq(World world, SimNetwork network, Machine nameServer) {
@@ -159,8 +161,25 @@ public final class RocketMq {
         onLost.accept(message, message.isLost);
     }
 
-    void stored(StoredMessage message) {
+    /** Tells the body of each message that a broker adds to light queues, also by a copy or a reference. */
+    public void onListed(Consumer<byte[]> listener) {
+        onListed = onListed.andThen(listener);
+    }
+
+    /** @param log the messages of its broker, oldest first */
+    void stored(StoredMessage message, List<StoredMessage> log) {
         onStored.accept(message);
+        Reference reference = Reference.decode(message.message);
+        if (reference != null) {
+            for (Reference.Target target : reference.targets()) {
+                Lists.reverse(log).stream()
+                        .filter(each -> each.offset() == target.logOffset())
+                        .findFirst()
+                        .ifPresent(each -> onListed.accept(each.body()));
+            }
+        } else if (message.queues.size() > 1) {
+            onListed.accept(message.body());
+        }
     }
 
     void destroyed(StoredMessage lost, CommitLog remaining) {

@@ -227,6 +227,7 @@ public final class Run {
                 (topic, properties, body) -> rocketMq.send(Namespaces.topicIn(tenant, topic), properties, body);
         Clients clients = new Clients(process, cluster.network().of(process), endpoints, backend, history);
         rocketMq.onDestroyed(history::destroyed, history::entryDestroyed);
+        rocketMq.onListed(history::listed);
         rocketMq.onStored(message -> {
             if (Namespaces.tenantOf(message.topic()).equals(tenant)) {
                 stored(message, history);
