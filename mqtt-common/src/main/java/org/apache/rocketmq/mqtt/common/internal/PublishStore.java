@@ -162,8 +162,8 @@ public final class PublishStore {
      * Stores a message. One that cannot be retained is not stored, so that its publisher sends it again. Only a client's
      * message of QoS 0 is stored nevertheless, and counted.
      *
-     * <p>A will must not replace a later message of its client: then it is dropped, and counted. If another node is
-     * responsible for the will, it is stored, but not retained here.
+     * <p>A will must not replace a later message of its client: then it is dropped, and counted. If it is not due to this
+     * node, its first attempt fails, and a later one stores it without retaining it.
      *
      * @param once null if the message may be stored twice
      */
@@ -218,7 +218,7 @@ public final class PublishStore {
      */
     @Nullable
     public Retaining retainAhead(Message message, Origin origin, BooleanSupplier hasJustLeft) {
-        return !isRetained(message) || hasFalseFigures(message) ? null : retain(message, origin, hasJustLeft);
+        return !isRetained(message) || hasFalseFigures(message) ? null : retain(message, origin, hasJustLeft, false);
     }
 
     /** Stores a message for which {@link #retainAhead} was called. */
@@ -291,7 +291,11 @@ public final class PublishStore {
         if (once == null || once.begin()) {
             return appendRetained(
                     message,
-                    retain(message, origin, () -> once != null && once.hasJustLeft()),
+                    retain(
+                            message,
+                            origin,
+                            () -> once != null && once.hasJustLeft(),
+                            once != null && !once.mayBeStored()),
                     origin,
                     once,
                     history,
@@ -318,17 +322,16 @@ public final class PublishStore {
                         .thenCompose(ended -> ended);
     }
 
-    private Retaining retain(Message message, Origin origin, BooleanSupplier hasJustLeft) {
+    private Retaining retain(Message message, Origin origin, BooleanSupplier hasJustLeft, boolean isFirstAttempt) {
         long nowMillis = host.millis();
         RetainedOrder.Write write = order.newWrite(message.topic(), PublisherSteps.keyOf(message));
         CompletionStage<Void> admission = topics.admit(message);
+        Supplier<CompletionStage<Message>> put = () -> putRetained(write, message, origin, hasJustLeft, nowMillis)
+                .exceptionallyCompose(fault -> notRetained(message, origin, isFirstAttempt, fault));
         return new Retaining(
                 admission == null && !retaining.isWaiting(message)
-                        ? putRetained(write, message, origin, hasJustLeft, nowMillis)
-                        : retaining.start(
-                                message,
-                                after(admission, message),
-                                admitted -> putRetained(write, message, origin, hasJustLeft, nowMillis)),
+                        ? put.get()
+                        : retaining.start(message, after(admission, message), admitted -> put.get()),
                 write);
     }
 
@@ -354,16 +357,25 @@ public final class PublishStore {
                                 && GatewayException.of(fault).quota() == null
                                 && hasJustLeft.getAsBoolean()
                         ? retainByTime(message, nowMillis)
-                        : CompletableFuture.failedStage(fault))
-                .exceptionallyCompose(fault -> {
-                    Message unretained = unretained(message, origin, fault);
-                    if (unretained == null) {
-                        return CompletableFuture.failedStage(fault);
-                    }
-                    retainFailed.increment();
-                    LOG.debug("client={} topic={} not retained", message.publisher(), message.topic(), fault);
-                    return CompletableFuture.completedStage(unretained);
-                });
+                        : CompletableFuture.failedStage(fault));
+    }
+
+    private CompletionStage<Message> notRetained(
+            Message message, Origin origin, boolean isFirstAttempt, Throwable fault) {
+        Message unretained = unretained(message, origin, fault);
+        if (unretained == null) {
+            return CompletableFuture.failedStage(fault);
+        }
+        if (isFirstAttempt
+                && origin instanceof Origin.OfWill
+                && GatewayException.of(fault).quota() == null) {
+            // a late DISCONNECT may have discarded it, and the next attempt asks for that [MQTT-3.14.4-3]
+            return CompletableFuture.failedStage(new GatewayException(
+                    Category.RETRY, "topic=" + message.topic() + " the will may not be due", fault));
+        }
+        retainFailed.increment();
+        LOG.debug("client={} topic={} not retained", message.publisher(), message.topic(), fault);
+        return CompletableFuture.completedStage(unretained);
     }
 
     /**

@@ -293,6 +293,18 @@ final class PublishStoreTest {
     }
 
     @Test
+    void doesNotStoreARefusedWillAtItsFirstAttempt() {
+        Claim overtaken = claim("c");
+        fakes.metadata.claim(new ClientId("c"), true, null);
+
+        assertThat(hasFailed(appendWill(publishes, new DueWill(overtaken, WILL), false)))
+                .isTrue();
+
+        assertThat(stored()).isEmpty();
+        assertThat(fakes.meters.discarded("retain_failed")).isZero();
+    }
+
+    @Test
     void doesNotRetainMessagesOfAFencedClaim() {
         Claim fenced = claim("c");
         fakes.metadata.claim(new ClientId("c"), true, null);
