@@ -262,7 +262,9 @@ final class MembershipAdminTest {
     void aBackupContinuesOnOtherHostsAndInASingleGateway() throws Exception {
         startIn("old", d, d);
         try (Metadata node = node(d)) {
-            store(node, 0, 10);
+            store(node, 0, 5);
+            restore("old", "earlier");
+            store(node, 5, 10);
         }
         stop(d);
         for (String folder : List.of("a", "b", "c", "single", "copy")) {
@@ -275,6 +277,8 @@ final class MembershipAdminTest {
         startIn("a", a, a, b, c);
         startIn("b", b, c, b, a);
         awaitStored(10, a, b);
+        assertThatThrownBy(() -> startIn("earlier", c, a, b, c))
+                .hasMessageContainingAll("runs with other metadata", "the same backup on each host");
         startIn("c", c, a, b, c);
         awaitStored(10, c);
         stop(a);

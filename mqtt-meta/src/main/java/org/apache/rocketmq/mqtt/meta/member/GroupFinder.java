@@ -131,15 +131,7 @@ final class GroupFinder {
         }
         List<String> before = kept.map(GroupFile::configured).orElse(List.of());
         if (isBackupOfOtherHosts(before, stored)) {
-            if (groupAdmin.askAll(others()).values().stream()
-                    .anyMatch(group -> group.id().equals(id))) {
-                throw refused(
-                        directory
-                                + " has a backup of a group that still runs (expected: an empty folder to join it; or stop all members, and restore the backup on each)");
-            }
-            LOG.info("the backup of the members {} continues with {}", stored, configured);
-            return Optional.of(
-                    new GroupFile(log.get().moveToRestoredGroup(configured).id(), configured, configured));
+            return Optional.of(continueBackup(log.get(), stored));
         }
         check(id, before, stored);
         if (!first.isEmpty() && !first.contains(self) && !stored.contains(self)) {
@@ -149,6 +141,21 @@ final class GroupFinder {
         }
         // A backup may be that of another member, which was among the first.
         return Optional.of(new GroupFile(id, first.contains(self) ? first : List.of(), configured));
+    }
+
+    private GroupFile continueBackup(RaftLogFolder log, List<String> stored) throws IOException {
+        RaftGroupId restored = log.restoredId(configured);
+        groupAdmin.askAll(others()).forEach((member, group) -> {
+            if (group.id().equals(log.id())) {
+                throw refused(directory + " has a backup of a group that still runs (expected: an empty folder to "
+                        + "join it; or stop all members, and restore the backup on each)");
+            } else if (group.hasLog() && !group.id().equals(restored)) {
+                throw refused(directory + " has a backup, but " + member + " runs with other metadata (expected: the "
+                        + "same backup on each host; or an empty folder to join that member)");
+            }
+        });
+        LOG.info("the backup of the members {} continues with {}", stored, configured);
+        return new GroupFile(log.moveToRestoredGroup(restored, configured).id(), configured, configured);
     }
 
     /** A list that was outdated already at the backup changes nothing. */

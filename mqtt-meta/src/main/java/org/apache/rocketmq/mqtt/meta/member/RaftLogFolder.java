@@ -140,11 +140,15 @@ final class RaftLogFolder {
         return moveTo(RaftGroupId.randomId().getUuid(), List.of(name));
     }
 
-    /** The same for members that each have a copy of a backup. Only equal copies get the same id. */
-    RaftLogFolder moveToRestoredGroup(List<String> names) throws IOException {
-        List<String> sorted = names.stream().sorted().toList();
-        String copy = root.getFileName() + " " + term() + " " + lastIndex() + " " + sorted;
-        RaftLogFolder newGroup = moveTo(UUID.nameUUIDFromBytes(copy.getBytes(StandardCharsets.UTF_8)), sorted);
+    /** The group of members that each have a copy of this backup. Only equal copies get the same id. */
+    RaftGroupId restoredId(List<String> names) throws IOException {
+        String copy = root.getFileName() + " " + term() + " " + lastIndex() + " "
+                + names.stream().sorted().toList();
+        return RaftGroupId.valueOf(UUID.nameUUIDFromBytes(copy.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    RaftLogFolder moveToRestoredGroup(RaftGroupId id, List<String> names) throws IOException {
+        RaftLogFolder newGroup = moveTo(id.getUuid(), names.stream().sorted().toList());
         // If a leader logged it, a later one could replace that entry. The library then returns to the old members.
         newGroup.append(LogEntryProto.parseFrom(Files.readAllBytes(newGroup.configurationFile())));
         return newGroup;
