@@ -126,8 +126,8 @@ final class PeerServerHandler extends PeerHandler {
         PortCall.call(
                 channel,
                 () -> handler == null
-                        ? CompletableFuture.failedStage(
-                                new GatewayException(Category.RETRY, "unknown service " + request.service()))
+                        ? CompletableFuture.failedStage(new GatewayException(
+                                Category.RETRY, "it is starting, or has no service " + request.service()))
                         : handler.answer(caller, request.payload()),
                 answer -> answer(request, weight, answer.size() <= PeerFrame.MAX_BYTES, answer),
                 fault -> answer(request, weight, false, errorOf(fault)));
