@@ -48,6 +48,8 @@ final class Session {
     /** The time in which a gateway that has delivered a message tells all its other subscribers of it. */
     private static final Duration ANNOUNCING = Duration.ofMillis(250);
 
+    private static final Duration OWN_WILL = Duration.ofSeconds(1);
+
     final SessionWriter writer;
     final SessionDelivery delivery;
     final Subscriptions subscriptions;
@@ -202,32 +204,57 @@ final class Session {
                 () -> refuse("the metadata does not store the session"),
                 node.settings().metadataTimeout());
         if (owned.claimed().isPresent()) {
-            boolean isKnownToClient = !state.positions().containsKey(ServerSubscriptions.NEVER_CONNECTED);
-            if (!isKnownToClient) {
-                QueueName mark = ServerSubscriptions.NEVER_CONNECTED;
-                writer.add(new SessionChange.Unsubscribed(new TopicFilter(mark.value()), mark));
-            }
-            Absence absence = new Absence(node.host(), queues, ownership.owner());
-            SubscriptionResume resumption = new SubscriptionResume(steps);
-            absence.end(
-                    () -> writer.flush(() -> prepareResume(resumption, state, now, absence, () -> {
-                        events.connected();
-                        accept(isKnownToClient, answer); // [MQTT-3.2.2-2]
-                        node.meters().resumed.increment();
-                        resume(resumption, state, now, absence, Collections.emptySet());
-                        CompletableFuture<Void> resent = new CompletableFuture<>();
-                        delivery.resume(
-                                state.inflight(), () -> resent.complete(null)); // with the options of the subscriptions
-                        delivery.resumeRetained(state, subscribes.retainedOfClient());
-                        countAsResuming(now);
-                        listener.started(afterBacklog(resent, absence));
-                    })),
-                    fault -> connection.close(DisconnectReason.INTERNAL_ERROR, fault.toString()));
+            afterOwnWill(state, () -> continueStored(state, now, answer, listener));
         } else {
             StartPoint from = state.positions().getOrDefault(directQueue, now);
             events.storedSessionStarted(from);
             writer.flush(() -> begin(directQueue, from, answer, listener));
         }
+    }
+
+    /** The will of the last connection belongs to the absence, so the client does not get it with QoS 0. */
+    private void afterOwnWill(SessionState state, Runnable then) {
+        MessageHold hold = ownership.slot().hold;
+        if (hold == null || state.subscriptions().keySet().stream().noneMatch(hold::concerns)) {
+            then.run();
+        } else {
+            // a broker that is away must not keep the client out
+            Runnable unlessClosed = () -> {
+                if (!connection.hasEnded()) {
+                    then.run();
+                }
+            };
+            PortCall.call(
+                    ownership.owner(),
+                    () -> node.host().within(OWN_WILL, hold.released),
+                    stored -> unlessClosed.run(),
+                    late -> unlessClosed.run());
+        }
+    }
+
+    private void continueStored(SessionState state, StartPoint now, PacketProperties answer, StartListener listener) {
+        LightQueues queues = node.ports().queues();
+        boolean isKnownToClient = !state.positions().containsKey(ServerSubscriptions.NEVER_CONNECTED);
+        if (!isKnownToClient) {
+            QueueName mark = ServerSubscriptions.NEVER_CONNECTED;
+            writer.add(new SessionChange.Unsubscribed(new TopicFilter(mark.value()), mark));
+        }
+        Absence absence = new Absence(node.host(), queues, ownership.owner());
+        SubscriptionResume resumption = new SubscriptionResume(steps);
+        absence.end(
+                () -> writer.flush(() -> prepareResume(resumption, state, now, absence, () -> {
+                    events.connected();
+                    accept(isKnownToClient, answer); // [MQTT-3.2.2-2]
+                    node.meters().resumed.increment();
+                    resume(resumption, state, now, absence, Collections.emptySet());
+                    CompletableFuture<Void> resent = new CompletableFuture<>();
+                    delivery.resume(
+                            state.inflight(), () -> resent.complete(null)); // with the options of the subscriptions
+                    delivery.resumeRetained(state, subscribes.retainedOfClient());
+                    countAsResuming(now);
+                    listener.started(afterBacklog(resent, absence));
+                })),
+                fault -> connection.close(DisconnectReason.INTERNAL_ERROR, fault.toString()));
     }
 
     /** @param resent completes when the messages in flight are sent again */

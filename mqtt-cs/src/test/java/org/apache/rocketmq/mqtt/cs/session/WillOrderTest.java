@@ -228,6 +228,22 @@ final class WillOrderTest {
         assertThat(watcher.received()).containsExactly("PUBLISH q0 status offline");
     }
 
+    @Test
+    void aSessionThatIsTakenOverDoesNotGetItsOldWillWithQos0() {
+        byte[] stored = connect("MQTT", 4, 0x04, 0, text("device"), text("status"), text("offline"));
+        watcher.subscribe("status", 0);
+        gateway.connect(stored).subscribe("status", 0);
+        fakes.appends.shut();
+        TestClient back = gateway.open();
+
+        back.send(stored);
+        fakes.appends.open();
+        gateway.run();
+
+        assertThat(back.received()).singleElement().asString().startsWith("CONNACK");
+        assertThat(watcher.received()).containsExactly("PUBLISH q0 status offline");
+    }
+
     private TestClient backBeforeItsWill() {
         TestClient device = gateway.connect(device());
         fakes.appends.shut();
