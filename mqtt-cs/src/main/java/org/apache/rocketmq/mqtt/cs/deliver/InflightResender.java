@@ -162,6 +162,11 @@ final class InflightResender {
         return waitsForOutlet || waitsForPayload;
     }
 
+    /** Whether the messages are being read for the first time. */
+    boolean isStarting() {
+        return onFirstAttempt != null && reads > 0;
+    }
+
     /** Whether new messages must wait for earlier ones of their broker [MQTT-4.6.0-5]. Then it wakes their source. */
     boolean holdsUp(MessageSource source, String broker, Runnable wake) {
         boolean mustWait = awaitsRead(broker);

@@ -72,6 +72,11 @@ final class InflightWindow {
         return inflight == null ? size : inflight.room(unsent);
     }
 
+    /** The window may be full of messages that the client has not got again yet. */
+    boolean readsResends() {
+        return resender != null && resender.isStarting();
+    }
+
     /** Like {@link #room}, for messages that may be {@link RecordedAhead}. */
     int roomAhead() {
         return inflight == null || resender != null || !recordsAhead

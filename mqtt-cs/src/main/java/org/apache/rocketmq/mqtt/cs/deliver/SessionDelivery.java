@@ -226,6 +226,7 @@ public final class SessionDelivery {
             window.resume(deliveries, resentOptions(), () -> {
                 sources.resume();
                 onSent.run();
+                endWaitsSoon();
             });
         }
     }
@@ -415,6 +416,7 @@ public final class SessionDelivery {
 
     private boolean isOver(KnownMessagesWait wait) {
         boolean isSent = !context.output.isWaiting()
+                && !window.readsResends()
                 && (window.room() == 0 || (!hasRetainedToSend() && merges.haveReached(wait.known)));
         return !context.isClosed() && (isSent || context.output.isCongested());
     }

@@ -125,6 +125,28 @@ final class OrderAcrossQueuesTest {
     }
 
     @Test
+    void sendsAFullWindowAgainBeforeTheFirstSubAck() {
+        client.subscribe("a", 1);
+        for (int i = 0; i < WINDOW; i++) {
+            gateway.store("a", "command", 1);
+        }
+        assertThat(client.received()).hasSize(WINDOW);
+        client.drop();
+        fakes.reads.shut();
+        client = connect();
+        client.ignore();
+
+        client.send(Bytes.subscribe(2, "a", 1));
+        assertThat(client.received()).isEmpty();
+        fakes.reads.open();
+        gateway.run();
+
+        List<String> packets = client.received();
+        assertThat(packets.subList(0, WINDOW)).allMatch(each -> each.contains(" dup"));
+        assertThat(packets.get(WINDOW)).startsWith("SUBACK");
+    }
+
+    @Test
     void waitsForAnEarlierMessageThatIsNotReadYet() {
         client.subscribe("a", 0);
         client.subscribe("b", 0);
