@@ -176,8 +176,10 @@ final class CommitLogCheck {
     private CompletionStage<Result> findChange(@Nullable Map<String, String> settings, Map<String, String> info) {
         long bootMillis = RuntimeInfo.bootMillis(info);
         // Other gateways may have read further in the former log. That must not cost old messages their positions.
-        boolean isMarkComplete = (isOnlyGateway || !known.hasSpareStarts(RuntimeInfo.logStart(info)))
-                && (broker.progress() != null || store.isLastMark(broker.name(), known.mark()));
+        // The log of a former master can differ before the mark, although it reaches further.
+        boolean isMarkComplete =
+                ((isOnlyGateway && !broker.hasFormerMaster()) || !known.hasSpareStarts(RuntimeInfo.logStart(info)))
+                        && (broker.progress() != null || store.isLastMark(broker.name(), known.mark()));
         MasterChange change = new MasterChange(
                 calls.admin().masterOf(broker),
                 nameServer,

@@ -174,6 +174,21 @@ final class BrokerFailuresTest {
     }
 
     @Test
+    void aSingleGatewayMissesNoMessageOfAFormerMasterWithALongerLog() {
+        fault(7_000, BrokerFault.REPLICATION_LAG, 4_000);
+        at(7_100, new Action.Publish(WRITER, new Content(List.of("b/x", "b/x"), 0, Content.Option.PADDING, 50_000)));
+        fault(8_000, BrokerFault.FAILOVER, 20_000);
+        at(13_000, PUBLISH);
+        fault(15_000, BrokerFault.FAILOVER, 20_000);
+        at(40_000, PUBLISH);
+        at(41_000, PUBLISH);
+        BrokerSetup broker = new BrokerSetup(Flavour.V4_9, Replication.ASYNC_SLAVE, false, true, false);
+        Variant single = new Variant(List.of(broker), new TreeMap<>(Map.of("topology", "SINGLE")));
+
+        assertThat(Run.of(new Plan<>(1, single, steps)).findings()).isEmpty();
+    }
+
+    @Test
     void aSearchFindsAMessageThatTheIndexOfAFormerMasterHasSkipped() {
         fault(7_000, BrokerFault.REPLICATION_LAG, 2_000);
         at(7_100, new Action.Publish(WRITER, new Content(List.of("b/x", "b/x"), 0, Content.Option.PADDING, 50_000)));
