@@ -153,6 +153,15 @@
           </exclusions>
         </dependency>
         <dependency>
+          <groupId>com.hivemq</groupId>
+          <artifactId>hivemq-mqtt-client</artifactId>
+          <scope>test</scope>
+          <exclusions>
+            <!-- It would bring all codecs. -->
+            <exclusion><groupId>io.netty</groupId><artifactId>*</artifactId></exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
           <groupId>org.eclipse.paho</groupId>
           <artifactId>org.eclipse.paho.client.mqttv3</artifactId>
           <scope>test</scope>

@@ -129,15 +129,6 @@
       <groupId>com.github.ben-manes.caffeine</groupId>
       <artifactId>caffeine</artifactId>
     </dependency>
-    <dependency>
-      <!-- Bridges to other MQTT servers -->
-      <groupId>com.hivemq</groupId>
-      <artifactId>hivemq-mqtt-client</artifactId>
-      <exclusions>
-        <!-- It needs only the parts above, and would bring all codecs. -->
-        <exclusion><groupId>io.netty</groupId><artifactId>*</artifactId></exclusion>
-      </exclusions>
-    </dependency>
   </dependencies>
   <profiles>
     <profile>

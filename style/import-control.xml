@@ -29,13 +29,6 @@
       <allow pkg="com.github.benmanes.caffeine.cache"/>
     </subpackage>
 
-    <!-- The client for other MQTT servers. -->
-    <subpackage name="bridge">
-      <allow pkg="com.hivemq.client.mqtt"/>
-      <allow class="com.hivemq.client.internal.mqtt.MqttClientConnectionConfig"/>
-      <allow pkg="io.reactivex"/>
-    </subpackage>
-
     <!-- Bans and rates by address and client. -->
     <subpackage name="guard">
       <allow pkg="com.sun.management"/>

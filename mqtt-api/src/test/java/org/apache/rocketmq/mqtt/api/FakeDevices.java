@@ -146,7 +146,8 @@ final class FakeDevices implements Delays, Receipts, Forwarding, ServerSubscript
                                                 1_000,
                                                 5,
                                                 "<b>connection</b> refused",
-                                                500)))
+                                                500,
+                                                List.of("the server has only QoS 0"))))
                         .toList());
     }
 

@@ -242,7 +242,8 @@ final class BridgeTest extends DeviceFixture {
         }
         assertThat(moved.next(4)).hasSize(4);
 
-        link.cut();
+        link.drop(); // a message that is on its way would win
+        awaitView("\"state\":\"disconnected\"");
         retain(moved, "both", "here", MqttQos.AT_LEAST_ONCE);
         retain(old, "both", "there", MqttQos.AT_LEAST_ONCE);
         retain(moved, "bothRemovedHere", "", MqttQos.AT_LEAST_ONCE);
@@ -267,6 +268,54 @@ final class BridgeTest extends DeviceFixture {
                 "same=before");
         assertThat(retainedAt(here())).isEqualTo(expected);
         assertThat(retainedAt(there(server))).isEqualTo(expected);
+    }
+
+    @Test
+    void aServerThatHasLostItsDataGetsTheRetainedMessagesAndNoOldQos0() throws Exception {
+        Mosquitto server = own(Mosquitto.start());
+        CuttableLink link = own(new CuttableLink(server.address()));
+        done(
+                "PUT",
+                path,
+                "{'url':'mqtt://127.0.0.1:" + link.port() + "','filters':['" + all
+                        + "'],'bridge':{'queueQos0':false}}");
+        Device moved = here();
+        try (Device before = there(server).subscribe(all)) {
+            retain(moved, "config", "kept", MqttQos.AT_LEAST_ONCE);
+            assertThat(payloadsUpTo(before, "kept")).hasSize(1);
+        }
+        awaitView("\"forwarded\":1");
+
+        link.drop();
+        server.kill();
+        awaitView("\"state\":\"disconnected\"");
+        moved.client.publishWith().topic(topic).payload("old".getBytes(UTF_8)).send();
+        retain(moved, "state", "replaced", MqttQos.AT_MOST_ONCE);
+        retain(moved, "state", "present", MqttQos.AT_MOST_ONCE);
+        moved.publish(topic, "alarm");
+        server.launch();
+        Device old = there(server).subscribe(all);
+        link.heal();
+
+        assertThat(payloadsUpTo(old, "kept")).containsExactlyInAnyOrder("present", "alarm", "kept");
+        assertThat(retainedAt(there(server))).containsExactly("config=kept", "state=present");
+    }
+
+    @Test
+    void relaysToAnotherServerButNotBackToTheSameOne() throws Exception {
+        Mosquitto plant = own(Mosquitto.start());
+        Mosquitto cloud = own(Mosquitto.start());
+        done("PUT", path, "{'url':'" + urlOf(plant) + "','bridge':{'inbound':['" + all + "']}}");
+        String relay = "','filters':['" + all + "'],'bridge':{'relay':true}}";
+        open.push(() -> assertThat(send("DELETE", path + "-out", "").status()).isEqualTo(200));
+
+        Answer circle = send("PUT", path + "-out", "{'url':'" + urlOf(plant) + relay);
+        done("PUT", path + "-out", "{'url':'" + urlOf(cloud) + relay);
+        Device far = there(cloud).subscribe(all);
+        there(plant).publishNumbers(number -> topic, 0, 20).join();
+
+        assertThat(circle.body().toString()).contains("would return to the server that they came from");
+        assertThat(payloadsUpTo(far, "19")).isEqualTo(numbers(0, 20));
     }
 
     @Test
@@ -556,7 +605,7 @@ final class BridgeTest extends DeviceFixture {
         done("DELETE", path, "");
         await().atMost(PATIENCE_SECONDS, TimeUnit.SECONDS)
                 .until(() -> Thread.getAllStackTraces().keySet().stream()
-                        .noneMatch(thread -> thread.getName().equals("mqtt-bridge")));
+                        .noneMatch(thread -> thread.getName().startsWith("mqtt-bridge")));
         old.publish(topic, "for the deleted bridge");
         bothWays(urlOf(server), ",'clientId':'" + id + "'");
         old.publish(topic, "new");

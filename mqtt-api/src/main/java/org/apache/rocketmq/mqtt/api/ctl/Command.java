@@ -79,8 +79,17 @@ record Command(
     /** Like {@link #BODY}, if the request is also valid without a body. Always the last parameter. */
     static final String OPTIONAL_BODY = "[BODY]";
 
-    private static final Set<String> FLAGS =
-            Set.of("no-retain", "no-will", "overwrite", "partial", "retain", "scram", "useFile", "yes");
+    private static final Set<String> FLAGS = Set.of(
+            "no-queueQos0",
+            "no-retain",
+            "no-will",
+            "overwrite",
+            "partial",
+            "relay",
+            "retain",
+            "scram",
+            "useFile",
+            "yes");
 
     /** Whether an option has no value. */
     static boolean isFlag(String option) {

@@ -92,6 +92,8 @@ final class DeviceCommands {
                                     "remotePrefix",
                                     "qos",
                                     "no-retain",
+                                    "no-queueQos0",
+                                    "relay",
                                     "clientId",
                                     "username",
                                     "passwordFile",

@@ -84,7 +84,8 @@ final class JsonBody {
     private void addBridgeOption(String name, String value) {
         switch (name) {
             case "reason" -> addOption(name, value);
-            case "no-retain" -> bridge.addProperty("retain", false);
+            case "no-retain", "no-queueQos0" -> bridge.addProperty(name.substring("no-".length()), false);
+            case "relay" -> bridge.addProperty(name, true);
             case "passwordFile" -> bridge.addProperty("password", firstLine(value));
             case "trustedCertificatesFile", "certificateFile", "keyFile" ->
                 bridge.addProperty(name.substring(0, name.length() - FILE.length()), contents(value));

@@ -44,9 +44,11 @@ record BridgeRequest(
         @Nullable String password,
         @Nullable String trustedCertificates,
         @Nullable String certificate,
-        @Nullable String key) {
+        @Nullable String key,
+        @Nullable Boolean queueQos0,
+        @Nullable Boolean relay) {
     static final BridgeRequest DEFAULTS =
-            new BridgeRequest(null, null, null, null, null, null, null, null, null, null, null);
+            new BridgeRequest(null, null, null, null, null, null, null, null, null, null, null, null, null);
 
     private static final int MAX_FILTERS = 20;
     private static final int MAX_FORMER = 100;
@@ -107,7 +109,9 @@ record BridgeRequest(
                 Qos.of(level),
                 Objects.requireNonNullElse(retain, true),
                 id(name, earlier, host),
-                credentials(url, earlier != null && isSameServer ? earlier.credentials() : Credentials.NONE));
+                credentials(url, earlier != null && isSameServer ? earlier.credentials() : Credentials.NONE),
+                Objects.requireNonNullElse(queueQos0, true),
+                Objects.requireNonNullElse(relay, false));
     }
 
     private static String prefix(String setting, @Nullable String text) {

@@ -20,6 +20,8 @@ record BridgeView(
         String remotePrefix,
         int qos,
         boolean retain,
+        boolean queueQos0,
+        boolean relay,
         String clientId,
         @Nullable String username,
         boolean hasPassword,
@@ -29,7 +31,8 @@ record BridgeView(
         @Nullable Instant since,
         @Nullable Long received,
         @Nullable String lastFailure,
-        @Nullable Instant lastFailureAt) {
+        @Nullable Instant lastFailureAt,
+        @Nullable List<String> limits) {
 
     static BridgeView of(Bridge bridge, Bridge.@Nullable State state, boolean isAdmin) {
         Bridge.Credentials credentials = bridge.credentials();
@@ -39,6 +42,8 @@ record BridgeView(
                 bridge.remotePrefix(),
                 bridge.qos().level(),
                 bridge.retain(),
+                bridge.queuesQos0(),
+                bridge.relays(),
                 bridge.clientId().value(),
                 isAdmin && !credentials.user().isEmpty() ? credentials.user() : null,
                 !credentials.password().isEmpty(),
@@ -48,8 +53,7 @@ record BridgeView(
                 state == null ? null : Instant.ofEpochMilli(state.sinceMillis()),
                 state == null ? null : state.received(),
                 state == null ? null : state.lastFailure(),
-                state == null || state.lastFailure() == null
-                        ? null
-                        : Instant.ofEpochMilli(state.lastFailureAtMillis()));
+                state == null || state.lastFailure() == null ? null : Instant.ofEpochMilli(state.lastFailureAtMillis()),
+                state == null ? null : state.limits());
     }
 }

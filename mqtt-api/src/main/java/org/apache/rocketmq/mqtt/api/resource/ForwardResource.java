@@ -292,9 +292,38 @@ public final class ForwardResource {
                         throw new ApiException(
                                 ApiException.Code.CONFLICT, "bridges, mode and maxRequests are " + Feature.NOT_YET);
                     }
+                    checkBridge(versioned.apply(0), all);
                     return stored.put(versioned);
                 })
                 .thenCompose(forward -> awaitRunning(forward, 1).thenCompose(running -> describe(forward, request)));
+    }
+
+    private void checkBridge(Forward saved, List<Forward> all) {
+        Bridge bridge = saved.bridge();
+        if (bridge != null && bridge.needsFormat5() && !nodes.allSupport(Feature.FORMAT_5)) {
+            throw new ApiException(ApiException.Code.CONFLICT, "relay and queueQos0=false are " + Feature.NOT_YET);
+        }
+        for (Forward other : all) {
+            if (!other.name().equals(saved.name()) && (returns(saved, other) || returns(other, saved))) {
+                throw new ApiException(
+                        ApiException.Code.CONFLICT,
+                        "bridge.relay: with the bridge " + Tenant.local(other.name())
+                                + ", messages would return to the server that they came from, and be fetched again (expected: one bridge for both directions)");
+            }
+        }
+    }
+
+    /** Whether one bridge sends what the other has fetched to a topic from which the other fetches it again. */
+    private static boolean returns(Forward sending, Forward fetching) {
+        Bridge out = sending.bridge();
+        Bridge in = fetching.bridge();
+        return out != null
+                && in != null
+                && out.relays()
+                && sending.url().getAuthority().equalsIgnoreCase(fetching.url().getAuthority())
+                && out.localPrefix().equals(in.localPrefix())
+                && out.remotePrefix().equals(in.remotePrefix())
+                && in.commonFilter(sending.filters()) != null;
     }
 
     /** A cluster's admin may repeat the qualified filters that it has read. */

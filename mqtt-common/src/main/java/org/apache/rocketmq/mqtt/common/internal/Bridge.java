@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * @param qos the highest QoS in both directions, 0 or 1
  * @param retain whether messages keep their RETAIN flag
  * @param clientId at the other server
+ * @param queuesQos0 whether outbound messages of QoS 0 wait during an outage
+ * @param relays whether it also sends the messages that other bridges have brought
  */
 public record Bridge(
         List<TopicFilter> inbound,
@@ -33,20 +35,29 @@ public record Bridge(
         Qos qos,
         boolean retain,
         ClientId clientId,
-        Credentials credentials) {
+        Credentials credentials,
+        boolean queuesQos0,
+        boolean relays) {
     private static final Codec<List<TopicFilter>> FILTERS =
             Codec.TEXT.as(TopicFilter::new, TopicFilter::value).list();
 
-    static final Codec<Bridge> FORMAT = Codec.record(
-            Bridge.class,
-            FILTERS,
-            FILTERS,
-            Codec.TEXT,
-            Codec.TEXT,
-            Codec.numbered("qos", List.of(Qos.values())),
-            Codec.FLAG,
-            Codec.TEXT.as(ClientId::new, ClientId::value),
-            Codec.record(Credentials.class, Codec.TEXT, Codec.TEXT, Codec.TEXT, Codec.TEXT, Codec.TEXT));
+    static final Codec<Bridge> FORMAT_4 = format(Codec.absent(true), Codec.absent(false));
+    static final Codec<Bridge> FORMAT_5 = format(Codec.FLAG, Codec.FLAG);
+
+    private static Codec<Bridge> format(Codec<Boolean> queuesQos0, Codec<Boolean> relays) {
+        return Codec.record(
+                Bridge.class,
+                FILTERS,
+                FILTERS,
+                Codec.TEXT,
+                Codec.TEXT,
+                Codec.numbered("qos", List.of(Qos.values())),
+                Codec.FLAG,
+                Codec.TEXT.as(ClientId::new, ClientId::value),
+                Codec.record(Credentials.class, Codec.TEXT, Codec.TEXT, Codec.TEXT, Codec.TEXT, Codec.TEXT),
+                queuesQos0,
+                relays);
+    }
 
     /**
      * An empty text means that the bridge has none. Certificates and the key have the format PEM.
@@ -95,13 +106,15 @@ public record Bridge(
     /**
      * @param received inbound messages that this gateway has stored since it took the bridge over
      * @param lastFailure stays after the bridge has recovered; null if there was none
+     * @param limits what the server lacks or has shortened; null from a gateway of release 2.0.0
      */
     public record State(
             Phase phase,
             long sinceMillis,
             long received,
             @Nullable String lastFailure,
-            long lastFailureAtMillis) {}
+            long lastFailureAtMillis,
+            @Nullable List<String> limits) {}
 
     public Bridge {
         inbound = List.copyOf(inbound);
@@ -114,7 +127,25 @@ public record Bridge(
     }
 
     public Bridge withClientId(ClientId other) {
-        return new Bridge(inbound, former, localPrefix, remotePrefix, qos, retain, other, credentials);
+        return new Bridge(
+                inbound, former, localPrefix, remotePrefix, qos, retain, other, credentials, queuesQos0, relays);
+    }
+
+    /** Whether only gateways with format 5 can read it. */
+    public boolean needsFormat5() {
+        return !queuesQos0 || relays;
+    }
+
+    /** One of these filters of this cluster whose topics the bridge also fetches; null if there is none. */
+    public @Nullable TopicFilter commonFilter(List<TopicFilter> outbound) {
+        List<TopicFilter> fetched = inbound.stream()
+                .map(filter -> new TopicFilter(localPrefix + filter.value().substring(remotePrefix.length())))
+                .toList();
+        return outbound.stream()
+                .map(Tenant::local)
+                .filter(filter -> fetched.stream().anyMatch(other -> FilterComparison.overlap(filter, other)))
+                .findFirst()
+                .orElse(null);
     }
 
     /** The message as the other server gets it; null if its topic lacks the prefix. */

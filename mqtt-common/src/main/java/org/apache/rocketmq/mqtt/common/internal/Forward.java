@@ -78,7 +78,7 @@ public record Forward(
         this(name, url, filters, batchSize, secret, token, version, Mode.LEGACY, 1);
     }
 
-    /** One batch at a time keeps the order of all messages, and a bridge publishes those of a batch at once. */
+    /** Only gateways of release 2.0.0 send the messages of a bridge in batches. */
     public static Forward ofBridge(String name, URI url, List<TopicFilter> outbound, long version, Bridge bridge) {
         return new Forward(name, url, outbound, BRIDGE_BATCH, "", "", version, Mode.BATCHED, 1, bridge);
     }

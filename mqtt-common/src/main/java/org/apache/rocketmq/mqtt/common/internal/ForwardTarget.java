@@ -29,7 +29,7 @@ public interface ForwardTarget extends AutoCloseable {
     }
 
     /**
-     * Makes one attempt to send messages in their order.
+     * Makes one attempt to send messages in their order. A bridge keeps them until it has a final answer for each.
      *
      * @param limit after this time, the session cancels the result
      * @return one answer for the request, or one for each message

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The thread of its executor owns the state. The caller limits the number of messages.
  */
-public final class OrderedRequests<T> {
+public final class OrderedRequests<T> implements Requests<T> {
     private static final int REQUEST_BYTES = 512 << 10;
     private static final Backoff OUTAGE_PAUSES = new Backoff(100, 5_000);
 
@@ -98,7 +98,7 @@ public final class OrderedRequests<T> {
         this.pace = new RequestPace(limits.requests, limits.batchSize);
     }
 
-    /** The message waits until {@link #flush}. */
+    @Override
     public void add(Object key, T message) {
         // A batch has the messages of one lane, so keys share lanes.
         boolean isShared = limits.batchSize > 1 || limits.requests == 1;
@@ -111,23 +111,25 @@ public final class OrderedRequests<T> {
         unsent++;
     }
 
-    /** Whether further messages could be sent soon, or could show that a failing receiver works. */
+    @Override
     public boolean wantsMessages() {
         boolean hasFreeRequest = running < pace.requests() && ready.isEmpty() && pause == null;
         return stopped == null && (unsent < limits.batchSize * pace.requests() || hasFreeRequest);
     }
 
+    @Override
     public boolean hasFailingMessages() {
         return failingLanes > 0;
     }
 
-    /** Why messages wait or are given up; null if the receiver accepts them. */
+    @Override
     public @Nullable String problem() {
         return failure == null && refusedInARow >= REFUSALS_FOR_PROBLEM
                 ? "it has refused the last " + refusedInARow + " messages"
                 : failure;
     }
 
+    @Override
     public void flush() {
         if (stopped == null && pause == null && repetition == Repetition.DUE) {
             repetition = Repetition.RUNNING;
@@ -360,6 +362,7 @@ public final class OrderedRequests<T> {
      * Starts no further request. Completes on the executor when the present ones have ended, or after ten seconds. Later
      * answers are ignored.
      */
+    @Override
     public CompletionStage<Void> stop() {
         if (stopped == null) {
             CompletableFuture<Void> end = new CompletableFuture<>();
@@ -374,7 +377,7 @@ public final class OrderedRequests<T> {
         return stopped;
     }
 
-    /** Ignores the answers to the present requests. */
+    @Override
     public void close() {
         stop().toCompletableFuture().complete(null);
     }

@@ -29,7 +29,11 @@ public record StoredForwards(Bookmarks bookmarks) {
                     format(
                             Codec.numbered("mode", List.of(Forward.Mode.values())),
                             Codec.SMALL,
-                            Bridge.FORMAT.optional())));
+                            Bridge.FORMAT_4.optional()),
+                    format(
+                            Codec.numbered("mode", List.of(Forward.Mode.values())),
+                            Codec.SMALL,
+                            Bridge.FORMAT_5.optional())));
 
     private static Codec<Forward> format(Codec<Forward.Mode> mode, Codec<Integer> maxRequests, Codec<Bridge> bridge) {
         return Codec.record(

@@ -28,7 +28,9 @@ final class BridgedMessageTest {
                 Qos.AT_LEAST_ONCE,
                 true,
                 new ClientId("b"),
-                Bridge.Credentials.NONE);
+                Bridge.Credentials.NONE,
+                true,
+                false);
         ClientId ofAcme = Forward.sessionOf("$tenant:acme/f");
 
         assertThat(bridge.toLocal(to("old/a"), ofAcme).topic().value()).isEqualTo("$tenant:acme/a");
@@ -43,7 +45,16 @@ final class BridgedMessageTest {
     void hasNoHiddenPropertiesInEitherDirection() {
         ClientId id = new ClientId("b");
         Bridge bridge = new Bridge(
-                List.of(new TopicFilter("#")), List.of(), "", "", Qos.AT_LEAST_ONCE, true, id, Bridge.Credentials.NONE);
+                List.of(new TopicFilter("#")),
+                List.of(),
+                "",
+                "",
+                Qos.AT_LEAST_ONCE,
+                true,
+                id,
+                Bridge.Credentials.NONE,
+                true,
+                false);
         UserProperty own = new UserProperty("unit", "kW");
         Message plain = new Message(new TopicName("a"), Payload.EMPTY, Qos.AT_LEAST_ONCE, false, id);
         Message message = plain.with(plain.properties()

@@ -2,7 +2,6 @@
 package org.apache.rocketmq.mqtt.cs.bridge;
 
 import io.netty.util.concurrent.EventExecutor;
-import java.net.URI;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -10,13 +9,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.internal.Bridge;
+import org.apache.rocketmq.mqtt.common.internal.Forward;
+import org.apache.rocketmq.mqtt.common.internal.ForwardTarget;
+import org.apache.rocketmq.mqtt.common.internal.ForwardTarget.Item;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
+import org.apache.rocketmq.mqtt.cs.LogText;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,7 +41,9 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
     final InboundMessages inbound;
 
     private final BridgeServices services;
+    private final Forward forward;
     private final Bridge bridge;
+    private final BridgeMarks marks;
     private final Tenant tenant;
     private final EventExecutor loop;
     private final RetainedWrites writes;
@@ -45,25 +53,34 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
     private RemoteClient.@Nullable Connection connection;
 
     private @Nullable MissedRetained missed;
+    private ForwardTarget.@Nullable Progress progress;
     private boolean isNewBridge;
-    private boolean expectsSession;
+    private boolean isFirst;
+    private boolean hadSession;
+    /** Whether the session at the server has all filters. */
+    private boolean isSubscribed;
+
     private boolean wasReady;
     private boolean wasEndedByMessage;
     private boolean isClosing;
+    private boolean isOutage;
 
     BridgeConnection(
             BridgeServices services,
-            Bridge bridge,
+            Forward forward,
             SessionStore.Claim claim,
             RetainedWrites writes,
             OutboundMessages outbound,
+            BridgeMarks marks,
             BridgeState state) {
         this.services = services;
-        this.bridge = bridge;
+        this.forward = forward;
+        this.bridge = Objects.requireNonNull(forward.bridge());
         this.tenant = Tenant.of(claim.client());
         this.loop = writes.loop;
         this.writes = writes;
         this.outbound = outbound;
+        this.marks = marks;
         this.state = state;
         this.inbound = new InboundMessages(services, bridge, claim, writes, this);
     }
@@ -73,12 +90,19 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
      * @param afterOutage is not started for a new bridge: its first subscriptions bring all retained messages
      * @return completes on the event loop when the next connection may begin
      */
-    CompletionStage<Void> open(URI url, boolean hadSession, boolean isResumed, @Nullable MissedRetained afterOutage) {
+    CompletionStage<Void> open(
+            @Nullable BridgeConnection last,
+            boolean isResumed,
+            @Nullable MissedRetained afterOutage,
+            ForwardTarget.Progress ofSession) {
+        progress = ofSession;
+        hadSession = last != null && (last.hadSession || last.wasReady);
+        isSubscribed = last != null && last.isSubscribed;
         missed = afterOutage;
         isNewBridge = !hadSession && !isResumed;
-        expectsSession = hadSession && !bridge.inbound().isEmpty();
+        isFirst = last == null;
         if (services.ports().nodes().isLeaseSure()) {
-            connection = services.remote().connect(url, bridge, RemoteClient.Purpose.MESSAGES, this);
+            connection = services.remote().connect(forward.url(), bridge, RemoteClient.Purpose.MESSAGES, this);
         } else { // it would take the session at the server from the gateway that may have the bridge by now
             interrupt("the gateway has no contact with the metadata");
         }
@@ -103,28 +127,87 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
             if (isClosing) {
                 return;
             }
+            RemoteClient.Terms terms = Objects.requireNonNull(connection).terms();
+            TopicFilter common = bridge.commonFilter(forward.filters());
+            if (common != null && terms.echoes() == RemoteClient.Echoes.ALWAYS) {
+                interrupt("the server has only MQTT 3.1.1, and would send back the messages of "
+                        + LogText.of(common.value()) + " (expected: each topic in one direction, or MQTT 5.0)");
+                return;
+            }
+            isSubscribed &= hasSession;
+            marks.connected(terms);
+            if (!hasSession
+                    && terms.retains()
+                    && bridge.retain()
+                    && !forward.filters().isEmpty()) {
+                writes.serverMayLackAll();
+            }
             writes.needsAll |= !hasSession && !isNewBridge;
             missed = hasSession || writes.needsAll ? missed : null;
-            if (expectsSession && !hasSession) {
+            if (hadSession && !hasSession && !bridge.inbound().isEmpty()) {
                 state.failed("the server has lost the session of the bridge, with the messages that waited in it");
             }
 
             PortCall.call(
-                    this,
-                    () -> services.clients().find(tenant.qualify(bridge.clientId())),
-                    this::subscribe,
-                    this::failed);
+                    this, () -> services.clients().find(tenant.qualify(bridge.clientId())), this::start, this::failed);
         });
     }
 
-    private void subscribe(Optional<ClientDirectory.Found> here) {
-        RemoteClient.Connection open = Objects.requireNonNull(connection);
+    private void start(Optional<ClientDirectory.Found> here) {
         if (here.isPresent() && here.get().entry().node() != null) {
             interrupt("the URL leads to this cluster, where a client has the bridge's id (expected: another server)");
-        } else if (!isClosing) {
+        } else {
             PortCall.call(
-                    this, () -> open.subscribe(retainedToFetch()), refusals -> ready(open, refusals), this::failed);
+                    this, this::endOutage, isOld -> start(Objects.requireNonNull(connection), isOld), this::failed);
         }
+    }
+
+    /** With MQTT 3.1.1, each SUBSCRIBE brings all retained messages, which must not replace newer ones that wait here. */
+    private void start(RemoteClient.Connection open, Predicate<Item> isOld) {
+        if (isClosing) {
+            return;
+        }
+        Runnable subscribe = () -> PortCall.call(
+                this, () -> open.subscribe(retainedToFetch()), refusals -> ready(open, refusals, isOld), this::failed);
+        if (open.terms().isMqtt5()) {
+            subscribe.run();
+        } else if (isSubscribed) {
+            ready(open, List.of(), isOld);
+        } else if (isNewBridge || bridge.commonFilter(forward.filters()) == null) {
+            subscribe.run();
+        } else {
+            outbound.connected(open, isOld);
+            afterOutbound(services.host().millis(), subscribe);
+        }
+    }
+
+    private void afterOutbound(long millis, Runnable then) {
+        Runnable check = () -> PortCall.call(
+                this,
+                () -> Objects.requireNonNull(progress).isDoneUpTo(millis),
+                isDone -> {
+                    if (isDone) {
+                        then.run();
+                    } else if (!isClosing) {
+                        afterOutbound(millis, then);
+                    }
+                },
+                this::failed);
+        Future<?> unused = loop.schedule(check, 1, TimeUnit.SECONDS);
+    }
+
+    /** The result tells the messages that are older than this connection. A planned move is no outage. */
+    private CompletionStage<Predicate<Item>> endOutage() {
+        if (isFirst || bridge.queuesQos0() || forward.filters().isEmpty()) {
+            return CompletableFuture.completedStage(item -> false);
+        }
+        long millis = services.host().millis();
+        return services.ports()
+                .queues()
+                .currentPoint(services.host().nanos())
+                .thenApply(end -> item -> end.at(item.broker()) == StartPoint.UNKNOWN
+                        ? item.storedAtMillis() <= millis
+                        : item.position() < end.at(item.broker()));
     }
 
     /** Those that come on this connection replace the values here, also newer ones that still wait to go out. */
@@ -136,22 +219,33 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
     }
 
     /** Messages go out only now, or a new subscription would bring the retained ones back. */
-    private void ready(RemoteClient.Connection open, List<String> refusals) {
+    private void ready(RemoteClient.Connection open, List<String> refusals, Predicate<Item> isOld) {
         if (!isClosing) {
             wasReady = true;
-            state.connected(refusals);
+            isSubscribed = refusals.isEmpty();
+            state.connected(refusals, open.terms().limits());
             if (missed != null) {
                 missed.start();
             } else {
                 writes.needsAll = false;
             }
-            outbound.connected(open);
+            outbound.connected(open, isOld);
+            if (writes.mayServerLackAny()) {
+                new LostRetained(services, forward, writes, outbound, Objects.requireNonNull(progress), this).start();
+            }
         }
     }
 
     @Override
     public void received(Message message, @Nullable String fault, Runnable done) {
-        onLoop(() -> inbound.received(message, fault, done));
+        onLoop(() -> {
+            if (marks.isEcho(message)) {
+                state.limited("the server sends messages of the bridge back, which the bridge drops");
+                done.run();
+            } else {
+                inbound.received(message, fault, done);
+            }
+        });
     }
 
     @Override
@@ -163,6 +257,7 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
     public void ended(String reason, boolean blamesMessage) {
         onLoop(() -> {
             if (!isClosing) {
+                isOutage = true;
                 state.disconnected(reason);
             }
             finish(reason, blamesMessage);
@@ -172,7 +267,7 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
     private void finish(String reason, boolean blamesMessage) {
         if (!closed.isDone()) {
             beginClosing();
-            wasEndedByMessage = outbound.disconnected(reason, blamesMessage);
+            wasEndedByMessage = outbound.disconnected(reason, blamesMessage, isOutage);
             closed.complete(null);
         }
     }
@@ -205,6 +300,7 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
     @Override
     public void interrupt(String failure) {
         if (!isClosing) {
+            isOutage = true;
             state.disconnected(failure);
             close(false);
         }

@@ -29,7 +29,8 @@ public record BridgeServices(
             Meters.Counter failures,
             Meters.Counter unwanted,
             Meters.Counter notStored,
-            Meters.Counter expired) {
+            Meters.Counter expired,
+            Meters.Counter ofOutage) {
         public Counters(Meters meters) {
             this(
                     meters.counter("mqtt_bridge_received", "result", "stored"),
@@ -37,7 +38,8 @@ public record BridgeServices(
                     meters.counter("mqtt_bridge_failures"),
                     meters.discard("bridge_unwanted"),
                     meters.discard("bridge_not_stored"),
-                    meters.discard("bridge_expired"));
+                    meters.discard("bridge_expired"),
+                    meters.discard("bridge_outage"));
         }
     }
 }

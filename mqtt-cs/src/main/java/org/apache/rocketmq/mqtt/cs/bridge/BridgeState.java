@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.bridge;
 
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.Bridge;
 import org.apache.rocketmq.mqtt.common.internal.Bridge.Phase;
 import org.apache.rocketmq.mqtt.common.internal.Forward;
@@ -14,6 +15,7 @@ import org.slf4j.LoggerFactory;
 /** What operators learn about one bridge, in the API and in the log. Its event loop writes, and any thread reads. */
 final class BridgeState {
     private static final Logger LOG = LoggerFactory.getLogger(BridgeState.class);
+    private static final int MOST_LIMITS = 10;
 
     private final Forward forward;
     private final BridgeServices services;
@@ -21,16 +23,19 @@ final class BridgeState {
     private final AtomicLong received = new AtomicLong();
     private volatile Bridge.State state;
     private volatile @Nullable String problem;
+    private volatile @Nullable String waiting;
+    private volatile List<String> limits = List.of();
 
     BridgeState(Forward forward, BridgeServices services) {
         this.forward = forward;
         this.services = services;
         this.log = LogThrottle.everyTenSeconds(services.host()::nanos);
-        this.state = new Bridge.State(Phase.CONNECTING, services.host().millis(), 0, null, 0);
+        this.state = new Bridge.State(Phase.CONNECTING, services.host().millis(), 0, null, 0, null);
     }
 
     /** @param refusals of subscriptions */
-    void connected(List<String> refusals) {
+    void connected(List<String> refusals, List<String> ofServer) {
+        limits = ofServer;
         LOG.info("{} is connected", forward);
         problem = refusals.isEmpty() ? null : String.join("; ", refusals);
         refusals.forEach(this::failed);
@@ -54,14 +59,27 @@ final class BridgeState {
                 before.sinceMillis(),
                 0,
                 failure,
-                services.host().millis());
+                services.host().millis(),
+                null);
+    }
+
+    /** It stays until the next connection. */
+    void limited(String limit) {
+        if (!limits.contains(limit) && limits.size() < MOST_LIMITS) {
+            limits = Stream.concat(limits.stream(), Stream.of(limit)).toList();
+        }
+    }
+
+    /** @param reason null if outbound messages go on */
+    void waits(@Nullable String reason) {
+        waiting = reason;
     }
 
     private void enter(Phase phase) {
         Bridge.State before = state;
         if (before.phase() != phase) {
             state = new Bridge.State(
-                    phase, services.host().millis(), 0, before.lastFailure(), before.lastFailureAtMillis());
+                    phase, services.host().millis(), 0, before.lastFailure(), before.lastFailureAtMillis(), null);
         }
     }
 
@@ -71,12 +89,13 @@ final class BridgeState {
 
     @Nullable
     String problem() {
-        return problem;
+        String own = problem;
+        return own != null ? own : waiting;
     }
 
     Bridge.State snapshot() {
         Bridge.State now = state;
         return new Bridge.State(
-                now.phase(), now.sinceMillis(), received.get(), now.lastFailure(), now.lastFailureAtMillis());
+                now.phase(), now.sinceMillis(), received.get(), now.lastFailure(), now.lastFailureAtMillis(), limits);
     }
 }

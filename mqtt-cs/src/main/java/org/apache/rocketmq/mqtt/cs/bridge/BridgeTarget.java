@@ -9,7 +9,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.internal.Answer;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.Bridge;
@@ -32,19 +31,24 @@ public final class BridgeTarget implements ForwardTarget {
     /** A connection that ends sooner does not shorten the next pause. */
     private static final Duration STABLE = Duration.ofSeconds(5);
 
+    /** A server that allows the bridge only one connection would end each. A bad link can end some. */
+    private static final int MOST_ENDED_BY_SECOND = 4;
+
+    private static final Duration LAST_ANSWERS = Duration.ofSeconds(10);
+
     private final Forward forward;
     private final Bridge bridge;
     private final BridgeServices services;
     private final EventExecutor loop;
     private final BridgeState state;
     private final RetainedWrites writes;
+    private final BridgeMarks marks;
     private final OutboundMessages outbound;
     private CompletionStage<Void> ended = CompletableFuture.completedStage(null);
     private @Nullable BridgeConnection connection;
     private int failures;
-    private boolean hadSession;
-    /** Otherwise a server that allows the bridge only one connection would end each. */
-    private boolean maySecondConnect = true;
+    /** How many connections in a row have ended while a second one began. */
+    private int endedBySecond;
 
     private boolean isStopped;
 
@@ -55,7 +59,8 @@ public final class BridgeTarget implements ForwardTarget {
         this.loop = loop;
         this.state = new BridgeState(forward, services);
         this.writes = new RetainedWrites(services.ports().retained(), Forward.sessionOf(forward.name()), loop);
-        this.outbound = new OutboundMessages(services, bridge, writes, loop);
+        this.marks = new BridgeMarks(bridge);
+        this.outbound = new OutboundMessages(services, bridge, writes, marks, state);
     }
 
     @Override
@@ -68,15 +73,20 @@ public final class BridgeTarget implements ForwardTarget {
             return;
         }
         long begin = services.host().nanos();
-        BridgeConnection next = new BridgeConnection(services, bridge, claim, writes, outbound, state);
+        BridgeConnection next = new BridgeConnection(services, forward, claim, writes, outbound, marks, state);
+        BridgeConnection last = connection;
         connection = next;
-        MissedRetained missed =
-                maySecondConnect && bridge.retain() && !bridge.inbound().isEmpty()
-                        ? new MissedRetained(services, forward, next.inbound, writes, progress)
-                        : null;
-        ended = next.open(forward.url(), hadSession, isResumed, missed).thenRun(() -> {
-            maySecondConnect = missed == null ? next.wasReady() : missed.wasHarmless();
-            hadSession |= next.wasReady();
+        MissedRetained missed = endedBySecond < MOST_ENDED_BY_SECOND
+                        && bridge.retain()
+                        && !bridge.inbound().isEmpty()
+                ? new MissedRetained(services, forward, next.inbound, writes, progress)
+                : null;
+        ended = next.open(last, isResumed, missed, progress).thenRun(() -> {
+            if (missed != null) {
+                endedBySecond = missed.wasHarmless() ? 0 : endedBySecond + 1;
+            } else if (next.wasReady()) {
+                endedBySecond = 0;
+            }
             // Otherwise the bad messages of one device would keep the bridge disconnected.
             boolean wasSound = next.wasEndedByMessage() || services.host().nanos() - begin > STABLE.toNanos();
             failures = next.wasReady() && wasSound ? 0 : failures;
@@ -89,14 +99,20 @@ public final class BridgeTarget implements ForwardTarget {
         });
     }
 
-    /**
-     * A message that came over a bridge crosses no other, so no arrangement of this cluster's bridges forms a loop. The
-     * subscriptions at the server have No Local for the opposite direction.
-     */
     @Override
     public boolean wants(Message message) {
+        return sends(forward, message);
+    }
+
+    /** Whether a message of the outbound filters crosses. None returns over the bridge that it has crossed before. */
+    static boolean sends(Forward forward, Message message) {
+        Bridge bridge = Objects.requireNonNull(forward.bridge());
         ClientId publisher = message.publisher();
-        return publisher == null || !Forward.isSession(publisher);
+        return publisher == null
+                || !Forward.isSession(publisher)
+                || (bridge.relays()
+                        && !publisher.equals(Forward.sessionOf(forward.name()))
+                        && !BridgeMarks.hasCrossed(message, bridge));
     }
 
     @Override
@@ -107,33 +123,40 @@ public final class BridgeTarget implements ForwardTarget {
 
     @Override
     public CompletionStage<List<Answer>> send(List<Item> messages, Duration limit) {
-        CompletableFuture<List<Answer>> result = new CompletableFuture<>();
-        PortCall.execute(loop, () -> send(messages, limit, result));
+        return Stages.start(
+                () -> {
+                    List<CompletableFuture<Answer>> answers = messages.stream()
+                            .map(item -> Forward.sessionOf(forward.name())
+                                            .equals(item.message().publisher())
+                                    ? storeAgain(item.message())
+                                    : outbound.add(item))
+                            .toList();
+                    return Stages.all(answers)
+                            .thenApply(done -> answers.stream()
+                                    .map(CompletableFuture::join)
+                                    .toList());
+                },
+                loop);
+    }
+
+    /** For an inbound dead letter. */
+    private CompletableFuture<Answer> storeAgain(Message message) {
+        CompletableFuture<Answer> result = new CompletableFuture<>();
+        storeAgain(message, result);
         return result;
     }
 
-    private void send(List<Item> messages, Duration limit, CompletableFuture<List<Answer>> result) {
-        BridgeConnection present = connection;
-        if (present == null || present.isClosing()) {
-            result.complete(List.of(Answer.unavailable(Objects.requireNonNullElse(problem(), "not connected"))));
-            return;
-        }
-        List<CompletableFuture<Answer>> answers = messages.stream()
-                .map(item ->
-                        !Forward.sessionOf(forward.name()).equals(item.message().publisher())
-                                ? outbound.add(item)
-                                : present.inbound.storeAgain(item.message()).toCompletableFuture())
-                .toList();
-        Runnable answer = () -> result.complete(IntStream.range(0, messages.size())
-                .mapToObj(i -> outbound.answerNow(messages.get(i), answers.get(i)))
-                .toList());
-        // before the session's limit, after which it would suspect the messages
-        Future<?> timer = loop.schedule(answer, limit.toMillis() / 2, TimeUnit.MILLISECONDS);
-        CompletionStage<Void> unused = Stages.all(answers).thenRun(() -> {
-            if (timer.cancel(false)) {
-                PortCall.execute(loop, answer);
+    private void storeAgain(Message message, CompletableFuture<Answer> result) {
+        CompletionStage<Answer> attempt = connection == null
+                ? CompletableFuture.completedStage(Answer.unavailable("not started"))
+                : connection.inbound.storeAgain(message);
+        CompletionStage<Void> unused = attempt.thenAccept(answer -> PortCall.execute(loop, () -> {
+            if (answer.kind() != Answer.Kind.UNAVAILABLE) {
+                result.complete(answer);
+            } else if (!isStopped) {
+                Future<?> unusedTimer = loop.schedule(() -> storeAgain(message, result), 1, TimeUnit.SECONDS);
             }
-        });
+        }));
     }
 
     /** Only connects, with another client id than the running bridge. A message would reach the server's devices. */
@@ -161,12 +184,15 @@ public final class BridgeTarget implements ForwardTarget {
 
     @Override
     public CompletionStage<Void> stop() {
-        return Stages.start(
-                () -> {
-                    end(false);
-                    return ended;
-                },
-                loop);
+        // The next holder would repeat the messages that have no answer yet.
+        return Stages.start(() -> services.host().within(LAST_ANSWERS, outbound.drain()), loop)
+                .handleAsync(
+                        (answered, late) -> {
+                            end(false);
+                            return ended;
+                        },
+                        loop)
+                .thenCompose(closed -> closed);
     }
 
     @Override

@@ -35,6 +35,8 @@ final class MissedRetained implements RemoteClient.Listener {
     /** MQTT does not mark the last retained message. */
     private static final long QUIET_SECONDS = 10;
 
+    private static final int BYTES_OF_PINGS = 1_024;
+
     private final BridgeServices services;
     private final Forward forward;
     private final Bridge bridge;
@@ -117,8 +119,10 @@ final class MissedRetained implements RemoteClient.Listener {
 
     private void closeWhenQuiet() {
         hasHeard = false;
+        RemoteClient.Connection open = Objects.requireNonNull(connection);
+        long bytes = open.receivedBytes();
         after(QUIET_SECONDS, () -> {
-            if (hasHeard || unfinished > 0) {
+            if (hasHeard || unfinished > 0 || open.receivedBytes() - bytes > BYTES_OF_PINGS) {
                 closeWhenQuiet();
             } else {
                 writes.needsAll = false;
@@ -132,6 +136,9 @@ final class MissedRetained implements RemoteClient.Listener {
         onLoop(() -> {
             hasHeard = true;
             Message local = fault == null ? bridge.toLocal(remote, Forward.sessionOf(forward.name())) : null;
+            if (local != null) {
+                writes.shownByServer(local.topic());
+            }
             if (!writes.needsAll && remote.qos() != Qos.AT_MOST_ONCE) {
                 done.run(); // the session has kept it
             } else if (local != null && inbound.faultOf(local.topic()) == null) {
@@ -186,15 +193,13 @@ final class MissedRetained implements RemoteClient.Listener {
         compare();
     }
 
-    /** Whether it was published here, and the other server acknowledges no copy of it. */
+    /** Whether it was published here, and the other server gets no copy of it. */
     private boolean mayBeOnlyHere(Message present) {
-        return !Forward.sessionOf(forward.name()).equals(present.publisher())
-                && (bridge.qos() == Qos.AT_MOST_ONCE || !isOutbound(present));
+        return !Forward.sessionOf(forward.name()).equals(present.publisher()) && !isOutbound(present);
     }
 
     private boolean isOutbound(Message local) {
-        ClientId publisher = local.publisher();
-        return (publisher == null || !Forward.isSession(publisher))
+        return BridgeTarget.sends(forward, local)
                 && forward.filters().stream().anyMatch(filter -> filter.matches(local.topic()));
     }
 

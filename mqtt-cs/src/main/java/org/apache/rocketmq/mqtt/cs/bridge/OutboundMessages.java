@@ -2,93 +2,144 @@
 package org.apache.rocketmq.mqtt.cs.bridge;
 
 import io.netty.util.concurrent.EventExecutor;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.HashMap;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
-import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.Answer;
 import org.apache.rocketmq.mqtt.common.internal.Bridge;
 import org.apache.rocketmq.mqtt.common.internal.ForwardTarget.Item;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.port.Meters;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes the messages of a bridge in their order, many at a time. If the server ends a connection because of a
- * message, the unanswered ones go one by one on the next, until that message is found. Event loop only.
+ * Publishes the messages of a bridge in their order, and keeps each until a connection has its answer. If the server ends a
+ * connection because of a message, the unanswered ones go one by one on the next, until that message is found. The
+ * session limits their size. Event loop only.
  */
 final class OutboundMessages {
     /** The metadata is asked ahead about the retained ones among so many messages. */
     private static final int DECIDED_AHEAD = 32;
 
+    /** A message is refused for good if so many others are accepted right after its refusals. */
+    private static final int MOST_OVERTAKES = 3;
+
     private final BridgeServices services;
     private final RetainedWrites writes;
     private final Bridge bridge;
-    private final Deque<Publication> waiting = new ArrayDeque<>();
-    private final Set<Publication> inFlight = new LinkedHashSet<>();
-    /** The session sends these messages again, but a slow link must not carry them twice. */
-    private final Map<Item, CompletableFuture<Answer>> overdue = new HashMap<>();
-
+    private final BridgeMarks marks;
+    private final BridgeState state;
     private final EventExecutor loop;
+    private final SendPace pace;
+    private final NavigableSet<Publication> waiting = new TreeSet<>(Comparator.comparingLong(Publication::number));
+    private final Set<Publication> inFlight = new LinkedHashSet<>();
+
     private RemoteClient.@Nullable Connection connection;
+    private Predicate<Item> isOfOutage = item -> false;
+    private long added;
     private int suspects;
+    private boolean isPaused;
+    private @Nullable CompletableFuture<Void> drained;
+
+    /** The first waiting message, if the server has refused it for long, and how often it has accepted another instead. */
+    private @Nullable Publication doubted;
+
+    private int overtakes;
 
     /** Whether the last message had QoS 0, so that the server may still end the connection because of it. */
     private boolean followsUnanswered;
 
-    /** @param write null unless the server can send a retained message of the same topic */
+    /**
+     * @param message as the server gets it
+     * @param write null unless it is retained
+     */
     private record Publication(
-            Message message, RetainedWrites.@Nullable Outbound write, CompletableFuture<Answer> answer) {}
+            long number,
+            Item item,
+            Message message,
+            RetainedWrites.@Nullable Outbound write,
+            CompletableFuture<Answer> answer) {
+        /** Messages with the same key keep their order. */
+        Object key() {
+            return Objects.requireNonNullElse(item.message().publisher(), message.topic());
+        }
 
-    OutboundMessages(BridgeServices services, Bridge bridge, RetainedWrites writes, EventExecutor loop) {
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Publication that && number == that.number;
+        }
+
+        @Override
+        public int hashCode() {
+            return Long.hashCode(number);
+        }
+    }
+
+    OutboundMessages(
+            BridgeServices services, Bridge bridge, RetainedWrites writes, BridgeMarks marks, BridgeState state) {
         this.writes = writes;
         this.services = services;
         this.bridge = bridge;
-        this.loop = loop;
+        this.marks = marks;
+        this.state = state;
+        this.loop = writes.loop;
+        this.pace = new SendPace(loop.ticker()::nanoTime);
     }
 
-    /** The message waits until a connection begins or fails. */
+    /** Completes when the message is accepted, dropped or refused for good. */
     CompletableFuture<Answer> add(Item item) {
-        CompletableFuture<Answer> earlier = overdue.remove(item);
-        if (earlier != null) {
-            return earlier;
-        }
         Message message = bridge.toRemote(item.message());
         if (message == null) {
             return CompletableFuture.completedFuture(
                     Answer.refused("the topic has no name at the server (expected: more than the localPrefix)"));
         }
         RetainedWrites.Outbound write =
-                message.retain() && bridge.fetches(message.topic()) ? writes.addOutbound(item.message()) : null;
-        Publication publication =
-                new Publication(write == null ? message : withHighestQos(message), write, new CompletableFuture<>());
-        if (write != null) {
-            CompletionStage<Void> unused = publication.answer.thenRun(write::end);
+                message.retain() ? writes.addOutbound(item.message(), bridge.fetches(message.topic())) : null;
+        Publication publication = new Publication(++added, item, message, write, new CompletableFuture<>());
+        if (!dropsAtOnce(publication)) {
+            waiting.add(publication);
+            proceed();
         }
-        waiting.add(publication);
-        proceed();
         return publication.answer;
     }
 
-    /** If a silent link lost it, the server's earlier retained message would count as the newer one. */
-    private Message withHighestQos(Message retained) {
-        return new Message(retained.topic(), retained.payload(), bridge.qos(), true, null).with(retained.properties());
+    /** Of the retained messages of QoS 0 that an outage concerns, only the present values cross. */
+    private boolean dropsAtOnce(Publication publication) {
+        Item item = publication.item;
+        if (bridge.queuesQos0() || item.message().qos() != Qos.AT_MOST_ONCE || !isOfOutage.test(item)) {
+            return false;
+        }
+        if (publication.write != null) {
+            publication.write.requirePresentValue();
+            return false;
+        }
+        drop(publication, services.counters().ofOutage());
+        return true;
     }
 
-    /** If a message has no answer yet, it stays on its way, and the next {@link #add} of it waits for that answer. */
-    Answer answerNow(Item item, CompletableFuture<Answer> answer) {
-        if (answer.isDone()) {
-            return answer.join();
+    private void drop(Publication publication, Meters.Counter counter) {
+        counter.increment();
+        finish(publication, Answer.ACCEPTED);
+    }
+
+    private void finish(Publication publication, Answer answer) {
+        if (publication.write != null) {
+            publication.write.end();
         }
-        overdue.put(item, answer);
-        return Answer.unavailable("the server has not answered yet");
+        publication.answer.complete(answer);
     }
 
     /** The connection is about to end. */
@@ -96,14 +147,16 @@ final class OutboundMessages {
         connection = null;
     }
 
-    void connected(RemoteClient.Connection next) {
+    /** @param isOld tells the messages from before the end of the last outage */
+    void connected(RemoteClient.Connection next, Predicate<Item> isOld) {
         connection = next;
+        isOfOutage = isOld;
         proceed();
     }
 
     private void proceed() {
-        while (connection != null && !waiting.isEmpty() && (suspects == 0 || inFlight.isEmpty())) {
-            Publication next = waiting.element();
+        while (connection != null && !waiting.isEmpty() && !isPaused && hasRoomFor(waiting.first())) {
+            Publication next = waiting.first();
             if (next.write != null && !next.write.isDecided()) {
                 waiting.stream()
                         .limit(DECIDED_AHEAD)
@@ -111,35 +164,103 @@ final class OutboundMessages {
                         .forEach(write -> write.decide(this::proceed));
                 return;
             }
-            waiting.remove();
+            waiting.remove(next);
             if (next.message.properties().isExpired(services.host().millis())) { // [MQTT5-3.3.2-5]
-                services.counters().expired().increment();
-                next.answer.complete(Answer.ACCEPTED);
+                drop(next, services.counters().expired());
+            } else if (next.write != null && next.write.isOutdated()) {
+                drop(next, services.counters().ofOutage());
             } else {
-                inFlight.add(next);
-                // in a later task, so that answers which are there at once cause no recursion
-                CompletionStage<Void> unused = connection
-                        .publish(next.write == null ? next.message : next.write.send(next.message))
-                        .thenAccept(refusal -> PortCall.execute(loop, () -> answered(next, refusal)));
+                send(next, connection);
             }
         }
     }
 
+    private boolean hasRoomFor(Publication next) {
+        if (suspects > 0) {
+            return inFlight.isEmpty();
+        }
+        return !pace.isSlow()
+                || (inFlight.size() < pace.window()
+                        && inFlight.stream().noneMatch(each -> each.key().equals(next.key())));
+    }
+
+    private void send(Publication next, RemoteClient.Connection open) {
+        inFlight.add(next);
+        Message message =
+                marks.outbound(next.item.message(), next.write == null ? next.message : next.write.send(next.message));
+        // in a later task, so that answers which are there at once cause no recursion
+        CompletionStage<?> unused = open.publish(message)
+                .whenComplete((refusal, fault) -> PortCall.execute(loop, () -> {
+                    if (inFlight.remove(next)) {
+                        if (fault == null) {
+                            answered(next, refusal);
+                        } else {
+                            postpone(next, GatewayException.plainText(fault));
+                        }
+                        checkDrained();
+                    }
+                }));
+    }
+
     private void answered(Publication publication, Optional<String> refusal) {
-        if (inFlight.remove(publication)) {
-            suspects = Math.max(0, suspects - 1);
-            followsUnanswered = publication.message.qos() == Qos.AT_MOST_ONCE;
-            publication.answer.complete(refusal.map(Answer::refused).orElse(Answer.ACCEPTED));
-            proceed();
+        suspects = Math.max(0, suspects - 1);
+        followsUnanswered = publication.message.qos() == Qos.AT_MOST_ONCE;
+        if (doubted != null && doubted.number < publication.number) {
+            overtakes++;
+        } else {
+            doubted = null;
+            overtakes = 0;
+            pace.accepted();
+        }
+        state.waits(pace.problem());
+        finish(publication, refusal.map(Answer::refused).orElse(Answer.ACCEPTED));
+        proceed();
+    }
+
+    private void postpone(Publication publication, String reason) {
+        if (publication.equals(doubted) && overtakes >= MOST_OVERTAKES) {
+            answered(publication, Optional.of(reason + ", while other messages were accepted"));
+            return;
+        }
+        waiting.add(publication);
+        pace.refused(reason);
+        if (pace.problem() != null && inFlight.isEmpty() && publication.equals(waiting.first())) {
+            tryAnother(publication);
+        }
+        state.limited("the bridge has slowed down: " + reason);
+        state.waits(pace.problem());
+        if (!isPaused) {
+            isPaused = true;
+            Future<?> unused = loop.schedule(
+                    () -> {
+                        isPaused = false;
+                        proceed();
+                    },
+                    pace.pauseNanos(),
+                    TimeUnit.NANOSECONDS);
+        }
+    }
+
+    /** Servers also answer so if one message exceeds a quota. Another publisher's message shows that without a change of order. */
+    private void tryAnother(Publication refused) {
+        doubted = refused;
+        Publication other = waiting.tailSet(refused, false).stream()
+                .filter(each -> each.write == null || (each.write.isDecided() && !each.write.isOutdated()))
+                .min(Comparator.comparing(each -> each.key().equals(refused.key())))
+                .orElse(null);
+        if (other != null && connection != null) {
+            waiting.remove(other);
+            send(other, connection);
         }
     }
 
     /**
-     * Answers all messages. The session sends those again that are unavailable.
+     * The unanswered messages wait for the next connection.
      *
+     * @param isOutage false if the bridge stops
      * @return whether a message is blamed, or may be the cause
      */
-    boolean disconnected(String reason, boolean blamesMessage) {
+    boolean disconnected(String reason, boolean blamesMessage, boolean isOutage) {
         connection = null;
         boolean hasSuspects = blamesMessage && !inFlight.isEmpty();
         boolean isFound = hasSuspects && suspects > 0 && inFlight.size() == 1 && !followsUnanswered;
@@ -148,11 +269,35 @@ final class OutboundMessages {
         if (hasSuspects) {
             suspects = isFound ? 0 : inFlight.size();
         }
-        inFlight.forEach(each -> each.answer.complete(isFound ? Answer.refused(reason) : Answer.unavailable(reason)));
+        if (isFound) {
+            finish(inFlight.iterator().next(), Answer.refused(reason));
+        } else {
+            waiting.addAll(inFlight);
+        }
         inFlight.clear();
-        waiting.forEach(each -> each.answer.complete(Answer.unavailable(reason)));
-        waiting.clear();
-        overdue.values().removeIf(answer -> answer.isDone() && answer.join().kind() == Answer.Kind.UNAVAILABLE);
+        checkDrained();
+        if (isOutage) {
+            isOfOutage = item -> true;
+            waiting.removeIf(this::dropsAtOnce);
+        }
         return isCause;
+    }
+
+    /** Sends no further message. Completes when those on their way have their answers, or the connection has ended. */
+    CompletionStage<Void> drain() {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        drained = done;
+        if (connection != null) {
+            connection.withdrawUnsent();
+        }
+        pause();
+        checkDrained();
+        return done;
+    }
+
+    private void checkDrained() {
+        if (drained != null && inFlight.isEmpty()) {
+            drained.complete(null);
+        }
     }
 }

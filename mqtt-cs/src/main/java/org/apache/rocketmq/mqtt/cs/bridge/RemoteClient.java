@@ -9,7 +9,7 @@ import org.apache.rocketmq.mqtt.common.internal.Bridge;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.jspecify.annotations.Nullable;
 
-/** Connects to other servers with MQTT 5.0. Safe for any thread; no method blocks. */
+/** Connects to other MQTT servers. Safe for any thread; no method blocks. */
 public interface RemoteClient {
     /**
      * Makes one attempt to connect, with the persistent session of the bridge's client id. The connection never
@@ -28,6 +28,27 @@ public interface RemoteClient {
         ALL,
         OF_NEW_FILTERS,
         NONE
+    }
+
+    /** Whether a server returns the messages that the bridge has sent. */
+    enum Echoes {
+        NONE,
+        MAYBE,
+        ALWAYS
+    }
+
+    /**
+     * What the server of a connection offers.
+     *
+     * @param isMqtt5 otherwise each subscription brings all its retained messages
+     * @param limits a text for each thing that the server lacks or has shortened
+     */
+    record Terms(boolean isMqtt5, boolean retains, Echoes echoes, List<String> limits) {
+        public static final Terms FULL = new Terms(true, true, Echoes.NONE, List.of());
+
+        public Terms {
+            limits = List.copyOf(limits);
+        }
     }
 
     /** Gets the events of one connection in their order, on any thread. */
@@ -54,6 +75,11 @@ public interface RemoteClient {
 
     /** After the end, the stages of unanswered requests never complete. */
     interface Connection {
+        /** Known when the listener is told that it is connected. */
+        default Terms terms() {
+            return Terms.FULL;
+        }
+
         /**
          * Subscribes to the inbound filters with No Local, and then leaves the former ones.
          *
@@ -62,11 +88,20 @@ public interface RemoteClient {
         CompletionStage<List<String>> subscribe(Retained retained);
 
         /**
-         * Sends a message after the earlier ones. One of QoS 0 counts as accepted when it is written.
+         * Sends a message after the earlier ones. One of QoS 0 counts as accepted when it is written, or if it is
+         * retained, when the server has answered a later packet.
          *
-         * @return why the server refuses the message; empty if it has accepted it
+         * @return why the server refuses the message; empty if it has accepted it. Fails if the server may accept it later
          */
         CompletionStage<Optional<String>> publish(Message message);
+
+        /** The stages of the messages that have not begun to leave fail. */
+        default void withdrawUnsent() {}
+
+        /** Also grows while a message arrives. */
+        default long receivedBytes() {
+            return 0;
+        }
 
         /** Sends the acknowledgements that are due, and DISCONNECT. */
         void close(boolean endsSession);

@@ -2,12 +2,12 @@
 package org.apache.rocketmq.mqtt.cs.bridge;
 
 import io.netty.util.concurrent.EventExecutor;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.List;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
@@ -15,11 +15,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +44,7 @@ final class RetainedWrites {
     private final ClientId session;
 
     /** The keys of all maps are the names in this cluster. The messages in memory limit the size of these two. */
-    private final Map<TopicName, List<Outbound>> outbound = new HashMap<>();
+    private final Map<TopicName, Topic> outbound = new HashMap<>();
 
     private final Map<TopicName, CompletableFuture<Void>> lastInbound = new HashMap<>();
     /** The hash of the last payload that has crossed. Further topics than the limit are not remembered. */
@@ -50,22 +52,61 @@ final class RetainedWrites {
 
     private Consumer<TopicName> observer = topic -> {};
 
+    /** The topics that the server has shown or got since it had no session; null if it lacks none. */
+    private @Nullable Set<TopicName> atServer;
+
+    private int shownTopics;
+
+    /** The outbound messages of one topic that have no answer. They are numbered from 1. */
+    private static final class Topic {
+        int open;
+        /** How many of these have left with their flag. */
+        int sent;
+
+        long lastAdded;
+        /** The messages up to this number cross without their flag. */
+        long replacedUpTo;
+    }
+
     /** An outbound message, until it has its answer. */
     final class Outbound {
         private final Message message;
+        private final Topic topic;
+        private final long number;
+        private final boolean isFetched;
         private boolean isChecking;
         private boolean isChecked;
-        private boolean isReplaced;
+        private boolean needsPresentValue;
+        private boolean isPresentValue;
         private boolean isSent;
         private boolean hasEnded;
 
-        private Outbound(Message message) {
+        private Outbound(Message message, Topic topic, boolean isFetched) {
             this.message = message;
-            this.isChecked = message.revision() == 0; // its place among the retained messages is not known
+            this.topic = topic;
+            this.number = ++topic.lastAdded;
+            this.isFetched = isFetched;
+            // without a revision, its place among the retained messages is not known
+            this.isChecked = !isFetched || message.revision() == 0;
+            topic.open++;
+        }
+
+        /** The message crosses only if its topic has no other value by then. */
+        void requirePresentValue() {
+            needsPresentValue = true;
+            isChecked = false;
+        }
+
+        private boolean isReplaced() {
+            return number <= topic.replacedUpTo;
         }
 
         boolean isDecided() {
-            return isChecked || isReplaced;
+            return isChecked || isReplaced() || (needsPresentValue && number < topic.lastAdded);
+        }
+
+        boolean isOutdated() {
+            return needsPresentValue && (isReplaced() || number < topic.lastAdded || !isPresentValue);
         }
 
         /** Asks the metadata, because an earlier connection or another gateway may have stored the inbound message. */
@@ -77,9 +118,7 @@ final class RetainedWrites {
             CompletionStage<?> unused = present(message.topic())
                     .whenComplete((found, fault) -> PortCall.execute(loop, () -> {
                         if (fault == null) {
-                            isChecked = true;
-                            isReplaced |= found.map(this::isLaterInbound)
-                                    .orElse(!message.payload().isEmpty());
+                            checked(found.orElse(null));
                             then.run();
                         } else {
                             LOG.debug(
@@ -87,7 +126,7 @@ final class RetainedWrites {
                             Future<?> unusedTimer = loop.schedule(
                                     () -> {
                                         isChecking = false;
-                                        decide(then);
+                                        then.run(); // asks again, unless it is decided by now
                                     },
                                     1,
                                     TimeUnit.SECONDS);
@@ -95,24 +134,41 @@ final class RetainedWrites {
                     }));
         }
 
-        private boolean isLaterInbound(Message present) {
-            return session.equals(present.publisher()) && present.revision() > message.revision();
+        private void checked(@Nullable Message present) {
+            isChecking = false;
+            isChecked = true;
+            isPresentValue = Arrays.equals(
+                    message.payload().bytes(), (present == null ? Payload.EMPTY : present.payload()).bytes());
+            boolean hasLaterInbound = present == null
+                    ? !isPresentValue
+                    : session.equals(present.publisher()) && present.revision() > message.revision();
+            if (isFetched && hasLaterInbound && message.revision() != 0 && !isSent) {
+                topic.replacedUpTo = Math.max(topic.replacedUpTo, number);
+            }
         }
 
-        /** Returns the message to publish now. */
+        /** Returns the message to publish now. An earlier one that is sent again must not replace it. */
         Message send(Message remote) {
-            if (isReplaced) {
+            if (isReplaced()) {
                 return unretained(remote);
             }
+            topic.replacedUpTo = number - 1;
+            topic.sent += isSent ? 0 : 1;
             isSent = true;
-            remember(message);
+            if (isFetched) {
+                remember(message);
+            }
+            boolean unused = isNewAtServer(message.topic());
             observer.accept(message.topic());
             return remote;
         }
 
         void end() {
             hasEnded = true;
-            outbound.computeIfPresent(message.topic(), (topic, all) -> all.remove(this) && all.isEmpty() ? null : all);
+            topic.sent -= isSent ? 1 : 0;
+            if (--topic.open == 0) {
+                outbound.remove(message.topic());
+            }
         }
     }
 
@@ -144,10 +200,38 @@ final class RetainedWrites {
         return outbound.containsKey(topic);
     }
 
-    Outbound addOutbound(Message local) {
-        Outbound added = new Outbound(local);
-        outbound.computeIfAbsent(local.topic(), first -> new ArrayList<>()).add(added);
-        return added;
+    /** @param isFetched whether the server can send a retained message of the same topic */
+    Outbound addOutbound(Message local, boolean isFetched) {
+        return new Outbound(local, outbound.computeIfAbsent(local.topic(), first -> new Topic()), isFetched);
+    }
+
+    void serverMayLackAll() {
+        atServer = new HashSet<>();
+    }
+
+    /** Further topics than the limit get their value again. */
+    private boolean isNewAtServer(TopicName topic) {
+        return atServer != null && atServer.size() < MOST_REMEMBERED && atServer.add(topic);
+    }
+
+    void shownByServer(TopicName topic) {
+        shownTopics += isNewAtServer(topic) ? 1 : 0;
+    }
+
+    int shownTopics() {
+        return shownTopics;
+    }
+
+    boolean mayServerLackAny() {
+        return atServer != null;
+    }
+
+    boolean mayLackAtServer(TopicName topic) {
+        return atServer != null && !atServer.contains(topic) && !hasOutbound(topic);
+    }
+
+    void serverIsComplete() {
+        atServer = null;
     }
 
     /**
@@ -158,11 +242,14 @@ final class RetainedWrites {
      */
     Message addInbound(Message local, CompletableFuture<Void> end) {
         TopicName topic = local.topic();
-        List<Outbound> rivals = outbound.getOrDefault(topic, List.of());
-        if (rivals.stream().anyMatch(each -> each.isSent)) {
+        Topic rivals = outbound.get(topic);
+        if (rivals != null && rivals.sent > 0) {
             return unretained(local);
         }
-        rivals.forEach(each -> each.isReplaced = true);
+        if (rivals != null) {
+            rivals.replacedUpTo = rivals.lastAdded;
+        }
+        shownByServer(topic);
         observer.accept(topic);
         lastInbound.put(topic, end);
         CompletionStage<Void> unused = end.thenRun(() -> lastInbound.remove(topic, end));

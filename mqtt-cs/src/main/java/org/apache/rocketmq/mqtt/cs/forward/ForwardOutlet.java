@@ -2,12 +2,14 @@
 package org.apache.rocketmq.mqtt.cs.forward;
 
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.internal.Answer;
@@ -20,6 +22,7 @@ import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.internal.MemoryBudget.Use;
 import org.apache.rocketmq.mqtt.common.internal.MessageRule;
 import org.apache.rocketmq.mqtt.common.internal.OrderedRequests;
+import org.apache.rocketmq.mqtt.common.internal.Requests;
 import org.apache.rocketmq.mqtt.common.internal.Unread;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -60,7 +63,7 @@ final class ForwardOutlet implements Outlet {
     private final GroupServices loop;
     private final SessionOwner owner;
     private final QueueName direct;
-    private final OrderedRequests<Open> requests;
+    private final Requests<Open> requests;
     private final Meters.Counter accepted;
     private final Meters.Counter deadLetters;
     private final LogThrottle log;
@@ -92,11 +95,19 @@ final class ForwardOutlet implements Outlet {
         this.direct = loop.ports().queues().peerQueueOf(Forward.sessionOf(forward.name()));
         this.accepted = loop.ports().meters().counter("mqtt_forwarded", "result", "accepted");
         this.deadLetters = loop.ports().meters().counter("mqtt_forwarded", "result", "dead_letter");
-        this.requests = new OrderedRequests<>(
-                new OrderedRequests.Limits<>(forward.maxRequests(), forward.batchSize(), Open::weight),
-                new Results(),
-                task -> PortCall.execute(loop.executor(), () -> PortCall.run(task, owner)),
-                loop.host());
+        Executor executor = task -> PortCall.execute(loop.executor(), () -> PortCall.run(task, owner));
+        this.requests = forward.bridge() != null
+                ? new StreamedRequests<>(this::stream, new Results(), executor)
+                : new OrderedRequests<>(
+                        new OrderedRequests.Limits<>(forward.maxRequests(), forward.batchSize(), Open::weight),
+                        new Results(),
+                        executor,
+                        loop.host());
+    }
+
+    private CompletionStage<Answer> stream(Open message) {
+        return target.send(List.of(message.item), ChronoUnit.FOREVER.getDuration())
+                .thenApply(answers -> answers.get(0));
     }
 
     void takeFrom(SessionDelivery source) {

@@ -52,8 +52,8 @@ import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.access.AutoSubscriptions;
 import org.apache.rocketmq.mqtt.cs.bridge.BridgeServices;
 import org.apache.rocketmq.mqtt.cs.bridge.BridgeTarget;
-import org.apache.rocketmq.mqtt.cs.bridge.HiveMqClient;
 import org.apache.rocketmq.mqtt.cs.bridge.RemoteClient;
+import org.apache.rocketmq.mqtt.cs.bridge.SocketClient;
 import org.apache.rocketmq.mqtt.cs.connect.ConnectMeters;
 import org.apache.rocketmq.mqtt.cs.forward.Forwarders;
 import org.apache.rocketmq.mqtt.cs.group.GroupStatus;
@@ -318,7 +318,7 @@ public final class MqttServer implements AutoCloseable {
     }
 
     public RemoteClient remoteClient() {
-        return new HiveMqClient(host, settings.maxPacketSize());
+        return new SocketClient(host, network, settings.maxPacketSize());
     }
 
     /** To be called before {@link #start}. */

@@ -146,7 +146,7 @@ final class ModelConnection implements RemoteClient.Connection {
             server.publish(this, message);
             toClient(() -> refusal.complete(Optional.empty()));
         });
-        if (message.qos() == Qos.AT_MOST_ONCE && !hasEnded) {
+        if (message.qos() == Qos.AT_MOST_ONCE && !message.retain() && !hasEnded) {
             refusal.complete(Optional.empty());
         }
         return refusal;

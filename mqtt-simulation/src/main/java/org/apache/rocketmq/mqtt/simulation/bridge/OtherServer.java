@@ -161,9 +161,7 @@ public final class OtherServer {
 
     void disconnect(ModelConnection connection, boolean endsSession) {
         sessionOf(connection).connection = null;
-        if (endsSession
-                || connection.isForRetained
-                || connection.bridge.inbound().isEmpty()) {
+        if (endsSession || connection.isForRetained) {
             sessions.remove(connection.bridge.clientId());
         }
         connection.closeByServer("closed");

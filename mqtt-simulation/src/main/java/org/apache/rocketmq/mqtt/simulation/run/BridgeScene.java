@@ -91,7 +91,9 @@ final class BridgeScene {
                 Qos.AT_LEAST_ONCE,
                 true,
                 new ClientId("bridge"),
-                Bridge.Credentials.NONE);
+                Bridge.Credentials.NONE,
+                true,
+                false);
         cluster.gateway(0).tell(gateway -> {
             CompletionStage<Void> unused = gateway.devices()
                     .forwards()

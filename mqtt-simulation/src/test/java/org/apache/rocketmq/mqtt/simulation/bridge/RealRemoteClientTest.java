@@ -11,18 +11,23 @@ import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.compare.Mosquitto;
 import org.apache.rocketmq.mqtt.common.internal.Host;
-import org.apache.rocketmq.mqtt.cs.bridge.HiveMqClient;
+import org.apache.rocketmq.mqtt.cs.Network;
 import org.apache.rocketmq.mqtt.cs.bridge.RemoteClient;
+import org.apache.rocketmq.mqtt.cs.bridge.SocketClient;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** HiveMQ's client and mosquitto. */
+/** The bridge's client and mosquitto. */
 @Tag("slow")
 final class RealRemoteClientTest extends RemoteClientContract {
     private final Mosquitto server;
@@ -33,7 +38,7 @@ final class RealRemoteClientTest extends RemoteClientContract {
 
     @Override
     RemoteClient client() {
-        return new HiveMqClient(Host.system(), 1 << 20);
+        return new SocketClient(Host.system(), Network.system(), 1 << 20);
     }
 
     @Override
@@ -58,18 +63,62 @@ final class RealRemoteClientTest extends RemoteClientContract {
     void stopServer() {
         server.close();
         await(() -> Thread.getAllStackTraces().keySet().stream()
-                .noneMatch(thread -> thread.getName().equals("mqtt-bridge")));
+                .noneMatch(thread -> thread.getName().startsWith("mqtt-bridge")));
     }
 
     @Test
-    void namesTheVersionIfAServerClosesWithoutAnAnswer() throws IOException {
-        try (ServerSocket former = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            Peer peer = new Peer(bridge("bridge", "a"), URI.create("mqtt://127.0.0.1:" + former.getLocalPort()));
-            try (Socket socket = former.accept()) {
-                assertThat(socket.getInputStream().read()).isEqualTo(0x10);
-                socket.shutdownOutput();
+    void triesEachVersionIfAServerClosesWithoutAnAnswer() throws IOException {
+        try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            Peer peer = peerOf(other);
+            for (int level : List.of(5, 0x84, 4)) {
+                try (Socket socket = other.accept()) {
+                    assertThat(levelOfConnect(socket)).isEqualTo(level);
+                }
+            }
 
-                assertThat(result(peer.end)).contains("expected: MQTT 5.0");
+            assertThat(result(peer.end)).contains("without an answer", "mqtts://");
+        }
+    }
+
+    private Peer peerOf(ServerSocket other) {
+        return new Peer(bridge("bridge", "a"), URI.create("mqtt://127.0.0.1:" + other.getLocalPort()));
+    }
+
+    private static int levelOfConnect(Socket socket) throws IOException {
+        InputStream in = socket.getInputStream();
+        return in.readNBytes(in.readNBytes(2)[1])[6] & 0xFF;
+    }
+
+    private static void send(Socket socket, String hex) throws IOException {
+        socket.getOutputStream().write(HexFormat.of().parseHex(hex.replace(" ", "")));
+    }
+
+    private static void expect(Socket socket, String hex) throws IOException {
+        byte[] expected = HexFormat.of().parseHex(hex.replace(" ", ""));
+        assertThat(socket.getInputStream().readNBytes(expected.length)).isEqualTo(expected);
+    }
+
+    @Test
+    void followsTheLimitsOfTheConnAck() throws IOException {
+        try (ServerSocket cloud = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            Peer peer = peerOf(cloud);
+            try (Socket socket = cloud.accept()) {
+                assertThat(levelOfConnect(socket)).isEqualTo(5);
+                send(socket, "20 0f 0000 0c 210001 2401 2500 1100000e10");
+                assertThat(result(peer.hasSession)).isFalse();
+
+                CompletableFuture<?> first =
+                        peer.connection.publish(message("a", "1", true)).toCompletableFuture();
+                CompletionStage<Optional<String>> second = peer.connection.publish(message("a", "2", false));
+                expect(socket, "32 07 000161 0001 00 31");
+                send(socket, "40 03 0001 97");
+                expect(socket, "32 07 000161 0002 00 32");
+                send(socket, "40 03 0002 87");
+
+                assertThat(result(second)).contains("the server answered: not authorized");
+                assertThat(first).isCompletedExceptionally();
+                assertThat(peer.connection.terms().echoes()).isEqualTo(RemoteClient.Echoes.MAYBE);
+                assertThat(peer.connection.terms().limits().toString()).contains("no retained messages", "3600 s");
             }
         }
     }
@@ -115,14 +164,26 @@ final class RealRemoteClientTest extends RemoteClientContract {
     }
 
     @Test
-    void refusesAServerWithoutMqtt5ByName() throws IOException {
+    void worksWithAServerThatHasOnlyMqtt311() throws IOException {
         try (ServerSocket former = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            Peer peer = new Peer(bridge("bridge", "a"), URI.create("mqtt://127.0.0.1:" + former.getLocalPort()));
+            Peer peer = peerOf(former);
+            for (int level : List.of(5, 0x84)) {
+                try (Socket socket = former.accept()) {
+                    assertThat(levelOfConnect(socket)).isEqualTo(level);
+                    send(socket, "20 02 0001"); // [MQTT-3.1.2-2]
+                }
+            }
             try (Socket socket = former.accept()) {
-                assertThat(socket.getInputStream().read()).isEqualTo(0x10);
-                socket.getOutputStream().write(new byte[] {0x20, 2, 0, 1}); // [MQTT-3.1.2-2]
+                assertThat(levelOfConnect(socket)).isEqualTo(4);
+                send(socket, "20 02 0100  32 06 000161 0007 78");
 
-                assertThat(result(peer.end)).contains("only MQTT 3.1.1");
+                assertThat(peer.payloadsUpTo("x")).hasSize(1);
+                assertThat(peer.connection.terms().echoes()).isEqualTo(RemoteClient.Echoes.ALWAYS);
+                peer.acknowledgements.get(0).run();
+                CompletionStage<List<String>> problems = peer.connection.subscribe(RemoteClient.Retained.NONE);
+                expect(socket, "40 02 0007  82 06 0001 000161 01");
+                send(socket, "90 03 0001 01");
+                assertThat(result(problems)).isEmpty();
             }
         }
     }

@@ -123,7 +123,9 @@ abstract class RemoteClientContract {
                 Qos.AT_LEAST_ONCE,
                 true,
                 new ClientId(id),
-                Bridge.Credentials.NONE);
+                Bridge.Credentials.NONE,
+                true,
+                false);
     }
 
     final Peer subscribed(String id, String filter, String... former) {

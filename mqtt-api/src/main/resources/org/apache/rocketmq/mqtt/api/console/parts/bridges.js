@@ -20,11 +20,14 @@ export function bridgeFacts({ bridge }) {
   return [
     [t('state'), bridge.state ? html`${t(`bridge.state.${bridge.state}`)} (${ago(bridge.since)})` : '–'],
     [t('bridge.lastFailure'), bridge.lastFailure ? html`${visible(bridge.lastFailure)} (${ago(bridge.lastFailureAt)})` : '–'],
+    [t('bridge.limits'), bridge.limits?.length ? bridge.limits.map((limit) => html`<div>${visible(limit)}</div>`) : '–'],
     [t('bridge.received'), number(bridge.received)],
     [t('bridge.localPrefix'), visible(bridge.localPrefix || '–')],
     [t('bridge.remotePrefix'), visible(bridge.remotePrefix || '–')],
     [t('bridge.qos'), bridge.qos],
     [t('bridge.retain'), yesOrNo(bridge.retain)],
+    [t('bridge.queueQos0'), yesOrNo(bridge.queueQos0)],
+    [t('bridge.relay'), yesOrNo(bridge.relay)],
     [t('bridge.clientId'), visible(bridge.clientId)],
     [t('bridge.password'), yesOrNo(bridge.hasPassword)],
     [t('bridge.trustedCertificates'), yesOrNo(bridge.hasTrustedCertificates)],
@@ -52,6 +55,10 @@ export function bridgeForm(former, taken = []) {
         <label>${t('bridge.qos')} <input name="qos" type="number" min="0" max="1" required .value=${String(bridge.qos ?? 1)} /></label>
         <label class="check"><input type="checkbox" name="retain" .checked=${bridge.retain ?? true} /> ${t('bridge.retain')}</label>
       </div>
+      <div class="filters">
+        <label class="check"><input type="checkbox" name="queueQos0" .checked=${bridge.queueQos0 ?? false} /> ${t('bridge.queueQos0')}</label>
+        <label class="check"><input type="checkbox" name="relay" .checked=${bridge.relay ?? true} /> ${t('bridge.relay')}</label>
+      </div>
       <div class="filters">${text('clientId')} ${text('username')}</div>
       <div class="filters">
         <label>${t('bridge.password')} <input name="password" type="password" autocomplete="new-password" placeholder=${hint(bridge.hasPassword)} /></label>
@@ -78,6 +85,8 @@ function save(event, former) {
     remotePrefix: fields.remotePrefix,
     qos: Number(fields.qos),
     retain: Boolean(fields.retain),
+    queueQos0: Boolean(fields.queueQos0),
+    relay: Boolean(fields.relay),
     clientId: fields.clientId || undefined,
     username: fields.username,
     ...Object.fromEntries(SECRETS.map((key) => [key, secret(key)])),

@@ -1,0 +1,212 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.bridge;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.Bridge;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.cs.LogText;
+import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.bridge.ServerPacket.Reason;
+
+/**
+ * Sends the requests of one socket within the limits of the server, and matches the answers. The caller limits the
+ * messages. The connection's thread owns it.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // a write fails only with the socket
+final class ClientRequests {
+    private final Channel channel;
+    private final ClientPackets packets;
+    private final ServerLimits limits;
+    private final InstantSource clock;
+    private final Deque<Publication> unsent = new ArrayDeque<>();
+
+    /** By packet ID, oldest first. */
+    private final Map<Integer, Publication> inFlight = new LinkedHashMap<>();
+
+    private final Map<Integer, CompletableFuture<Reason>> filters = new HashMap<>();
+
+    /** For each unanswered PINGREQ, the retained messages of QoS 0 that the server has read when it answers. */
+    private final Deque<List<Publication>> pings = new ArrayDeque<>();
+
+    private List<Publication> beforeNextPing = new ArrayList<>();
+    private int lastId;
+    private boolean isDue;
+    private boolean isStopped;
+
+    private record Publication(Message message, CompletableFuture<Optional<String>> refusal) {
+        void accept() {
+            refusal.complete(Optional.empty());
+        }
+
+        void answer(Reason reason) {
+            String text = "the server answered: " + reason;
+            if (reason.isTemporary()) {
+                refusal.completeExceptionally(new GatewayException(Category.RETRY, text));
+            } else {
+                refusal.complete(reason.isError() ? Optional.of(text) : Optional.empty());
+            }
+        }
+    }
+
+    ClientRequests(Channel channel, ClientPackets packets, ServerLimits limits, InstantSource clock) {
+        this.channel = channel;
+        this.packets = packets;
+        this.limits = limits;
+        this.clock = clock;
+    }
+
+    /** One request for each filter, because some servers close the connection if it has many. */
+    CompletionStage<List<String>> subscribe(Bridge bridge, RemoteClient.Retained retained, boolean keepsRetainFlag) {
+        Qos qos = limits.hasQos1() ? bridge.qos() : Qos.AT_MOST_ONCE;
+        List<CompletableFuture<Optional<String>>> problems = bridge.inbound().stream()
+                .map(filter -> request(id -> packets.subscribe(id, filter, qos, retained, keepsRetainFlag))
+                        .thenApply(answer -> problemOf(filter, qos, answer)))
+                .toList();
+        return Stages.all(problems)
+                .thenApply(all ->
+                        problems.stream().flatMap(each -> each.join().stream()).toList());
+    }
+
+    private static Optional<String> problemOf(TopicFilter filter, Qos wanted, Reason answer) {
+        return answer.isError() || answer.code() < wanted.level()
+                ? Optional.of("the server answers the filter " + LogText.of(filter.value()) + " with: "
+                        + (answer.isError() ? answer : "granted qos " + answer.code()))
+                : Optional.empty();
+    }
+
+    /** A filter that stays does no harm, because the bridge drops its messages. */
+    void unsubscribe(TopicFilter filter) {
+        request(id -> packets.unsubscribe(id, filter));
+    }
+
+    private CompletableFuture<Reason> request(IntFunction<ByteBuf> packet) {
+        CompletableFuture<Reason> answer = new CompletableFuture<>();
+        int id = nextId();
+        filters.put(id, answer);
+        channel.writeAndFlush(packet.apply(id));
+        return answer;
+    }
+
+    private int nextId() {
+        do {
+            lastId = lastId % 0xFFFF + 1;
+        } while (inFlight.containsKey(lastId) || filters.containsKey(lastId));
+        return lastId;
+    }
+
+    void publish(Message message, CompletableFuture<Optional<String>> refusal) {
+        unsent.add(new Publication(message, refusal));
+        proceed();
+    }
+
+    /** Sends in a later task, so that messages share a segment. */
+    void proceed() {
+        if (!isDue) {
+            isDue = true;
+            PortCall.execute(channel.eventLoop(), this::send);
+        }
+    }
+
+    /** Acknowledgements and pings must not wait behind all messages, so these wait for room in the socket. */
+    private void send() {
+        isDue = false;
+        while (!isStopped && !unsent.isEmpty() && channel.isWritable()) {
+            boolean needsId = unsent.element().message.qos() != Qos.AT_MOST_ONCE && limits.hasQos1();
+            if (needsId && inFlight.size() >= limits.window()) { // [MQTT5-3.3.4-7]
+                break;
+            }
+            write(unsent.remove(), needsId ? nextId() : 0);
+        }
+        if (!isStopped && pings.isEmpty() && !beforeNextPing.isEmpty()) {
+            ping();
+        }
+        channel.flush();
+    }
+
+    private void write(Publication next, int id) {
+        Message message = next.message;
+        ByteBuf packet = packets.publish(id, message, message.retain() && limits.retains(), clock.millis());
+        if (packet.readableBytes() > limits.maxPacketSize()) { // [MQTT5-3.2.2-15]
+            next.refusal.complete(Optional.of("packet of " + packet.readableBytes() + " bytes (expected: at most "
+                    + limits.maxPacketSize() + ", the limit of the server)"));
+            packet.release();
+            return;
+        }
+        ChannelFuture written = channel.write(packet);
+        if (id != 0) {
+            inFlight.put(id, next);
+        } else if (message.retain() || message.qos() != Qos.AT_MOST_ONCE) {
+            beforeNextPing.add(next);
+        } else {
+            written.addListener(done -> {
+                if (done.isSuccess()) {
+                    next.accept();
+                }
+            });
+        }
+    }
+
+    void ping() {
+        pings.add(beforeNextPing);
+        beforeNextPing = new ArrayList<>();
+        channel.writeAndFlush(ClientPackets.ping());
+    }
+
+    /** Returns false if the packet is no answer. */
+    boolean answered(ServerPacket packet) {
+        if (packet instanceof ServerPacket.Ack ack) {
+            Optional.ofNullable(inFlight.remove(ack.id())).ifPresent(message -> message.answer(ack.reason()));
+            Optional.ofNullable(filters.remove(ack.id())).ifPresent(filter -> filter.complete(ack.reason()));
+        } else if (packet instanceof ServerPacket.Pong) {
+            Objects.requireNonNullElse(pings.poll(), List.<Publication>of()).forEach(Publication::accept);
+        } else {
+            return false;
+        }
+        proceed();
+        return true;
+    }
+
+    void refuseAll(Reason reason) {
+        inFlight.values().forEach(each -> each.answer(reason));
+    }
+
+    void withdrawUnsent() {
+        GatewayException stop = new GatewayException(Category.RETRY, "the bridge stops");
+        unsent.forEach(each -> each.refusal.completeExceptionally(stop));
+        unsent.clear();
+    }
+
+    /** The bytes that the server may have to read for its next answer. */
+    long oldestBytes() {
+        return Stream.concat(
+                        inFlight.values().stream().limit(1),
+                        pings.stream().limit(1).flatMap(List::stream))
+                .mapToLong(each -> each.message.payload().size())
+                .sum();
+    }
+
+    void stop() {
+        isStopped = true;
+    }
+}
