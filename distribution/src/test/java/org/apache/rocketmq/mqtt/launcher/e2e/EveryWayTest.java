@@ -186,7 +186,7 @@ final class EveryWayTest extends AccessFixture {
     }
 
     @Test
-    @Way({"Session.start", "Session.resume", "SubscriptionResume.resume", "InflightResender.send"})
+    @Way({"Session.continueStored", "Session.resume", "SubscriptionResume.resume", "InflightResender.send"})
     void resendToADeviceWhoseRightsWereNarrowed() throws Exception {
         service.retain(secret, PAYLOAD);
         PacketClient device = subscribed(stored(USER, "CONNACK 0"), open, secret);
