@@ -156,6 +156,8 @@ final class BridgeScene {
             findings.add(new Finding("bridge-loop", outbound.payload().utf8() + " came back to the other server."));
         }
         history.find(outbound.payload().bytes())
+                // A server without a session also gets the values that were retained before the bridge.
+                .filter(message -> !message.retain || message.sent >= subscription.granted)
                 // The other server's outages are unknown to the checks, and excuse a repetition.
                 .filter(message -> !hadOutage || message.deliveries.stream().noneMatch(subscription::explains))
                 .ifPresent(message -> {
