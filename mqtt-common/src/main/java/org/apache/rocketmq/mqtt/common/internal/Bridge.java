@@ -136,7 +136,7 @@ public record Bridge(
         return !queuesQos0 || relays;
     }
 
-    /** One of these filters of this cluster whose topics the bridge also fetches; null if there is none. */
+    /** Returns the first outbound filter that overlaps an inbound filter, or null. */
     public @Nullable TopicFilter commonFilter(List<TopicFilter> outbound) {
         List<TopicFilter> fetched = inbound.stream()
                 .map(filter -> new TopicFilter(localPrefix + filter.value().substring(remotePrefix.length())))

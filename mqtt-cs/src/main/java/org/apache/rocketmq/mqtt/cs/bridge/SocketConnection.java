@@ -142,7 +142,7 @@ final class SocketConnection implements RemoteClient.Connection {
             return tls.build();
         }
 
-        /** Also a bridge that only sends has a session, whose loss shows that the server may lack retained messages. */
+        /** Each bridge asks for a stored session. If the server loses it, it may have lost retained messages too. */
         @Override
         public void channelActive(ChannelHandlerContext context) {
             client.network.limitUnsent(channel, LinkWatch.PIECE_BYTES);
