@@ -287,7 +287,6 @@ public final class DataServer implements AutoCloseable {
         cluster.listen(subscribedQueues);
         cluster.listen(health);
         cluster.useFeatures(gateways.nodes()::allSupport);
-        cluster.commitLogs().shareWith(() -> gateways.nodes().living().size() > 1);
         SendSettings sending = settings.forSending();
         cluster.calls()
                 .sends()

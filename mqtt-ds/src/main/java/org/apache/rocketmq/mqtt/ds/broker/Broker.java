@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.ds.broker;
 
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.Host;
@@ -46,8 +45,6 @@ public final class Broker {
 
     /** A controller needs longer to make a master a slave, wait until it is in sync, and elect it again. */
     static final long EPOCH_LEASE_MILLIS = 1_000;
-
-    private static final int FORMER_MASTERS = 8;
 
     private static final Logger LOG = LoggerFactory.getLogger(Broker.class);
     private static final long REMOVED_AFTER_NANOS = 600_000_000_000L;
@@ -94,7 +91,6 @@ public final class Broker {
     private final AtomicValue<BrokerServers> servers;
     private volatile boolean changesOrder;
     private volatile boolean hadSlave;
-    private volatile List<String> formerMasters = List.of();
     private volatile boolean isForgotten;
     private volatile long listedGeneration;
     private volatile @Nullable BrokerProgress progress;
@@ -137,17 +133,8 @@ public final class Broker {
     }
 
     void moveTo(String newAddress) {
-        formerMasters = Stream.concat(Stream.of(address()), formerMasters.stream())
-                .distinct()
-                .limit(FORMER_MASTERS)
-                .toList();
         servers.update(now -> now.withMaster(newAddress));
         wasAway();
-    }
-
-    /** Whether the master was replaced before. It may have kept the end of its old log, where the last master had other messages. */
-    boolean hasFormerMaster() {
-        return formerMasters.contains(address());
     }
 
     void listed(Map<Long, String> addresses, boolean masterAnswers) {

@@ -44,7 +44,6 @@ final class CommitLogCheck {
     private final Broker broker;
     private final Supplier<CompletionStage<Void>> adopt;
     private final Executor owner;
-    private final boolean isOnlyGateway;
 
     // As they were before the first request:
     private final int absences;
@@ -58,9 +57,7 @@ final class CommitLogCheck {
             NameServerCalls nameServer,
             CommitLogStateStore store,
             Broker broker,
-            Supplier<CompletionStage<Void>> adopt,
-            boolean isOnlyGateway) {
-        this.isOnlyGateway = isOnlyGateway;
+            Supplier<CompletionStage<Void>> adopt) {
         this.adopt = adopt;
         this.owner = calls.connections.owner;
         this.calls = calls;
@@ -175,17 +172,16 @@ final class CommitLogCheck {
 
     private CompletionStage<Result> findChange(@Nullable Map<String, String> settings, Map<String, String> info) {
         long bootMillis = RuntimeInfo.bootMillis(info);
-        // Other gateways may have read further in the former log. That must not cost old messages their positions.
-        // The log of a former master can differ before the mark, although it reaches further.
-        boolean isMarkComplete =
-                ((isOnlyGateway && !broker.hasFormerMaster()) || !known.hasSpareStarts(RuntimeInfo.logStart(info)))
-                        && (broker.progress() != null || store.isLastMark(broker.name(), known.mark()));
+        // Other gateways may have read beyond the mark, and a former master can differ before it. So each new master
+        // starts a generation, unless that would cost old messages their positions.
+        boolean trustsMark = !known.hasSpareStarts(RuntimeInfo.logStart(info))
+                && (broker.progress() != null || store.isLastMark(broker.name(), known.mark()));
         MasterChange change = new MasterChange(
                 calls.admin().masterOf(broker),
                 nameServer,
                 known,
                 broker.doubts.mastersSince(known.term()),
-                isMarkComplete,
+                trustsMark,
                 calls.host().millis());
         if (bootMillis == 0) {
             return CompletableFuture.completedStage(new Result(MasterTerm.UNKNOWN, OptionalLong.empty()));

@@ -11,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -57,7 +56,6 @@ public final class CommitLogTracker {
     private final Map<Broker, Master> masters = new ConcurrentHashMap<>();
     private final Map<Broker, SharedRequest> adoptions = new HashMap<>(); // of the owner
     private final Executor owner;
-    private volatile BooleanSupplier hasOtherGateways = () -> false;
     private volatile boolean closed;
 
     /** A former master that hangs must not delay the requests to the new one. */
@@ -78,11 +76,6 @@ public final class CommitLogTracker {
         this.store = store;
         this.unavailable = calls.connections.unavailable;
         this.listener = listener;
-    }
-
-    /** Other gateways may have read beyond the marks of this one, so with them each new master starts a generation. */
-    public void shareWith(BooleanSupplier otherGateways) {
-        hasOtherGateways = otherGateways;
     }
 
     /**
@@ -223,8 +216,7 @@ public final class CommitLogTracker {
         boolean isFirst = broker.progress() == null;
         boolean mayHaveRestarted = broker.mayHaveOtherLog();
         int connectionsEnded = broker.interruptedSends().connectionsEnded();
-        return new CommitLogCheck(
-                        calls, nameServer, store, broker, () -> read(List.of(broker)), !hasOtherGateways.getAsBoolean())
+        return new CommitLogCheck(calls, nameServer, store, broker, () -> read(List.of(broker)))
                 .run(withProgress)
                 .thenApply(verdict -> {
                     if (mayHaveRestarted) { // or the next message would find the dead link, and move its topics

@@ -32,6 +32,7 @@ import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogState;
 import org.apache.rocketmq.mqtt.ds.broker.log.LogEndRequest;
+import org.apache.rocketmq.mqtt.ds.broker.log.MasterTerm;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.remoting.protocol.EpochEntry;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
@@ -102,31 +103,14 @@ final class MasterChangeTest {
     }
 
     @Test
-    void keepsTheGenerationIfTheNewEpochStartsAtTheMark() throws Exception {
-        firstMaster(CONTROLLER);
-        Cluster one = gateway();
-        Cluster other = gateway();
-        newMaster(CONTROLLER, RUNNING, END);
-        epochs(0, MARK);
-        broker(other).wasAway();
-
-        assertThat(checked(one).mark()).isEqualTo(END);
-        one.commitLogs().close();
-        broker(other).acknowledgedAt(END - 100); // a notice of the first gateway
-
-        assertThat(checked(other).mark()).isEqualTo(END);
-    }
-
-    /** The running gateway has delivered the new master's messages. In a new generation they would come again. */
-    @Test
-    void aGatewayThatStartsJustAfterAFailoverKeepsTheGeneration() throws Exception {
+    void aGatewayThatStartsJustAfterAFailoverStartsNoFurtherGeneration() throws Exception {
         firstMaster(CONTROLLER);
         Cluster running = gateway();
         newMaster(CONTROLLER, RUNNING, END);
         epochs(0, MARK);
-        assertThat(checked(running).mark()).isEqualTo(END);
+        assertNewFrom(MARK, checked(running));
 
-        assertThat(checked(gateway()).mark()).isEqualTo(END);
+        assertNewFrom(MARK, checked(gateway()));
     }
 
     @Test
@@ -135,14 +119,14 @@ final class MasterChangeTest {
         Cluster running = gateway();
         CommitLogStateStore starting = new CommitLogStateStore(metadata);
         done(starting.load());
-        CommitLogState asPrecaution = broker(running).logState().nextGeneration(MARK, END, 0);
+        CommitLogState asPrecaution = broker(running).logState().nextGeneration(7_000, END, 0);
         newMaster(CONTROLLER, RUNNING, END);
         epochs(0, MARK);
 
         Broker broker = checked(running);
 
         assertThat(done(starting.begin(broker, asPrecaution))).isFalse();
-        assertThat(checked(running).mark()).isEqualTo(END);
+        assertNewFrom(MARK, checked(running));
     }
 
     /** A controller elects the same master again after it has missed heartbeats. The connections stay open. */
@@ -240,15 +224,17 @@ final class MasterChangeTest {
         assertNewFrom(7_000, checked(gateway()));
     }
 
+    /** It may be a former master, whose log differs before the mark although it reaches further. */
     @Test
-    void searchesNothingAfterAnOrderlyRestart() throws Exception {
+    void startsAGenerationForAMasterThatFollowsAnOrderlyRestartOfTheGateway() throws Exception {
         firstMaster("");
         gateway().commitLogs().close();
+        Cluster restarted = gateway();
 
-        newMaster("", JUST_STARTED, END - MARK);
+        newMaster("", JUST_STARTED, END - 9_500);
+        queue(BOOT - 1, 9_400, BOOT + 1, 9_500);
 
-        assertThat(checked(gateway()).mark()).isEqualTo(END);
-        assertThat(server.asked()).doesNotContain(RequestCode.GET_TOPIC_STATS_INFO);
+        assertNewFrom(9_500, checked(restarted));
     }
 
     /** Sessions may have read beyond the mark, which the gateway had no time to store. */
@@ -334,17 +320,19 @@ final class MasterChangeTest {
         return MessageDecoder.encode(message, false);
     }
 
-    /** Release 9dc8cae3 decides like an only gateway. */
+    /** Release 9dc8cae3 continues the generation if it misses no message. */
     @Test
     void startsNoGenerationAsAPrecautionAfterAnotherGatewayHasContinuedTheLog() throws Exception {
         firstMaster(CONTROLLER);
-        Cluster former = gateway();
         Cluster upgraded = gateway();
-        upgraded.commitLogs().shareWith(() -> true);
+        CommitLogStateStore former = new CommitLogStateStore(metadata);
+        done(former.load());
+        CommitLogState continued =
+                broker(upgraded).logState().inTerm(new MasterTerm(BOOT, 2), 0).reaching(END, 0);
+        assertThat(done(former.enter(broker(upgraded), continued))).isTrue();
         newMaster(CONTROLLER, RUNNING, END);
         epochs(0, MARK);
 
-        assertThat(checked(former).mark()).isEqualTo(END);
         assertThat(checked(upgraded).mark()).isEqualTo(END);
     }
 
@@ -352,7 +340,6 @@ final class MasterChangeTest {
     void messagesKeepTheirPositionsThroughManyRestarts() throws Exception {
         firstMaster("");
         Cluster gateway = gateway();
-        gateway.commitLogs().shareWith(() -> true);
         for (int restart = 1; restart <= 70; restart++) {
             server.reports(runtimeInfo(MARK, BOOT + restart, JUST_STARTED, 0), "");
             queue(1, 8_800, 2, 8_900);
@@ -430,7 +417,6 @@ final class MasterChangeTest {
         firstMaster(CONTROLLER);
         Cluster one = gateway();
         Cluster other = gateway();
-        one.commitLogs().shareWith(() -> true);
         newMaster(CONTROLLER, RUNNING, END);
         epochs(0, MARK);
 
@@ -514,7 +500,6 @@ final class MasterChangeTest {
     void theFirstOfSeveralGatewaysStartsAGenerationAfterARestart(boolean isRegistered) throws Exception {
         firstMaster("");
         Cluster gateway = gateway();
-        gateway.commitLogs().shareWith(() -> true);
         newMaster("", JUST_STARTED, END - MARK);
         queue(BOOT - 1, 8_900, BOOT + 1, MARK);
         if (!isRegistered) {

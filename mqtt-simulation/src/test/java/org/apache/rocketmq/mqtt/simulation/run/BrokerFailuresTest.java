@@ -173,13 +173,18 @@ final class BrokerFailuresTest {
         assertNoFindings(Replication.NONE);
     }
 
-    @Test
-    void aSingleGatewayMissesNoMessageOfAFormerMasterWithALongerLog() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSingleGatewayMissesNoMessageOfAFormerMasterWithALongerLog(boolean restartsInBetween) {
         fault(7_000, BrokerFault.REPLICATION_LAG, 4_000);
         at(7_100, new Action.Publish(WRITER, new Content(List.of("b/x", "b/x"), 0, Content.Option.PADDING, 50_000)));
         fault(8_000, BrokerFault.FAILOVER, 20_000);
         at(13_000, PUBLISH);
-        fault(15_000, BrokerFault.FAILOVER, 20_000);
+        if (restartsInBetween) {
+            steps.add(new ServerFault(
+                    Duration.ofSeconds(14), Target.gateway(0), ServerFault.How.STOP, Duration.ofSeconds(1)));
+        }
+        fault(22_000, BrokerFault.FAILOVER, 20_000);
         at(40_000, PUBLISH);
         at(41_000, PUBLISH);
         BrokerSetup broker = new BrokerSetup(Flavour.V4_9, Replication.ASYNC_SLAVE, false, true, false);

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param known the state before the master was asked
  * @param unstored masters that have followed the known one, but that the metadata lacks
- * @param isMarkComplete false if sessions may have read beyond the mark: on another gateway, or before a crash
+ * @param trustsMark whether a new master continues the generation if its own messages begin behind the mark
  * @param nowMillis when the runtime info had arrived, by the gateway's clock
  */
 public record MasterChange(
@@ -32,7 +32,7 @@ public record MasterChange(
         NameServerCalls nameServer,
         CommitLogState known,
         List<Author> unstored,
-        boolean isMarkComplete,
+        boolean trustsMark,
         long nowMillis) {
 
     /** The uptime is rounded to seconds, and the clocks of two masters differ a little. No failover is faster. */
@@ -162,7 +162,7 @@ public record MasterChange(
     /** A generation that starts exactly at the new messages does no harm, even if nothing was lost. */
     private OptionalLong ifCut(long firstNewOffset) {
         boolean mayBeCut =
-                known.positionOf(firstNewOffset) < known.mark() || (!isMarkComplete && known.hasSpareGenerations());
+                known.positionOf(firstNewOffset) < known.mark() || (!trustsMark && known.hasSpareGenerations());
         return mayBeCut ? OptionalLong.of(firstNewOffset) : OptionalLong.empty();
     }
 
