@@ -22,19 +22,25 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.apache.rocketmq.mqtt.common.compare.Mosquitto;
 import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
 import org.apache.rocketmq.mqtt.common.tls.TestIdentity;
+import org.apache.rocketmq.mqtt.cs.BadLink;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A bridge between the gateway and mosquitto. */
@@ -268,6 +274,59 @@ final class BridgeTest extends DeviceFixture {
                 "same=before");
         assertThat(retainedAt(here())).isEqualTo(expected);
         assertThat(retainedAt(there(server))).isEqualTo(expected);
+    }
+
+    static LongStream seeds() {
+        return LongStream.range(0, Long.getLong("seeds", 2)).map(n -> Long.getLong("seed", 1) + n);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void losesNothingOverALinkWithGapsAndNewAddresses(long seed) throws Exception {
+        Mosquitto server = own(Mosquitto.start("max_queued_messages 0"));
+        CuttableLink relay = own(new CuttableLink(server.address()));
+        relay.link = own(new BadLink(seed));
+        bothWays("mqtt://127.0.0.1:" + relay.port(), ",'queueQos0':false");
+        awaitView("\"state\":\"connected\"");
+        Device moved = here().subscribe(first + "/in");
+        Device old = there(server).subscribe(first + "/out");
+        Random random = new Random(seed);
+
+        for (int from = 0; from < 300; from += 50) {
+            CompletableFuture<Void> gap = relay.link.gap(relay::heal);
+            CompletableFuture<Void> outbound = moved.publishNumbers(number -> first + "/out", from, from + 50);
+            CompletableFuture<Void> inbound = old.publishNumbers(number -> first + "/in", from, from + 50);
+            for (int write = from; write < from + 10; write++) {
+                Device writer = random.nextBoolean() ? moved : old;
+                String value = random.nextInt(4) == 0 ? "" : Integer.toString(write);
+                boolean isRemovalThere = value.isEmpty() && writer.equals(old); // at QoS 0 it leaves no trace
+                retain(
+                        writer,
+                        "r" + random.nextInt(40),
+                        value,
+                        MqttQos.fromCode(isRemovalThere ? 1 : random.nextInt(2)));
+            }
+            CompletableFuture.allOf(gap, outbound, inbound).get();
+            // QoS 1 repeats what was on its way when a connection ended.
+            assertThat(firstCopies(old, from, 50)).isEqualTo(numbers(from, from + 50));
+            assertThat(firstCopies(moved, from, 50)).isEqualTo(numbers(from, from + 50));
+        }
+
+        await().atMost(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                .untilAsserted(() -> assertThat(retainedAt(here()))
+                        .isNotEmpty()
+                        .containsExactlyElementsOf(retainedAt(there(server))));
+    }
+
+    private static List<String> firstCopies(Device device, int from, int count) throws InterruptedException {
+        Set<String> payloads = new LinkedHashSet<>();
+        while (payloads.size() < count) {
+            String payload = Device.payloadOf(device.next());
+            if (Integer.parseInt(payload) >= from) {
+                payloads.add(payload);
+            }
+        }
+        return List.copyOf(payloads);
     }
 
     @Test

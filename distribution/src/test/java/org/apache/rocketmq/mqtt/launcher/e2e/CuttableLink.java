@@ -8,10 +8,12 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import org.apache.rocketmq.mqtt.cs.BadLink;
 
 /** Relays TCP connections to a server. While it is cut, it loses all bytes, and closes new connections. Any thread. */
 final class CuttableLink implements AutoCloseable {
@@ -20,6 +22,9 @@ final class CuttableLink implements AutoCloseable {
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
     private final ByteArrayOutputStream lost = new ByteArrayOutputStream();
     private volatile boolean isCut;
+
+    /** Null for a link without delay. */
+    volatile BadLink link;
 
     CuttableLink(InetSocketAddress server) throws IOException {
         threads.execute(() -> {
@@ -39,8 +44,8 @@ final class CuttableLink implements AutoCloseable {
                         exit) {
                     if (!isCut) {
                         exit.connect(server);
-                        threads.execute(() -> pass(client, exit));
-                        pass(exit, client);
+                        threads.execute(() -> pass(BadLink.Way.UP, client, exit));
+                        pass(BadLink.Way.DOWN, exit, client);
                     }
                 } catch (IOException expected) {
                     // The server is down, and the client sees its socket close.
@@ -51,17 +56,30 @@ final class CuttableLink implements AutoCloseable {
         }
     }
 
-    private void pass(Socket from, Socket to) {
+    private void pass(BadLink.Way way, Socket from, Socket to) {
         try (from;
                 to) {
             to.setTcpNoDelay(true);
             byte[] bytes = new byte[1 << 16];
             int count;
             while ((count = from.getInputStream().read(bytes)) >= 0) {
-                (isCut ? lost : to.getOutputStream()).write(bytes, 0, count);
+                byte[] part = Arrays.copyOf(bytes, count);
+                if (link == null) {
+                    write(part, to);
+                } else {
+                    link.carryStream(way, count, () -> write(part, to));
+                }
             }
         } catch (IOException expected) {
             // The other direction has closed the sockets.
+        }
+    }
+
+    private void write(byte[] part, Socket to) {
+        try {
+            (isCut ? lost : to.getOutputStream()).write(part);
+        } catch (IOException expected) {
+            // The reader of that socket closes both.
         }
     }
 

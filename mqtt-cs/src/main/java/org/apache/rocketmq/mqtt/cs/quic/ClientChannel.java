@@ -13,11 +13,13 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.quic.QuicChannel;
+import io.netty.handler.codec.quic.QuicConnectionPathStats;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.codec.quic.QuicStreamFrame;
 import java.net.SocketAddress;
 import java.nio.channels.ClosedChannelException;
 import java.util.Objects;
+import java.util.concurrent.Semaphore;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +43,7 @@ final class ClientChannel extends AbstractChannel implements DuplexChannel {
 
     private final QuicChannel connection;
     private final ClosingConnections closing;
+    private final ReadPace pace;
     private final SocketAddress local;
     private final SocketAddress remote;
     private final ChannelConfig config = new DefaultChannelConfig(this);
@@ -56,12 +59,20 @@ final class ClientChannel extends AbstractChannel implements DuplexChannel {
     private volatile boolean isOutputShutdown;
     private volatile boolean isOpen = true;
 
-    ClientChannel(QuicChannel connection, ClosingConnections closing) {
+    ClientChannel(QuicChannel connection, ClosingConnections closing, Semaphore spareWindows) {
         super(null);
         this.connection = connection;
         this.closing = closing;
+        this.pace = new ReadPace(connection.eventLoop().ticker()::nanoTime, this::roundTripNanos, spareWindows);
         this.local = connection.parent().localAddress();
         this.remote = Objects.requireNonNull(connection.remoteSocketAddress());
+    }
+
+    private long roundTripNanos() {
+        return ClientPaths.statistics(connection).stream()
+                .filter(QuicConnectionPathStats::active)
+                .mapToLong(QuicConnectionPathStats::rtt)
+                .sum();
     }
 
     /** The client has opened a stream. It is granted a second one only when both sides have ended the first. */
@@ -71,7 +82,7 @@ final class ClientChannel extends AbstractChannel implements DuplexChannel {
             return;
         }
         stream = opened;
-        reader = new StreamReader(opened, this, this::endInput);
+        reader = new StreamReader(opened, this, pace, this::endInput);
         opened.pipeline().addLast(reader);
         unsafe().flush();
     }
@@ -90,6 +101,7 @@ final class ClientChannel extends AbstractChannel implements DuplexChannel {
     }
 
     void connectionClosed() {
+        pace.close();
         isClientGone = true;
         endInput();
         unsafe().flush(); // fails the writes that wait

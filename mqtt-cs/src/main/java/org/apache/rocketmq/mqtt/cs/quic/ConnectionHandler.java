@@ -5,7 +5,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicConnectionCloseEvent;
-import io.netty.handler.codec.quic.QuicPathEvent;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.ssl.SniCompletionEvent;
 import java.security.cert.CertificateException;
@@ -13,7 +12,6 @@ import java.security.cert.X509Certificate;
 import java.util.Objects;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
-import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
 import org.jspecify.annotations.Nullable;
@@ -27,14 +25,12 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
     private final QuicChannel connection;
     private final ClientChannel client;
-    private final Meters.Counter addressChanges;
     private String serverName = "";
     private boolean hasFailed;
 
-    ConnectionHandler(QuicChannel connection, ClientChannel client, Meters.Counter addressChanges) {
+    ConnectionHandler(QuicChannel connection, ClientChannel client) {
         this.connection = connection;
         this.client = client;
-        this.addressChanges = addressChanges;
     }
 
     @Override
@@ -77,9 +73,6 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof SniCompletionEvent name) {
             serverName = Objects.requireNonNullElse(name.hostname(), "");
-        } else if (event instanceof QuicPathEvent.PeerMigrated path) {
-            addressChanges.increment();
-            LOG.debug("remote={} continues at {}", client.remoteAddress(), path.remote());
         } else if (event instanceof QuicConnectionCloseEvent close) {
             if (close.isTlsError()) {
                 fail("the client sent the alert " + QuicConnectionCloseEvent.extractTlsError(close.error()));

@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -47,6 +48,9 @@ public final class QuicListener {
     /** The first receive window; see {@link ReadPace}. */
     private static final int WINDOW_BYTES = 32 << 10;
 
+    /** By how much the windows of all fast clients may grow together. Only bytes that wait in them take memory. */
+    private static final int SPARE_WINDOW_BYTES = 512 << 20;
+
     /** The library remembers as many addresses of a client as it accepts connection IDs, and ignores further ones. */
     private static final int MAX_ADDRESSES = 128;
 
@@ -63,6 +67,7 @@ public final class QuicListener {
     private final RetryTokens tokens;
     private final Meters.Counter addressChanges;
     private final ClosingConnections closing = new ClosingConnections();
+    private final Semaphore spareWindows = new Semaphore(SPARE_WINDOW_BYTES);
     private final OpenChannels sockets = new OpenChannels();
     private volatile boolean isAccepting = true;
 
@@ -94,7 +99,8 @@ public final class QuicListener {
         for (int i = 0; i < loops.size(); i++) {
             Channel socket = newSocket();
             ConnectionIds ids = new ConnectionIds(i, loops.size(), host.secrets());
-            socket.pipeline().addLast(routers.get(i), codec(ids, handshakes.apply(loops.get(i))));
+            SentDatagrams sent = new SentDatagrams();
+            socket.pipeline().addLast(routers.get(i), sent, codec(ids, sent, handshakes.apply(loops.get(i))));
             await(loops.get(i).register(socket));
             sockets.add(socket);
         }
@@ -129,7 +135,7 @@ public final class QuicListener {
         return socket;
     }
 
-    private ChannelHandler codec(ConnectionIds ids, Executor handshakes) {
+    private ChannelHandler codec(ConnectionIds ids, SentDatagrams sent, Executor handshakes) {
         return new QuicServerCodecBuilder()
                 .sslEngineProvider(connection -> ((QuicSslContext) tls.get()).newEngine(connection.alloc()))
                 .sslTaskExecutor(handshakes)
@@ -154,7 +160,7 @@ public final class QuicListener {
                 .handler(new ChannelInitializer<QuicChannel>() {
                     @Override
                     protected void initChannel(QuicChannel connection) {
-                        accept(connection);
+                        accept(connection, sent);
                     }
                 })
                 .streamHandler(new ChannelInitializer<QuicStreamChannel>() {
@@ -170,16 +176,20 @@ public final class QuicListener {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // Netty closes a channel that it cannot register
-    private void accept(QuicChannel connection) {
+    private void accept(QuicChannel connection, SentDatagrams sent) {
         if (!isAccepting) {
             closing.close(connection);
             return;
         }
-        ClientChannel client = new ClientChannel(connection, closing);
+        ClientChannel client = new ClientChannel(connection, closing, spareWindows);
         client.config().setOptions(clients.config().childOptions()); // skips those of TCP
         client.pipeline().addLast(clients.config().childHandler());
         connection.eventLoop().register(client);
-        connection.pipeline().addLast(new ConnectionHandler(connection, client, addressChanges));
+        connection
+                .pipeline()
+                .addLast(
+                        new ClientPaths(connection, sent, closing, addressChanges),
+                        new ConnectionHandler(connection, client));
     }
 
     /** Refuses new connections. The present ones still need the sockets. */

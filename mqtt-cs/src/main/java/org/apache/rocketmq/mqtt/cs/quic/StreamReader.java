@@ -6,7 +6,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
-import io.netty.handler.codec.quic.QuicConnectionPathStats;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.cs.PortCall;
@@ -32,25 +31,11 @@ final class StreamReader extends ChannelInboundHandlerAdapter {
     private boolean isDelayed;
     private boolean readsAll;
 
-    StreamReader(QuicStreamChannel stream, Channel client, Runnable onEnd) {
+    StreamReader(QuicStreamChannel stream, Channel client, ReadPace pace, Runnable onEnd) {
         this.stream = stream;
         this.client = client;
         this.onEnd = onEnd;
-        this.pace = new ReadPace(stream.eventLoop().ticker()::nanoTime, this::roundTripNanos);
-    }
-
-    /** On the event loop, the statistics are ready at once. */
-    private long roundTripNanos() {
-        for (int index = 0; ; index++) {
-            QuicConnectionPathStats path =
-                    stream.parent().collectPathStats(index).getNow();
-            if (path == null) {
-                return 0;
-            }
-            if (path.active()) {
-                return path.rtt();
-            }
-        }
+        this.pace = pace;
     }
 
     /** Reads in a later task, because handlers that resume reading do not expect bytes during that call. */

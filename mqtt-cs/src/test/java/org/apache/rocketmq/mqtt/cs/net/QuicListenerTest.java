@@ -16,11 +16,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
 import org.apache.rocketmq.mqtt.common.internal.MemoryAccessStore;
 import org.apache.rocketmq.mqtt.common.internal.TenantEntry;
 import org.apache.rocketmq.mqtt.common.internal.Tenants;
@@ -31,6 +34,7 @@ import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
 import org.apache.rocketmq.mqtt.common.tls.TestIdentity;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
+import org.apache.rocketmq.mqtt.cs.BadLink;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.Bytes5;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
@@ -49,6 +53,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tech.kwik.core.QuicClientConnection;
 import tech.kwik.core.QuicStream;
@@ -169,6 +174,72 @@ final class QuicListenerTest {
             watcher.ping();
             assertThat(server.seen).hasSize(2);
         }
+    }
+
+    static LongStream seeds() {
+        return LongStream.range(0, Long.getLong("seeds", 2)).map(n -> Long.getLong("seed", 1) + n);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void continuesOverALinkWithGapsAndNewAddresses(long seed) throws Exception {
+        try (ServerUnderTest server = server();
+                BadLink link = new BadLink(seed);
+                UdpRelay relay = new UdpRelay(server.address("quic"));
+                KwikClient car = new KwikClient(relay.address()).login(Bytes.connectWithWill("car", "t/a", "gone"))) {
+            RawClient office = watcher(server);
+            car.subscribe("t/b", 0);
+            relay.link = link;
+            Random random = new Random(seed);
+            AtomicLong moves = new AtomicLong();
+            for (int round = 1; round <= 5; round++) {
+                String host = "127.0.0." + (1 + round / 2);
+                CompletableFuture<Void> gap = link.gap(() -> {
+                    relay.changeAddress(host);
+                    moves.incrementAndGet();
+                });
+                List<byte[]> commands = new ArrayList<>();
+                do {
+                    commands.add(Bytes.publish("t/b", commands.size() + "x".repeat(1 << random.nextInt(14))));
+                    office.send(commands.get(commands.size() - 1));
+                } while (random.nextInt(20) > 0);
+                String state = round + "x".repeat(random.nextInt(20_000));
+                car.send(Bytes.publish("t/a", state));
+                gap.get();
+                car.send(retained("t/a", "round " + round));
+
+                assertThat(office.receivePublish()).isEqualTo(state);
+                assertThat(office.receivePublish()).isEqualTo("round " + round);
+                car.expect(Bytes.joined(commands.toArray(byte[][]::new)));
+                await().until(() -> server.fakes.meters.count("mqtt_quic_address_changes") >= moves.get());
+            }
+
+            car.subscribe("t/a", 0);
+            car.expect(retained("t/a", "round 5"));
+            assertThat(server.seen).hasSize(2);
+        }
+    }
+
+    /** The library gives up such an address, and takes its next packet for a violation of the protocol. */
+    @Test
+    void aClientThatHasMissedTheCheckOfItsNewAddressIsClosedWhenItIsHeardAgain() throws Exception {
+        try (ServerUnderTest server = server();
+                UdpRelay relay = new UdpRelay(server.address("quic"));
+                KwikClient car = new KwikClient(relay.address()).login(Bytes.connectWithWill("car", "t/a", "gone"))) {
+            RawClient office = watcher(server);
+            relay.losses.set(Integer.MAX_VALUE);
+            relay.changeAddress("127.0.0.2");
+            car.send(Bytes.publish("t/a", "moved")); // Kwik repeats it, because it gets no answer
+
+            assertThat(office.receivePublish()).isEqualTo("moved");
+            assertThat(office.receivePublish()).isEqualTo("gone");
+        }
+    }
+
+    private static byte[] retained(String topic, String payload) {
+        byte[] packet = Bytes.publish(topic, payload);
+        packet[0] |= 1;
+        return packet;
     }
 
     @Test

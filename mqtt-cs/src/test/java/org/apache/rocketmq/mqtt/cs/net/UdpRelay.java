@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.cs.BadLink;
 
 /** Stands between one client and a server like a NAT router, which can change its address and lose datagrams. */
 final class UdpRelay implements Closeable {
@@ -28,6 +29,9 @@ final class UdpRelay implements Closeable {
 
     /** The first byte of each datagram of the server. */
     final List<Integer> answers = new CopyOnWriteArrayList<>();
+
+    /** Null for a link without delay. */
+    volatile BadLink link;
 
     UdpRelay(InetSocketAddress server) throws IOException {
         this(server, Set.of());
@@ -62,14 +66,22 @@ final class UdpRelay implements Closeable {
     private void toServer(DatagramPacket datagram) {
         client = datagram.getSocketAddress();
         if (!lost.contains(requests.incrementAndGet())) {
-            send(outside, datagram, server);
+            carry(BadLink.Way.UP, outside, datagram, server);
         }
     }
 
     private void toClient(DatagramPacket datagram) {
         answers.add(datagram.getData()[0] & 0xFF);
         if (losses.getAndUpdate(left -> Math.max(0, left - 1)) == 0 && !lost.contains(-answers.size())) {
-            send(inside, datagram, client);
+            carry(BadLink.Way.DOWN, inside, datagram, client);
+        }
+    }
+
+    private void carry(BadLink.Way way, DatagramSocket from, DatagramPacket datagram, SocketAddress to) {
+        if (link == null) {
+            send(from, datagram, to);
+        } else {
+            link.carryDatagram(way, datagram.getLength(), () -> send(from, datagram, to));
         }
     }
 
