@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.List;
+import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -13,16 +15,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Checks that docs/reference/conformance.md and docs/reference/conformance-5.md have each statement of MQTT 3.1.1 and 5.0, with an existing
- * test or the reason why there is none.
+ * Checks that each statement of MQTT 3.1.1 and 5.0 has a test, or that docs/reference/conformance.md or
+ * docs/reference/conformance-5.md gives the reason why there is none.
  */
 final class ConformanceTest {
 
     private static final Pattern NAMED = Pattern.compile("`(\\w+)#(\\w+)`");
-    private static final Pattern TESTS = Pattern.compile(NAMED + "(?:, " + NAMED + ")*");
     private static final Pattern REASON = Pattern.compile("(?:client|issue \\d+|not done): \\S.*");
 
     private final TestSources sources;
@@ -33,31 +33,28 @@ final class ConformanceTest {
 
     @ParameterizedTest
     @CsvSource({"MQTT_3_1_1, 141", "MQTT_5_0, 251"})
-    void eachStatementHasOneRow(Standard standard, int count) throws IOException {
-        assertThat(standard.rows()).extracting(Row::statement).containsExactlyElementsOf(standard.statements());
+    void eachStatementHasATestOrARow(Standard standard, int count) throws IOException {
+        Set<String> tested = standard.testedIn(sources);
+        List<String> untested = standard.statements().stream()
+                .filter(statement -> !tested.contains(statement))
+                .toList();
+
         assertThat(standard.statements()).hasSize(count).doesNotHaveDuplicates();
+        assertThat(standard.rows())
+                .as("rows of %s, compared with the statements without a test", standard.page)
+                .extracting(Row::statement)
+                .containsExactlyElementsOf(untested);
     }
 
     @ParameterizedTest
     @EnumSource
-    void eachRowNamesATestOrAReason(Standard standard) throws IOException {
-        assertThat(standard.rows().stream().filter(row -> !isExplained(standard, row)))
-                .as("rows without a test of their statement")
-                .isEmpty();
+    void eachRowGivesAReason(Standard standard) throws IOException {
+        assertThat(standard.rows()).extracting(Row::reason).allMatch(REASON.asMatchPredicate());
     }
 
-    private static boolean isExplained(Standard standard, Row row) {
-        return TESTS.matcher(row.shownBy()).matches()
-                ? named(row.shownBy())
-                        .anyMatch(test -> standard.citedBy(test.group(2)).contains(row.statement()))
-                : REASON.matcher(row.shownBy()).matches();
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"reference/conformance.md", "reference/conformance-5.md", "start/migration.md"})
-    void eachNamedTestExists(String document) throws IOException {
-        String text = Files.readString(Standard.ROOT.resolve("docs").resolve(document));
-        assertThat(named(text)).isNotEmpty();
+    @Test
+    void eachTestThatTheMigrationPageNamesExists() throws IOException {
+        String text = Files.readString(Standard.ROOT.resolve("docs/start/migration.md"));
         assertThat(named(text).filter(test -> !sources.has(test.group(1), test.group(2))))
                 .extracting(MatchResult::group)
                 .isEmpty();

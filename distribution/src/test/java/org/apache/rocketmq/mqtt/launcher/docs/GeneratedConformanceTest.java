@@ -1,45 +1,46 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher.docs;
 
-import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toList;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import org.apache.rocketmq.mqtt.launcher.docs.Standard.Row;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Fills the last column of docs/reference/conformance-5.md with the tests that name the statement. */
+/** Generates the last table of the conformance pages, which counts the tested statements of each chapter. */
 final class GeneratedConformanceTest {
 
-    /** {@link ConformanceTest} does not accept it. */
-    private static final String NONE = "missing";
+    /** Both versions of the standard number their chapters alike. */
+    private static final Map<String, String> TITLES = Map.of(
+            "1", "Data representation",
+            "2", "Packet format",
+            "3", "Control packets",
+            "4", "Operational behaviour",
+            "6", "WebSocket",
+            "7", "Conformance");
 
-    @Test
-    void pageNamesTheTestsOfEachStatement() throws IOException {
-        Map<String, Set<String>> tests = new TreeMap<>();
-        TestSources.under(Standard.ROOT)
-                .methods()
-                .forEach((className, methods) -> methods.forEach(method -> Standard.MQTT_5_0
-                        .citedBy(method)
-                        .forEach(statement -> tests.computeIfAbsent(statement, any -> new TreeSet<>())
-                                .add("`" + className + "#" + method + "`"))));
-        String page = Standard.MQTT_5_0.text();
-        for (Row row : Standard.MQTT_5_0.rows()) {
-            page = page.replace(row.toString(), withTests(row, tests.getOrDefault(row.statement(), Set.of())));
+    @ParameterizedTest
+    @EnumSource
+    void pageCountsTheTestedStatements(Standard standard) throws IOException {
+        Set<String> tested = standard.testedIn(TestSources.under(Standard.ROOT));
+        Map<String, List<String>> chapters = standard.statements().stream()
+                .collect(groupingBy(GeneratedConformanceTest::chapter, TreeMap::new, toList()));
+        StringBuilder table = new StringBuilder("| chapter | statements | with a test |\n|---|---|---|\n");
+        for (Map.Entry<String, List<String>> chapter : chapters.entrySet()) {
+            String title = chapter.getKey() + " " + TITLES.get(chapter.getKey());
+            List<String> statements = chapter.getValue();
+            long count = statements.stream().filter(tested::contains).count();
+            table.append("| " + title + " | " + statements.size() + " | " + count + " |\n");
         }
-        GeneratedFile.check("docs/reference/" + Standard.MQTT_5_0.page, page);
+        GeneratedFile.checkPage("docs/reference/" + standard.page, table.toString());
     }
 
-    /** Keeps the reason of a row without tests. */
-    private static String withTests(Row row, Set<String> tests) {
-        String kept = row.shownBy().startsWith("`") ? NONE : row.shownBy();
-        return new Row(
-                        row.statement(),
-                        row.says(),
-                        tests.isEmpty() ? kept : tests.stream().collect(joining(", ")))
-                .toString();
+    private static String chapter(String statement) {
+        return statement.substring("MQTT-".length(), statement.indexOf('.'));
     }
 }

@@ -9,11 +9,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
-/** The numbered statements of one version of the MQTT standard, and the page that names a test for each. */
+/** The numbered statements of one version of the MQTT standard, and the page that lists those without a test. */
 enum Standard {
     MQTT_3_1_1("MQTT", "conformance.md", "/mqtt-3.1.1-statements.txt"),
     MQTT_5_0("MQTT5", "conformance-5.md", "/mqtt-5.0-statements.txt");
@@ -23,21 +25,16 @@ enum Standard {
     /** A test method that names statements at its end. */
     static final Pattern CITING = Pattern.compile("[^_]+(?:_MQTT5?_\\d+_\\d+_\\d+_\\d+)+");
 
-    private static final Pattern ROW = Pattern.compile("\\| (MQTT-\\S+) \\| (.+) \\| (.+) \\|");
+    private static final Pattern ROW = Pattern.compile("\\| (MQTT-\\S+) \\| .+ \\| (.+) \\|");
 
     final String page;
     private final String resource;
     private final Pattern citation;
 
-    /** A line of the page. */
-    record Row(String statement, String says, String shownBy) {
+    /** A statement without a test, as the page lists it. */
+    record Row(String statement, String reason) {
         static Row of(MatchResult row) {
-            return new Row(row.group(1), row.group(2), row.group(3));
-        }
-
-        @Override
-        public String toString() {
-            return "| " + statement + " | " + says + " | " + shownBy + " |";
+            return new Row(row.group(1), row.group(2));
         }
     }
 
@@ -56,6 +53,14 @@ enum Standard {
                 .toList();
     }
 
+    /** The statements that the name of at least one test cites. */
+    Set<String> testedIn(TestSources sources) {
+        return sources.methods().values().stream()
+                .flatMap(Set::stream)
+                .flatMap(method -> citedBy(method).stream())
+                .collect(Collectors.toSet());
+    }
+
     List<String> statements() {
         try (InputStream in = Standard.class.getResourceAsStream(resource)) {
             return new String(Objects.requireNonNull(in, resource).readAllBytes(), StandardCharsets.UTF_8)
@@ -66,7 +71,7 @@ enum Standard {
         }
     }
 
-    String text() throws IOException {
+    private String text() throws IOException {
         return Files.readString(ROOT.resolve("docs/reference").resolve(page));
     }
 
