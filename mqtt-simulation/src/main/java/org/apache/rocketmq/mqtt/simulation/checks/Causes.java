@@ -35,7 +35,7 @@ record Causes(History history, Limits limits, Disturbances faults) {
                 && (message.copies() == 0 || message.stored.size() <= Math.max(1, message.storedUntilLoss)));
     }
 
-    /** A will with RETAIN is given up, also half stored, if its client has retained another one since (docs/internals/adr/008). */
+    /** A will with RETAIN is given up, also half stored, if its client has retained another one since (ADR 008). */
     boolean mayBeReplaced(Message will) {
         return will.origin == Message.Origin.WILL
                 && will.retain

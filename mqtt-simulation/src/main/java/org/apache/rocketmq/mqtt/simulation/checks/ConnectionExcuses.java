@@ -66,7 +66,7 @@ record ConnectionExcuses(History history, Limits limits, Disturbances faults, Ca
                         : Optional.empty());
     }
 
-    /** The holder of an AMQP queue answers its requests (docs/internals/adr/030), and asks RocketMQ for counts and start points. */
+    /** The holder of an AMQP queue answers its requests (ADR 030), and asks RocketMQ for counts and start points. */
     private Optional<Excuse> holderWaits(Connection connection, long sent, long to) {
         if (!history.parcels.isEmpty()) { // a removal waits for the messages of all gateways, and other changes for it
             return causes.brokerAway(ANY, sent, to);
@@ -77,7 +77,7 @@ record ConnectionExcuses(History history, Limits limits, Disturbances faults, Ca
                 .findFirst();
     }
 
-    /** The gateway of another member may read a group (docs/internals/adr/018), and it asks RocketMQ where a new one starts. */
+    /** The gateway of another member may read a group (ADR 018), and it asks RocketMQ where a new one starts. */
     private Optional<Excuse> newGroupWaits(Connection connection, long sent, long to) {
         List<Subscription> shared = history.sessions.stream()
                 .flatMap(session -> session.subscriptions.stream())

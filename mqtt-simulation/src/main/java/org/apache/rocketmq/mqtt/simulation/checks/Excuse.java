@@ -83,7 +83,7 @@ enum Excuse {
     /** The messages of a client wait for the will of its last connection. */
     AWAITS_WILL,
 
-    /** A late will with RETAIN is dropped if its client has retained another message since (adr/008). */
+    /** A late will with RETAIN is dropped if its client has retained another message since (ADR 008). */
     WILL_REPLACED,
     /** No other member gets a message of QoS 2 whose member's session has ended [MQTT5-4.8.2-5]. */
     MEMBER_SESSION_ENDED;

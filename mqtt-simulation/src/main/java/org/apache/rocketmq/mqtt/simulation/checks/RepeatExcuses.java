@@ -24,7 +24,7 @@ record RepeatExcuses(Limits limits, Disturbances faults, Causes causes) {
     /** The time for an acknowledgement and a commit to arrive, and for the drift of the commit timer. */
     private static final long WRITE = SECOND / 10;
 
-    /** RocketMQ cannot refuse a send that a gateway's link has held until after the search for it (docs/internals/adr/010). */
+    /** RocketMQ cannot refuse a send that a gateway's link has held until after the search for it (ADR 010). */
     Optional<Excuse> storedTwice(Message message) {
         long held = message.lateSends.stream()
                 .filter(sent -> faults.during(ANY, sent, sent + SECOND, BROKER_FAILED)

@@ -49,7 +49,7 @@ record WillExcuses(Disturbances faults, Causes causes, ConnectionExcuses connect
                 .or(() -> connection.client.willDelaySeconds() > 0 ? causes.clocks(from, due) : Optional.empty());
     }
 
-    /** A will follows messages that wait until a gateway knows them, or counts as silent (docs/internals/adr/022). */
+    /** A will follows messages that wait until a gateway knows them, or counts as silent (ADR 022). */
     Optional<Excuse> behindNotices(Connection connection, long due, long stored) {
         return Excuse.PEERS_APART.when(stored <= due + PEER_SILENCE
                 && causes.crashOf(connection, due).isEmpty() // then the time limit holds
@@ -61,7 +61,7 @@ record WillExcuses(Disturbances faults, Causes causes, ConnectionExcuses connect
                                 && faults.hit(ANY, attempt.at(), stored, GATEWAY_CRASHED, GATEWAY_PAUSED, PEER_CUT)));
     }
 
-    /** A claim that overtakes the end of a connection must ask the old gateway for a DISCONNECT (docs/internals/adr/014). */
+    /** A claim that overtakes the end of a connection must ask the old gateway for a DISCONNECT (ADR 014). */
     Optional<Excuse> behindTakeover(Connection connection, long due, long stored) {
         Connection next = connection.next;
         return Excuse.PEERS_APART.when(next != null
