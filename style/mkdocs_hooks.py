@@ -2,6 +2,7 @@
 """Hooks for MkDocs, so that pages that are written for GitHub work unchanged on the site.
 
 The navigation comes from docs/README.md. A linked folder or source file gets a page of its own below repository/.
+Pages that have moved leave a redirect, because messages and alerts of running gateways name them.
 """
 
 import os
@@ -9,6 +10,7 @@ import re
 from pathlib import Path
 
 import jieba  # noqa: F401 - without it, the search would silently find no Chinese words
+from mkdocs.exceptions import PluginError
 from mkdocs.structure.files import File, InclusionLevel
 
 ROOT = Path(__file__).resolve().parent.parent
@@ -20,6 +22,22 @@ NOT_SEARCHED = "---\nsearch: {exclude: true}\n---\n"
 
 LINK = re.compile(r"\]\((?![a-z]+:|#)([^)\s#]+)(#[^)\s]*)?\)")
 LIST_ITEM = re.compile(r"(\d+\.|-) ")
+
+# The new place of each page that has moved, without ".md".
+JOINED_WITH_GUIDE = """access-in-a-cluster amqp authentication authorization backlogs bridge delayed-messages events forwarding import
+    messages messages.zh-CN quic quotas receipts replay sdks stores tenants tls""".split()
+MOVED = {
+    **{f"reference/{name}": f"guides/{name}" for name in JOINED_WITH_GUIDE},
+    **{f"reference/amqp-{name}": "guides/amqp" for name in ("exchanges", "messages", "queues")},
+    "reference/subscriptions": "guides/shared-subscriptions",
+    "internals/link": "internals/architecture",
+}
+REDIRECT = """<!doctype html>
+<meta charset="utf-8">
+<title>Moved</title>
+<meta http-equiv="refresh" content="0; url={0}">
+<a href="{0}">This page has moved.</a>
+"""
 
 # The file or folder behind each page, by the page's path in the site.
 sources = {}
@@ -45,9 +63,7 @@ def navigation():
     groups = [{"Index": "README.md"}]
     for title, pages in sections:
         folder = pages[0].split("/")[0] + "/"
-        own = unique(page for page in pages if page.startswith(folder))
-        others = unique(page for page in listed if page.startswith(folder) and page not in own)
-        groups.append({title: [entry(page) for page in own] + ([{"Details of the guides": others}] if others else [])})
+        groups.append({title: [entry(page) for page in unique(pages) if page.startswith(folder)]})
     translations = [page.removesuffix(".md") + CHINESE for page in unique(listed)]
     return groups + [{"简体中文": [page for page in translations if (DOCS / page).exists()]}]
 
@@ -76,6 +92,12 @@ def on_files(files, config):
                     files.append(File.generated(config, path, content=markdown_of(target), inclusion=listed))
                     sources[path] = target
                     waiting.append(target)
+    for old, new in MOVED.items():
+        if not (DOCS / f"{new}.md").exists():
+            raise PluginError(f"{old}.md is redirected to {new}.md, which does not exist")
+        if not (DOCS / f"{old}.md").exists():
+            link = os.path.relpath(f"{new}.html", os.path.dirname(old))
+            files.append(File.generated(config, f"{old}.html", content=REDIRECT.format(link)))
     return files
 
 
