@@ -30,7 +30,6 @@ MOVED = {
     **{f"reference/{name}": f"guides/{name}" for name in JOINED_WITH_GUIDE},
     **{f"reference/amqp-{name}": "guides/amqp" for name in ("exchanges", "messages", "queues")},
     "reference/subscriptions": "guides/shared-subscriptions",
-    "internals/link": "internals/architecture",
 }
 REDIRECT = """<!doctype html>
 <meta charset="utf-8">

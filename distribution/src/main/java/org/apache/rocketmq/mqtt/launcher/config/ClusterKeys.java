@@ -40,7 +40,7 @@ final class ClusterKeys {
             .describe("Secret that is accepted too while `clusterSecret` changes; see docs/operation/recovery.md.");
     static final Key<Boolean> TLS_OPTIONAL = GATEWAYS.key("clusterTlsOptional", "false", Syntax.flag())
             .describe(
-                    "Whether others may connect with or without certificates while `metaTls`, `peerTls` or `frontTls` changes; see docs/reference/tls.md.");
+                    "Whether others may connect with or without certificates while `metaTls`, `peerTls` or `frontTls` changes; see docs/operation/security.md.");
     static final Key<String> NODE_NAME = GATEWAYS.key("nodeName", "", Syntax.nodeName())
             .describe(
                     "Unique name of this gateway; empty: its entry in `clusterNodes`, or generated at the first start and kept in `nodeDirectory`.");

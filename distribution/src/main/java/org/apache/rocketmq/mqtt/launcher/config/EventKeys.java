@@ -29,7 +29,7 @@ final class EventKeys {
             EVENTS.secret("webhookToken", token()).describe("Sent to that server as `Authorization: Bearer`.");
     static final Key<Boolean> WEBHOOK_REQUIRE_PERMISSION = EVENTS.key(
                     "webhookRequirePermission", "false", Syntax.flag())
-            .describe("Whether events wait until that server has permitted them, see docs/reference/events.md.");
+            .describe("Whether events wait until that server has permitted them, see docs/guides/events.md.");
 
     private static Syntax<String> token() {
         return new Syntax<>(WebhookSecrets.TOKEN, text -> Optional.of(text).filter(WebhookSecrets::isToken));

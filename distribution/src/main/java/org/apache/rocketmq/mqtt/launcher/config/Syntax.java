@@ -202,7 +202,7 @@ record Syntax<T>(String expectation, Function<String, Optional<T>> parser) {
                 someOf(Stream.concat(TlsSettings.CIPHERS.stream(), TlsSettings.CBC_CIPHERS.stream())
                         .toList());
         return new Syntax<>(
-                "default or some of its suites, and CBC suites of docs/reference/tls.md, each once, separated by commas",
+                "default or some of its suites, and CBC suites of docs/guides/tls.md, each once, separated by commas",
                 text -> names.parse(text.replaceFirst("(?i)\\bdefault\\b", String.join(",", TlsSettings.CIPHERS))));
     }
 

@@ -89,7 +89,7 @@ final class MosquittoRules {
         contents.note(
                 "a subscription beyond the rights of its client gets the permitted topics, as in mosquitto, but a shared"
                         + " one, or one without such topics, is refused;"
-                        + " docs/reference/authorization.md has the cost of many such subscriptions");
+                        + " docs/guides/authorization.md has the cost of many such subscriptions");
     }
 
     /** A client can choose the text of a placeholder. */

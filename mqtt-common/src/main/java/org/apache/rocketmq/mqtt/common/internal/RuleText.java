@@ -37,7 +37,7 @@ public final class RuleText {
         if (text.length() > MAX_EXPRESSION || !EXPRESSION.matcher(text).matches()) {
             throw new IllegalArgumentException(
                     "regular expression " + text
-                            + " (expected: characters, classes, repetitions and simple groups; see docs/reference/authorization.md)");
+                            + " (expected: characters, classes, repetitions and simple groups; see docs/guides/authorization.md)");
         }
         return Pattern.compile(text).pattern();
     }

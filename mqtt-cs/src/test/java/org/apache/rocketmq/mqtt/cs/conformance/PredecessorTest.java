@@ -19,7 +19,7 @@ import org.apache.rocketmq.mqtt.cs.TestGateway;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Defects of rocketmq-mqtt 1.0.1 for which there is no other test. docs/start/migration.md lists all defects. */
+/** Defects of rocketmq-mqtt 1.0.1 for which there is no other test. docs/start/migration.md lists the main ones. */
 @AlsoWithMoves
 final class PredecessorTest {
 

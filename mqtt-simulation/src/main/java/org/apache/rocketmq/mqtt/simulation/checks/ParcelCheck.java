@@ -76,7 +76,7 @@ record ParcelCheck(History history, Excuses excuses, Verdict verdict) {
                                 && each.request().answered > lastFinishedSent);
     }
 
-    /** See "Changes of bindings" in docs/reference/amqp-exchanges.md. */
+    /** See "Changes of bindings" in docs/guides/amqp.md. */
     private Optional<Excuse> changeMissed(Parcel parcel, long to) {
         boolean isDeadLetter = parcel.way == Parcel.Way.DEAD_LETTER;
         int gateway = isDeadLetter ? ANY : parcel.connection.gateway;

@@ -24,7 +24,7 @@ import org.apache.rocketmq.mqtt.simulation.net.SimNetwork;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Counts what a message costs with 2 and with 16 gateways. Prints the figures of "More gateways" in docs/operation/sizing.md. */
+/** Counts what a message costs with 2 and with 16 gateways. Prints the figures. */
 @Tag("slow")
 final class ManyGatewaysTest {
     private static final int DEVICES_PER_GATEWAY = 8;

@@ -38,7 +38,7 @@ final class OneTimeNamesTest {
     /** Of each kind, in a round. */
     private static final int NAMES = 30;
 
-    /** These still fill in a short run. Each has a limit: see "Years of one-time names" in docs/operation/sizing.md. */
+    /** These still fill in a short run. Each has a limit: see "Limits" in docs/operation/sizing.md. */
     private static final Set<String> BOUNDED = Set.of(
             "BucketFeeds.byBucket", // one entry for each bucket, like the next two
             "FedBuckets.runs",
