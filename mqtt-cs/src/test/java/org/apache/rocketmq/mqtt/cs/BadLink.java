@@ -4,7 +4,6 @@ package org.apache.rocketmq.mqtt.cs;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.List;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -29,13 +28,18 @@ public final class BadLink implements Closeable {
         void toNewAddress() throws IOException;
     }
 
+    private static final class Lane {
+        final Queue<Runnable> stream = new ConcurrentLinkedQueue<>();
+        long busyUntil = System.nanoTime();
+    }
+
     private final ScheduledThreadPoolExecutor timer =
             new ScheduledThreadPoolExecutor(1, new ThreadPoolExecutor.DiscardPolicy());
     private final Random random;
     private final long delayNanos;
     private final long bytesPerSecond;
-    private final long[] busyUntil = {System.nanoTime(), System.nanoTime()};
-    private final List<Queue<Runnable>> streams = List.of(new ConcurrentLinkedQueue<>(), new ConcurrentLinkedQueue<>());
+    private final Lane up = new Lane();
+    private final Lane down = new Lane();
     private long gapStart = System.nanoTime();
     private long gapEnd = gapStart;
 
@@ -65,7 +69,7 @@ public final class BadLink implements Closeable {
 
     /** A datagram is lost in a gap, or if too many wait. */
     public synchronized void carryDatagram(Way way, int bytes, Runnable arrive) {
-        if (busyUntil[way.ordinal()] - System.nanoTime() < QUEUE_NANOS) {
+        if (lane(way).busyUntil - System.nanoTime() < QUEUE_NANOS) {
             at(occupy(way, bytes) + delayNanos, () -> {
                 if (!isInGap(System.nanoTime())) {
                     arrive.run();
@@ -77,17 +81,21 @@ public final class BadLink implements Closeable {
     /** The bytes of a stream wait for the end of a gap, and keep their order. */
     public synchronized void carryStream(Way way, int bytes, Runnable arrive) {
         if (isInGap(occupy(way, bytes))) {
-            busyUntil[way.ordinal()] = gapEnd;
+            lane(way).busyUntil = gapEnd;
         }
-        Queue<Runnable> stream = streams.get(way.ordinal());
+        Queue<Runnable> stream = lane(way).stream;
         stream.add(arrive);
-        at(busyUntil[way.ordinal()] + delayNanos, () -> stream.remove().run());
+        at(lane(way).busyUntil + delayNanos, () -> stream.remove().run());
+    }
+
+    private Lane lane(Way way) {
+        return way == Way.UP ? up : down;
     }
 
     private long occupy(Way way, int bytes) {
         long nanos = TimeUnit.SECONDS.toNanos(bytes) / bytesPerSecond;
-        busyUntil[way.ordinal()] = Math.max(busyUntil[way.ordinal()], System.nanoTime()) + nanos;
-        return busyUntil[way.ordinal()];
+        lane(way).busyUntil = Math.max(lane(way).busyUntil, System.nanoTime()) + nanos;
+        return lane(way).busyUntil;
     }
 
     private synchronized boolean isInGap(long nanos) {

@@ -54,16 +54,28 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
 
     private @Nullable MissedRetained missed;
     private ForwardTarget.@Nullable Progress progress;
-    private boolean isNewBridge;
-    private boolean isFirst;
-    private boolean hadSession;
+    private Past past = new Past(true, false, false);
+    private Phase phase = Phase.OPEN;
     /** Whether the session at the server has all filters. */
     private boolean isSubscribed;
 
     private boolean wasReady;
     private boolean wasEndedByMessage;
-    private boolean isClosing;
-    private boolean isOutage;
+
+    private enum Phase {
+        OPEN,
+        /** The bridge stops or moves. */
+        STOPPING,
+        /** The link, the server or the store has failed. */
+        BROKEN
+    }
+
+    /** What came before this connection. */
+    private record Past(boolean isFirst, boolean hadSession, boolean isResumed) {
+        boolean isNewBridge() {
+            return !hadSession && !isResumed;
+        }
+    }
 
     BridgeConnection(
             BridgeServices services,
@@ -96,11 +108,9 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
             @Nullable MissedRetained afterOutage,
             ForwardTarget.Progress ofSession) {
         progress = ofSession;
-        hadSession = last != null && (last.hadSession || last.wasReady);
+        past = new Past(last == null, last != null && (last.past.hadSession || last.wasReady), isResumed);
         isSubscribed = last != null && last.isSubscribed;
         missed = afterOutage;
-        isNewBridge = !hadSession && !isResumed;
-        isFirst = last == null;
         if (services.ports().nodes().isLeaseSure()) {
             connection = services.remote().connect(forward.url(), bridge, RemoteClient.Purpose.MESSAGES, this);
         } else { // it would take the session at the server from the gateway that may have the bridge by now
@@ -118,13 +128,13 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
     }
 
     boolean isClosing() {
-        return isClosing;
+        return phase != Phase.OPEN;
     }
 
     @Override
     public void connected(boolean hasSession) {
         onLoop(() -> {
-            if (isClosing) {
+            if (isClosing()) {
                 return;
             }
             RemoteClient.Terms terms = Objects.requireNonNull(connection).terms();
@@ -142,9 +152,9 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
                     && !forward.filters().isEmpty()) {
                 writes.serverMayLackAll();
             }
-            writes.needsAll |= !hasSession && !isNewBridge;
+            writes.needsAll |= !hasSession && !past.isNewBridge();
             missed = hasSession || writes.needsAll ? missed : null;
-            if (hadSession && !hasSession && !bridge.inbound().isEmpty()) {
+            if (past.hadSession && !hasSession && !bridge.inbound().isEmpty()) {
                 state.failed("the server has lost the session of the bridge, with the messages that waited in it");
             }
 
@@ -164,7 +174,7 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
 
     /** With MQTT 3.1.1, each SUBSCRIBE brings all retained messages, which must not replace newer ones that wait here. */
     private void start(RemoteClient.Connection open, Predicate<Item> isOld) {
-        if (isClosing) {
+        if (isClosing()) {
             return;
         }
         Runnable subscribe = () -> PortCall.call(
@@ -173,7 +183,7 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
             subscribe.run();
         } else if (isSubscribed) {
             ready(open, List.of(), isOld);
-        } else if (isNewBridge || bridge.commonFilter(forward.filters()) == null) {
+        } else if (past.isNewBridge() || bridge.commonFilter(forward.filters()) == null) {
             subscribe.run();
         } else {
             outbound.connected(open, isOld);
@@ -188,7 +198,7 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
                 isDone -> {
                     if (isDone) {
                         then.run();
-                    } else if (!isClosing) {
+                    } else if (!isClosing()) {
                         afterOutbound(millis, then);
                     }
                 },
@@ -198,7 +208,7 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
 
     /** The result tells the messages that are older than this connection. A planned move is no outage. */
     private CompletionStage<Predicate<Item>> endOutage() {
-        if (isFirst || bridge.queuesQos0() || forward.filters().isEmpty()) {
+        if (past.isFirst || bridge.queuesQos0() || forward.filters().isEmpty()) {
             return CompletableFuture.completedStage(item -> false);
         }
         long millis = services.host().millis();
@@ -220,7 +230,7 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
 
     /** Messages go out only now, or a new subscription would bring the retained ones back. */
     private void ready(RemoteClient.Connection open, List<String> refusals, Predicate<Item> isOld) {
-        if (!isClosing) {
+        if (!isClosing()) {
             wasReady = true;
             isSubscribed = refusals.isEmpty();
             state.connected(refusals, open.terms().limits());
@@ -256,8 +266,8 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
     @Override
     public void ended(String reason, boolean blamesMessage) {
         onLoop(() -> {
-            if (!isClosing) {
-                isOutage = true;
+            if (!isClosing()) {
+                beginClosing(Phase.BROKEN);
                 state.disconnected(reason);
             }
             finish(reason, blamesMessage);
@@ -266,14 +276,13 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
 
     private void finish(String reason, boolean blamesMessage) {
         if (!closed.isDone()) {
-            beginClosing();
-            wasEndedByMessage = outbound.disconnected(reason, blamesMessage, isOutage);
+            wasEndedByMessage = outbound.disconnected(reason, blamesMessage, phase == Phase.BROKEN);
             closed.complete(null);
         }
     }
 
-    private void beginClosing() {
-        isClosing = true;
+    private void beginClosing(Phase next) {
+        phase = next;
         if (missed != null) {
             missed.close();
         }
@@ -281,10 +290,13 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
 
     /** Ends the connection after the acknowledgements of the messages that are being stored. */
     void close(boolean endsSession) {
-        if (isClosing) {
-            return;
+        if (!isClosing()) {
+            close(Phase.STOPPING, endsSession);
         }
-        beginClosing();
+    }
+
+    private void close(Phase next, boolean endsSession) {
+        beginClosing(next);
         outbound.pause();
         CompletionStage<Void> unused = inbound.stop().thenRun(() -> {
             Runnable giveUp = () -> finish("the bridge has closed its connection", false);
@@ -299,10 +311,9 @@ final class BridgeConnection implements RemoteClient.Listener, InboundMessages.O
 
     @Override
     public void interrupt(String failure) {
-        if (!isClosing) {
-            isOutage = true;
+        if (!isClosing()) {
             state.disconnected(failure);
-            close(false);
+            close(Phase.BROKEN, false);
         }
     }
 

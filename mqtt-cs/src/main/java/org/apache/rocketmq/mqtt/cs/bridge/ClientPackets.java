@@ -3,15 +3,15 @@ package org.apache.rocketmq.mqtt.cs.bridge;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.internal.Bridge;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
-import org.apache.rocketmq.mqtt.common.model.PublishProperties.UserProperty;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.cs.codec.Dialect;
+import org.apache.rocketmq.mqtt.cs.codec.FixedHeader;
+import org.apache.rocketmq.mqtt.cs.codec.PublishTail;
 import org.apache.rocketmq.mqtt.cs.codec.ReasonCode;
 
 /** Writes the packets that a bridge sends in one version of MQTT. */
@@ -83,30 +83,12 @@ record ClientPackets(Dialect dialect) {
     }
 
     private static void write(ByteBuf out, PublishProperties all, long nowMillis) {
-        if (all.hasPayloadFormat()) {
-            out.writeByte(ServerProperties.PAYLOAD_FORMAT).writeBoolean(all.isText());
-        }
         if (all.expiresAtMillis() != 0) { // what is left of it [MQTT5-3.3.2-6]
             long seconds = (all.expiresAtMillis() - nowMillis + 999) / 1_000;
             out.writeByte(ServerProperties.MESSAGE_EXPIRY)
                     .writeInt((int) Math.max(1, Math.min(seconds, LONGEST_EXPIRY_SECONDS)));
         }
-        if (all.contentType() != null) {
-            text(out.writeByte(ServerProperties.CONTENT_TYPE), all.contentType());
-        }
-        if (all.responseTopic() != null) {
-            text(
-                    out.writeByte(ServerProperties.RESPONSE_TOPIC),
-                    all.responseTopic().value());
-        }
-        if (all.correlationData() != null) {
-            out.writeByte(ServerProperties.CORRELATION_DATA)
-                    .writeShort(all.correlationData().size())
-                    .writeBytes(all.correlationData().bytes());
-        }
-        for (UserProperty each : all.userProperties()) {
-            text(text(out.writeByte(ServerProperties.USER_PROPERTY), each.name()), each.value());
-        }
+        PublishTail.writeProperties(out, all, all.userProperties());
     }
 
     static ByteBuf acknowledgement(int id) {
@@ -139,8 +121,8 @@ record ClientPackets(Dialect dialect) {
     }
 
     private static ByteBuf text(ByteBuf out, String text) {
-        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        return out.writeShort(bytes.length).writeBytes(bytes);
+        FixedHeader.writeText(out, text);
+        return out;
     }
 
     private static ByteBuf packet(int firstByte, ByteBuf body) {
@@ -148,11 +130,8 @@ record ClientPackets(Dialect dialect) {
     }
 
     private static ByteBuf withLength(ByteBuf out, ByteBuf content) {
-        int length = content.readableBytes();
-        for (; length >= 0x80; length >>>= 7) {
-            out.writeByte((length & 0x7F) | 0x80);
-        }
-        out.writeByte(length).writeBytes(content);
+        FixedHeader.writeLength(out, content.readableBytes());
+        out.writeBytes(content);
         content.release();
         return out;
     }

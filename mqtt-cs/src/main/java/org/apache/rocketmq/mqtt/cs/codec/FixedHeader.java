@@ -6,7 +6,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
 
 /** Writes the fixed header of a packet (MQTT 3.1.1 section 2.2). */
-final class FixedHeader {
+public final class FixedHeader {
 
     /** The largest packet of MQTT, in bytes. */
     static final int LARGEST_PACKET = 268_435_460;
@@ -17,7 +17,7 @@ final class FixedHeader {
         return allocator.directBuffer(4).writeByte(firstByte).writeByte(2).writeShort(value);
     }
 
-    static void writeText(ByteBuf out, String text) {
+    public static void writeText(ByteBuf out, String text) {
         out.writeShort(ByteBufUtil.utf8Bytes(text));
         ByteBufUtil.writeUtf8(out, text);
     }
@@ -26,7 +26,7 @@ final class FixedHeader {
         return length < (1 << 7) ? 1 : length < (1 << 14) ? 2 : length < (1 << 21) ? 3 : 4;
     }
 
-    static void writeLength(ByteBuf out, int length) {
+    public static void writeLength(ByteBuf out, int length) {
         int rest = length;
         while (rest >= 0x80) {
             out.writeByte((rest & 0x7F) | 0x80);

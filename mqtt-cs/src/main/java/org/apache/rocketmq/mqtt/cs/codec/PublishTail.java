@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.cs.codec;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
+import java.util.List;
 import org.apache.rocketmq.mqtt.common.internal.AmqpProperty;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
@@ -47,6 +48,11 @@ public final class PublishTail implements SharedBytes {
     }
 
     static void writeProperties(ByteBuf out, PublishProperties properties) {
+        writeProperties(out, properties, AmqpProperty.removeFrom(properties.userProperties()));
+    }
+
+    /** Writes all but the expiry, with the given user properties. */
+    public static void writeProperties(ByteBuf out, PublishProperties properties, List<UserProperty> pairs) {
         if (properties.hasPayloadFormat()) {
             out.writeByte(Property.PAYLOAD_FORMAT.identifier).writeBoolean(properties.isText());
         }
@@ -63,7 +69,7 @@ public final class PublishTail implements SharedBytes {
                     .writeShort(properties.correlationData().size())
                     .writeBytes(properties.correlationData().bytes());
         }
-        for (UserProperty each : AmqpProperty.removeFrom(properties.userProperties())) {
+        for (UserProperty each : pairs) {
             // all, in their order [MQTT5-3.3.2-17] [MQTT5-3.3.2-18]
             out.writeByte(Property.USER_PROPERTY.identifier);
             FixedHeader.writeText(out, each.name());
