@@ -246,6 +246,7 @@ final class OutboundMessages {
         doubted = refused;
         Publication other = waiting.tailSet(refused, false).stream()
                 .filter(each -> each.write == null || (each.write.isDecided() && !each.write.isOutdated()))
+                .filter(each -> !each.key().equals(refused.key()) || pace.isStuck())
                 .min(Comparator.comparing(each -> each.key().equals(refused.key())))
                 .orElse(null);
         if (other != null && connection != null) {

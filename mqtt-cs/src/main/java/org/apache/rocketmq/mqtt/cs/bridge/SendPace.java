@@ -14,6 +14,8 @@ final class SendPace {
     private static final long SHORTEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    private static final long LONGEST_QUOTA_NANOS = TimeUnit.MINUTES.toNanos(5);
+
     private final LongSupplier nanos;
 
     /** Null until the first refusal. */
@@ -56,6 +58,11 @@ final class SendPace {
     long pauseNanos() {
         long pause = Math.max(SHORTEST_PAUSE_NANOS, Math.min((refusedAt - refusingSince) / 4, LONGEST_PAUSE_NANOS));
         return isRefusing ? Math.max(0, refusedAt + pause - nanos.getAsLong()) : 0;
+    }
+
+    /** Whether the server has accepted nothing for longer than a quota for each minute would cause. */
+    boolean isStuck() {
+        return isRefusing && refusedAt - refusingSince > LONGEST_QUOTA_NANOS;
     }
 
     /** Null unless the server has accepted nothing for longer than a limit of its rate would cause. */

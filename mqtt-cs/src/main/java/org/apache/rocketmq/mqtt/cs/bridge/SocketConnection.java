@@ -122,6 +122,7 @@ final class SocketConnection implements RemoteClient.Connection {
             loop.schedule(
                     () -> {
                         if (requests == null) {
+                            mayLackVersion = false; // an old server answers or closes
                             fail("no answer within " + CONNECT_SECONDS + " seconds");
                         }
                     },

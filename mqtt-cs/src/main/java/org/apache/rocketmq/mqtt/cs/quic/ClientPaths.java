@@ -12,10 +12,13 @@ import io.netty.util.concurrent.Future;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.jspecify.annotations.Nullable;
@@ -33,14 +36,17 @@ final class ClientPaths extends ChannelInboundHandlerAdapter {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClientPaths.class);
 
-    private static final int MAX_ADDRESSES = 8;
+    /** The library remembers as many addresses of a client as it accepts connection IDs, and ignores further ones. */
+    static final int MAX_ADDRESSES = 128;
+
+    private static final int KEPT_DATAGRAMS = 8;
     private static final Duration FIRST_PAUSE = Duration.ofMillis(200);
 
     /** The pauses double, so these cover 14 minutes without a network. */
     private static final int REPEATS = 12;
 
-    /** One or two repeats may be lost while the client is heard. */
-    private static final int MAX_FAILED_REPEATS = 3;
+    /** After so many repeats, the library should have nothing left to send to a former address. */
+    private static final int PATIENCE = 3;
 
     private static final byte[] NOTHING = {};
 
@@ -56,7 +62,9 @@ final class ClientPaths extends ChannelInboundHandlerAdapter {
     private final Map<InetSocketAddress, byte[]> lastDatagrams = new LinkedHashMap<>(2, 1, true);
 
     private @Nullable Future<?> nextRepeat;
-    private int failedRepeats;
+
+    /** A late packet from a former address can make Netty send another datagram there, which would replace the right one. */
+    private List<byte[]> beforeMove = List.of();
 
     ClientPaths(
             QuicChannel connection, SentDatagrams socket, ClosingConnections closing, Meters.Counter addressChanges) {
@@ -80,14 +88,18 @@ final class ClientPaths extends ChannelInboundHandlerAdapter {
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof QuicPathEvent.New && connection.isOpen()) {
             socket.moving.add(this);
+            beforeMove = List.copyOf(lastDatagrams.values());
         } else if (event instanceof QuicPathEvent.PeerMigrated path) { // the client has proven its address
             InetSocketAddress present = known(path.remote());
             addressChanges.increment();
             LOG.debug("a client continues at {}", present);
             add(present);
             stopRepeating();
-            failedRepeats = 0;
-            repeat(present, 0, counts());
+            if (statistics(connection).size() < MAX_ADDRESSES) {
+                repeat(present, 0, counts());
+            } else {
+                close(present, "it could not change its address again");
+            }
         }
         ctx.fireUserEventTriggered(event);
     }
@@ -102,7 +114,7 @@ final class ClientPaths extends ChannelInboundHandlerAdapter {
     private void add(InetSocketAddress address) {
         if (connection.isOpen() && lastDatagrams.putIfAbsent(address, NOTHING) == null) {
             socket.watch(address, this);
-            if (lastDatagrams.size() > MAX_ADDRESSES) {
+            if (lastDatagrams.size() > KEPT_DATAGRAMS) {
                 InetSocketAddress eldest = lastDatagrams.keySet().iterator().next();
                 lastDatagrams.remove(eldest);
                 socket.forget(eldest, this);
@@ -123,23 +135,28 @@ final class ClientPaths extends ChannelInboundHandlerAdapter {
 
     private void repeat(InetSocketAddress present, int done, Counts before) {
         Counts now = counts();
-        boolean hasFailed = now.received > before.received && now.probed > before.probed && now.lost == before.lost;
-        if (hasFailed && ++failedRepeats == MAX_FAILED_REPEATS) {
-            LOG.info("remote={} is closed: it does not get what was sent to its former address", present);
-            closing.close(connection);
+        Counts base = done <= PATIENCE || now.lost != before.lost ? now : before;
+        if (now.received > base.received && now.probed > base.probed) {
+            close(present, "it does not get what was sent to its former address");
             return;
         }
-        lastDatagrams.forEach((address, datagram) -> {
-            if (!address.equals(present) && datagram.length > 0) {
-                socket.repeat(datagram, present);
-            }
-        });
+        Set<byte[]> stranded = Collections.newSetFromMap(new IdentityHashMap<>());
+        stranded.addAll(beforeMove);
+        stranded.addAll(lastDatagrams.values());
+        stranded.removeIf(datagram -> datagram.length == 0);
+        stranded.remove(lastDatagrams.get(present));
+        stranded.forEach(datagram -> socket.repeat(datagram, present));
         if (done < REPEATS && connection.isOpen()) {
             nextRepeat = connection
                     .eventLoop()
                     .schedule(
-                            () -> repeat(present, done + 1, now), FIRST_PAUSE.toNanos() << done, TimeUnit.NANOSECONDS);
+                            () -> repeat(present, done + 1, base), FIRST_PAUSE.toNanos() << done, TimeUnit.NANOSECONDS);
         }
+    }
+
+    private void close(InetSocketAddress present, String reason) {
+        LOG.info("remote={} is closed: {}", present, reason);
+        closing.close(connection);
     }
 
     private void stopRepeating() {

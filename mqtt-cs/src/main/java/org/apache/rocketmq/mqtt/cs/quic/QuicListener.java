@@ -51,9 +51,6 @@ public final class QuicListener {
     /** By how much the windows of all fast clients may grow together. Only bytes that wait in them take memory. */
     private static final int SPARE_WINDOW_BYTES = 512 << 20;
 
-    /** The library remembers as many addresses of a client as it accepts connection IDs, and ignores further ones. */
-    private static final int MAX_ADDRESSES = 128;
-
     /** What fits into an Ethernet frame with IPv6. */
     private static final int MAX_DATAGRAM_BYTES = 1_452;
 
@@ -143,7 +140,7 @@ public final class QuicListener {
                 .localConnectionIdLength(ConnectionIds.LENGTH)
                 .connectionIdAddressGenerator(ids)
                 .activeMigration(true)
-                .activeConnectionIdLimit(MAX_ADDRESSES)
+                .activeConnectionIdLimit(ClientPaths.MAX_ADDRESSES)
                 .maxIdleTimeout(IDLE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .maxRecvUdpPayloadSize(MAX_DATAGRAM_BYTES)
                 .initialMaxStreamsBidirectional(1)

@@ -143,6 +143,8 @@ final class OutboundMessagesTest {
                 .mapToObj(position -> add(position, Qos.AT_LEAST_ONCE))
                 .toList();
         refuseZeroFor(60);
+        assertThat(sent).as("a quota for each minute changes no order").containsOnly("0");
+        refuseZeroFor(240);
 
         assertThat(tooLarge).isCompletedWithValue(Answer.refused("quota exceeded, while other messages were accepted"));
         assertThat(others).allMatch(CompletableFuture::isDone);

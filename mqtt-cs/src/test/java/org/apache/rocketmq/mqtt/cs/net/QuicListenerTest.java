@@ -236,6 +236,24 @@ final class QuicListenerTest {
         }
     }
 
+    @Test
+    void closesAtTheLastAddressThatTheLibraryRemembers() throws Exception {
+        try (ServerUnderTest server = server();
+                UdpRelay relay = new UdpRelay(server.address("quic"));
+                KwikClient car = new KwikClient(relay.address()).login(Bytes.connectWithWill("car", "t/a", "gone"))) {
+            RawClient office = watcher(server);
+            for (int moves = 1; moves < 128; moves++) {
+                relay.changeAddress("127.0.1." + moves);
+                car.send(Bytes.publish("t/a", "moved"));
+                assertThat(office.receivePublish()).isEqualTo("moved");
+                long expected = moves;
+                await().until(() -> server.fakes.meters.count("mqtt_quic_address_changes") >= expected);
+            }
+
+            assertThat(office.receivePublish()).isEqualTo("gone");
+        }
+    }
+
     private static byte[] retained(String topic, String payload) {
         byte[] packet = Bytes.publish(topic, payload);
         packet[0] |= 1;
