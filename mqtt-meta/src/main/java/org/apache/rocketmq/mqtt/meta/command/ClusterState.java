@@ -12,7 +12,7 @@ import org.apache.rocketmq.mqtt.common.port.Nodes.Node;
  * @param revision grows with each change
  * @param nodes live nodes, sorted by name
  * @param duties duties with the name of the node that holds each
- * @param features names of the features that all live nodes support, and of the kinds of quotas that are counted
+ * @param features names of the features that the cluster uses, and of the kinds of quotas that are counted
  */
 public record ClusterState(long revision, List<Node> nodes, Map<String, String> duties, Set<String> features) {
 

@@ -187,6 +187,7 @@ record QueryHandler(
         Map<Node, NodeRow> nodes = nodes();
         Set<String> features = new HashSet<>();
         if (query.hasFeatures()) {
+            features.addAll(head.featuresInUse); // they outlast the leases of all nodes
             features.addAll(NodeRow.commonFeatures(nodes.values()));
             new QuotaQueries(store).counted().forEach(kind -> features.add(kind.name()));
         }

@@ -172,6 +172,17 @@ final class FormerGatewayTest extends StateTestBase {
         joinWith("late", "A", "B");
     }
 
+    @Test
+    void featuresInUseOutlastAllLeases() {
+        joinWith("n1", "A", "B");
+        joinWith("former", "A");
+
+        writer.done("leader", new Command.ExpireNodes(writer.now + 1));
+
+        assertThat(Objects.requireNonNull(routes(true).clusterState()).nodes()).isEmpty();
+        assertThat(features()).containsExactly("A");
+    }
+
     private void joinWith(String node, String... features) {
         writer.done(node, new Command.JoinNode(node, 2, node + ":1", null, Set.of(features)));
     }
