@@ -13,6 +13,7 @@ import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.ds.DataServer;
 import org.apache.rocketmq.mqtt.ds.Gateways;
 import org.apache.rocketmq.mqtt.ds.event.EventPublisher;
+import org.apache.rocketmq.mqtt.launcher.compat.PluginNodes;
 import org.apache.rocketmq.mqtt.meta.client.Metadata;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
@@ -22,7 +23,7 @@ import org.springframework.beans.factory.support.AutowireCandidateQualifier;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 
-/** Lets an extension take and replace beans with the types that they had in a5cdf23. */
+/** Lets an extension take and replace beans with the types that they had in a5cdf23, and completes its ports. */
 @SuppressWarnings("deprecation")
 final class FormerBeans implements BeanFactoryPostProcessor {
 
@@ -61,7 +62,15 @@ final class FormerBeans implements BeanFactoryPostProcessor {
         beans.addBeanPostProcessor(new BeanPostProcessor() {
             @Override
             public Object postProcessAfterInitialization(Object bean, String name) {
-                return bean instanceof Ports ports && ports.isIncomplete() ? completed(ports, name, beans) : bean;
+                if (bean instanceof Ports ports) {
+                    return PluginNodes.complete(
+                            ports.isIncomplete() ? completed(ports, name, beans) : ports,
+                            beans.getBean(Metadata.class).nodes());
+                }
+                return bean instanceof Gateways gateways
+                        ? PluginNodes.complete(
+                                gateways, beans.getBean(Metadata.class).nodes())
+                        : bean;
             }
         });
     }

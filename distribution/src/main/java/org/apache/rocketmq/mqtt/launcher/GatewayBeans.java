@@ -72,6 +72,7 @@ import org.apache.rocketmq.mqtt.ds.event.FigureSource;
 import org.apache.rocketmq.mqtt.ds.event.ReceiptDesk;
 import org.apache.rocketmq.mqtt.launcher.admin.AdminServer;
 import org.apache.rocketmq.mqtt.launcher.admin.MetadataQueries;
+import org.apache.rocketmq.mqtt.launcher.compat.PluginNodes;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
 import org.apache.rocketmq.mqtt.launcher.meters.PrometheusMeters;
 import org.apache.rocketmq.mqtt.launcher.warmup.WarmUp;
@@ -540,7 +541,7 @@ class GatewayBeans {
         ClientLimits limits = settings.connect().clientLimits();
         Api api = new Api(
                 new ApiPorts(
-                        nodes,
+                        PluginNodes.complete(nodes, metadata.nodes()),
                         peers,
                         metadata.clients(),
                         stage::clients,
