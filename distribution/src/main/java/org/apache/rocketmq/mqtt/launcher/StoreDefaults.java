@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.rocketmq.mqtt.common.internal.DrainedWills;
+import org.apache.rocketmq.mqtt.common.internal.compat.PluginSessions;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.port.MessageStore;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
@@ -84,7 +84,7 @@ final class StoreDefaults {
 
     /** A store of sessions that an extension provides or wraps cannot delay wills. */
     static List<String> ofWillDelay(SessionStore store, Duration delay) {
-        return delay.isZero() || store instanceof DrainedWills
+        return delay.isZero() || PluginSessions.complete(store).delaysWills()
                 ? List.of()
                 : List.of("extension: " + store.getClass().getName()
                         + " stores the sessions, so drainWillDelaySeconds has no effect");

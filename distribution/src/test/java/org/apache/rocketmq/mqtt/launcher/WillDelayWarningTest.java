@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 final class WillDelayWarningTest {
     @Test
     void warnsOnlyIfAWantedDelayIsLost() {
-        SessionStore own = new InMemoryMetadata(new InMemoryRoutes());
+        SessionStore own = new InMemoryMetadata(new InMemoryRoutes()).sessions();
         SessionStore wrapper = (SessionStore) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {SessionStore.class},

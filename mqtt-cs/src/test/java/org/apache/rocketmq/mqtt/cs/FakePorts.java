@@ -18,10 +18,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.apache.rocketmq.mqtt.common.internal.BacklogLimits;
-import org.apache.rocketmq.mqtt.common.internal.ClaimBarrier;
 import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
-import org.apache.rocketmq.mqtt.common.internal.DrainedWills;
-import org.apache.rocketmq.mqtt.common.internal.FencedWills;
 import org.apache.rocketmq.mqtt.common.internal.HeldSends;
 import org.apache.rocketmq.mqtt.common.internal.LogCuts;
 import org.apache.rocketmq.mqtt.common.internal.LoginAttempt;
@@ -29,9 +26,9 @@ import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 import org.apache.rocketmq.mqtt.common.internal.QueuingAuthenticator;
 import org.apache.rocketmq.mqtt.common.internal.Quotas;
-import org.apache.rocketmq.mqtt.common.internal.SessionParking;
 import org.apache.rocketmq.mqtt.common.internal.Tenants;
-import org.apache.rocketmq.mqtt.common.internal.UntriedWills;
+import org.apache.rocketmq.mqtt.common.internal.Wills;
+import org.apache.rocketmq.mqtt.common.internal.compat.PluginSessions;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -62,12 +59,10 @@ import org.apache.rocketmq.mqtt.common.port.RetainedStore.Page;
 import org.apache.rocketmq.mqtt.common.port.RetryStore;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.port.RouteTable.RouteListener;
-import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
-import org.apache.rocketmq.mqtt.common.port.WillStore;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.cs.memory.MessageCache;
 import org.jspecify.annotations.Nullable;
@@ -233,7 +228,21 @@ public final class FakePorts {
         }
     }
 
-    private final class GatedSessions implements SessionStore, SessionParking, DrainedWills, ClaimBarrier {
+    private final class GatedSessions extends PluginSessions {
+        GatedSessions() {
+            super(metadata);
+        }
+
+        @Override
+        public boolean announcesClaims() {
+            return true;
+        }
+
+        @Override
+        public boolean delaysWills() {
+            return true;
+        }
+
         @Override
         public CompletionStage<Void> claimsKnownToAll() {
             return claimBarriers.pass(() -> CompletableFuture.completedStage(null));
@@ -283,11 +292,6 @@ public final class FakePorts {
         }
 
         @Override
-        public boolean storesSentAhead() {
-            return metadata.storesSentAhead();
-        }
-
-        @Override
         public CompletionStage<Void> release(Claim claim, List<SessionChange> last) {
             return releases.pass(() -> metadata.release(claim, last));
         }
@@ -296,14 +300,9 @@ public final class FakePorts {
         public CompletionStage<Optional<DueWill>> end(Claim claim, List<SessionChange> last) {
             return releases.pass(() -> metadata.end(claim, last));
         }
-
-        @Override
-        public void onLoss(Runnable listener) {
-            metadata.onLoss(listener);
-        }
     }
 
-    private final class GatedWills implements WillStore, UntriedWills, FencedWills {
+    private final class GatedWills implements Wills {
         @Override
         public boolean isFencing() {
             return fencesWills;

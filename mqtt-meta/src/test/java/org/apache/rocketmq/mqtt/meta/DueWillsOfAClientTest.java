@@ -10,9 +10,9 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import org.apache.rocketmq.mqtt.common.internal.FencedWills;
-import org.apache.rocketmq.mqtt.common.internal.OwnedSessions;
-import org.apache.rocketmq.mqtt.common.internal.OwnedSessions.Granted;
+import org.apache.rocketmq.mqtt.common.internal.Sessions;
+import org.apache.rocketmq.mqtt.common.internal.Sessions.Granted;
+import org.apache.rocketmq.mqtt.common.internal.Wills;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -62,7 +62,7 @@ final class DueWillsOfAClientTest {
     @Test
     void waitEndsWhenTheWillIsPublishedOrDiscarded() throws Exception {
         try (Metadata node = start("none")) {
-            FencedWills wills = (FencedWills) node.wills();
+            Wills wills = (Wills) node.wills();
             Granted first = claim(node, "car");
             Granted second = claim(node, "car");
             Granted third = claim(node, "car");
@@ -100,8 +100,8 @@ final class DueWillsOfAClientTest {
     private static Granted claim(Metadata node, String id) throws Exception {
         ClientId client = new ClientId(id);
         ClaimRequest request = new ClaimRequest(client, true, 0, WILL, Map.of());
-        return (Granted) done(((OwnedSessions) node.sessions())
-                .claim(request, new Person(client, "", "127.0.0.1"), OwnedSessions.ANY_EPOCH, () -> true));
+        return (Granted) done(((Sessions) node.sessions())
+                .claim(request, new Person(client, "", "127.0.0.1"), Sessions.ANY_EPOCH, () -> true));
     }
 
     private static long epochOf(Granted granted) {

@@ -11,8 +11,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.rocketmq.mqtt.common.internal.OwnedSessions;
-import org.apache.rocketmq.mqtt.common.internal.SessionParking;
+import org.apache.rocketmq.mqtt.common.internal.Sessions;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -56,14 +55,13 @@ final class EmbeddedPlannedRestartTest extends PlannedRestartContract {
                     .mapToObj(i -> sessions.claim(new ClientId("c" + i), i % 2 == 0, null)
                             .thenApply(Claimed::claim)));
             all(claims.stream()
-                    .map(claim ->
-                            ((SessionParking) sessions).park(claim, changesOf(claim), SEAL, Duration.ofHours(1))));
+                    .map(claim -> ((Sessions) sessions).park(claim, changesOf(claim), SEAL, Duration.ofHours(1))));
             first.metadata.nodes().leave().toCompletableFuture().join();
         }
 
         try (Embedded second = Embedded.start(own)) {
             assertThat(claims).allMatch(claim -> second.metadata.routes().hasPeer(claim.client()));
-            SessionParking parking = (SessionParking) second.metadata.sessions();
+            Sessions parking = (Sessions) second.metadata.sessions();
             assertThat(all(claims.stream().map(claim -> parking.unpark(claim, SEAL))))
                     .allMatch(next -> next.state().equals(SessionState.EMPTY.after(changesOf(next.claim()))));
             assertThat(second.metadata
@@ -81,7 +79,7 @@ final class EmbeddedPlannedRestartTest extends PlannedRestartContract {
     @Test
     void aWaitingClaimThatIsGivenUpTakesNothingOver() throws Exception {
         SessionStore sessions = embedded.get().metadata.sessions();
-        SessionParking parking = (SessionParking) sessions;
+        Sessions parking = (Sessions) sessions;
         ClientId client = new ClientId("impatient");
         Claim parked =
                 sessions.claim(client, true, null).toCompletableFuture().join().claim();
@@ -89,11 +87,11 @@ final class EmbeddedPlannedRestartTest extends PlannedRestartContract {
                 .toCompletableFuture()
                 .join();
 
-        CompletionStage<OwnedSessions.Answer> givenUp = ((OwnedSessions) sessions)
+        CompletionStage<Sessions.Answer> givenUp = ((Sessions) sessions)
                 .claim(
                         new SessionStore.ClaimRequest(client, true, 0, null, Map.of()),
                         new Person(client, "", ""),
-                        OwnedSessions.ANY_EPOCH,
+                        Sessions.ANY_EPOCH,
                         () -> false);
 
         assertThat(givenUp)

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
-import org.apache.rocketmq.mqtt.common.internal.SessionParking;
+import org.apache.rocketmq.mqtt.common.internal.Sessions;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -87,7 +87,7 @@ final class LargeSessionTest {
     void aCleanSessionMovesWithItsRoutesAndLeavesNothingBehind() throws Exception {
         try (Embedded node = start()) {
             SessionStore sessions = node.metadata.sessions();
-            SessionParking parking = (SessionParking) sessions;
+            Sessions parking = (Sessions) sessions;
             Claim claim = done(sessions.claim(hub, true, null)).claim();
             for (List<SessionChange> changes : List.of(subscribed, subscribed.subList(0, 300))) {
                 done(parking.park(claim, changes, SEAL, Duration.ofMinutes(1)));

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import org.apache.rocketmq.mqtt.common.internal.PackedWrites;
+import org.apache.rocketmq.mqtt.common.internal.Sessions;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
@@ -32,7 +32,7 @@ final class PackedProgressTest {
             Claim fenced = claim(store, "a");
             Claim latest = claim(store, "a");
             Claim publisher = claim(store, "b");
-            PackedWrites.Pack pack = ((PackedWrites) store).newPack();
+            Sessions.Pack pack = ((Sessions) store).newPack();
 
             CompletionStage<Set<Integer>> refused = pack.write(fenced, MOVED);
             CompletionStage<Set<Integer>> written = pack.write(latest, MOVED);

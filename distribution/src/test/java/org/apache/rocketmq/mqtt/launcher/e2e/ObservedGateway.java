@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import org.apache.rocketmq.mqtt.common.internal.PackedWrites;
+import org.apache.rocketmq.mqtt.common.internal.Sessions;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -86,7 +86,7 @@ final class ObservedGateway implements BeanPostProcessor, WholeGateway {
             arguments[3] = (BooleanSupplier) () -> permit.getAsBoolean() && stored.add((Message) arguments[0]);
         }
         Object result = ReflectionUtils.invokeMethod(method, bean, arguments);
-        if (result instanceof PackedWrites.Pack) {
+        if (result instanceof Sessions.Pack) {
             return observe(result);
         }
         if (!(result instanceof CompletionStage<?> stage)) {

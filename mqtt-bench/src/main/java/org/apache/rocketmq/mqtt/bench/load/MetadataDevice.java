@@ -7,11 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
-import org.apache.rocketmq.mqtt.common.internal.FencedWills;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
-import org.apache.rocketmq.mqtt.common.internal.OwnedSessions;
-import org.apache.rocketmq.mqtt.common.internal.PackedWrites;
 import org.apache.rocketmq.mqtt.common.internal.SessionRoutes;
+import org.apache.rocketmq.mqtt.common.internal.Sessions;
+import org.apache.rocketmq.mqtt.common.internal.Wills;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -113,7 +112,7 @@ final class MetadataDevice {
             filters.forEach(formerRoutes::remove);
             filters.retainAll(List.of(commands));
             DueWill will = Objects.requireNonNull(claimed.overtaken());
-            CompletionStage<?> resumed = ((FencedWills) next.wills())
+            CompletionStage<?> resumed = ((Wills) next.wills())
                     .isDueHere(fenced)
                     .thenCompose(isDue -> next.wills().published(will).thenCombine(resume(claimed), (a, b) -> b));
             return former.sessions().release(fenced, List.of()).thenCompose(released -> resumed);
@@ -153,10 +152,10 @@ final class MetadataDevice {
         ClaimRequest request = new ClaimRequest(
                 client, false, ClaimRequest.LONGEST, will, Map.of(LmqNames.ofDirectQueue(client), from));
         Person login = new Person(client, user, "10.0.0.1");
-        return ((OwnedSessions) gateway.sessions())
-                .claim(request, login, OwnedSessions.NO_EPOCH, () -> true)
+        return ((Sessions) gateway.sessions())
+                .claim(request, login, Sessions.NO_EPOCH, () -> true)
                 .thenApply(answer -> {
-                    Claimed claimed = ((OwnedSessions.Granted) answer).claimed();
+                    Claimed claimed = ((Sessions.Granted) answer).claimed();
                     claim = claimed.claim();
                     return claimed;
                 });
@@ -167,7 +166,7 @@ final class MetadataDevice {
     }
 
     private CompletionStage<?> write(SessionChange... changes) {
-        PackedWrites.Pack pack = ((PackedWrites) gateway.sessions()).newPack();
+        Sessions.Pack pack = ((Sessions) gateway.sessions()).newPack();
         CompletionStage<?> written = pack.write(held(), List.of(changes));
         pack.send();
         return written;

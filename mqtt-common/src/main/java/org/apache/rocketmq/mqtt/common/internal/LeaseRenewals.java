@@ -1,8 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.internal;
 
+import org.apache.rocketmq.mqtt.common.port.Nodes;
+
 /** Nodes that tell when the lease of this node may have become sure again. Safe for any thread. */
 public interface LeaseRenewals {
+    /** For the nodes of a plug-in, which must be asked again and again. */
+    LeaseRenewals UNTOLD = listener -> {};
+
+    static LeaseRenewals of(Nodes nodes) {
+        return nodes instanceof LeaseRenewals own ? own : UNTOLD;
+    }
 
     /** @param listener runs on any thread after a renewal, and must not block */
     void onRenewal(Runnable listener);

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.common.internal;
 
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.port.LightQueues;
 
 /**
  * Tells where planned changes of brokers divide the logs. A <em>cut</em> has one log position for each broker. Messages
@@ -11,6 +12,10 @@ import org.apache.rocketmq.mqtt.common.model.StartPoint;
 public interface LogCuts {
 
     LogCuts NONE = List::of;
+
+    static LogCuts of(LightQueues queues) {
+        return queues instanceof LogCuts own ? own : NONE;
+    }
 
     /** The oldest first. Each subscribed queue expects its messages before them. Cheap. */
     List<StartPoint> cuts();

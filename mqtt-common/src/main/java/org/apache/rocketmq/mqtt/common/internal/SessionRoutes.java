@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.internal;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 
@@ -13,6 +15,11 @@ public interface SessionRoutes {
     /** The table to which a session adds its routes. It may have only a part of all routes. */
     static RouteTable of(RouteTable all, Claim claim) {
         return all instanceof SessionRoutes divided ? divided.of(claim) : all;
+    }
+
+    /** Completes when a route may be removed that a stored session has replaced, perhaps in another log. */
+    static CompletionStage<Void> afterReplacement(RouteTable all) {
+        return all instanceof SessionRoutes ? RouteLookup.of(all).knownToAll() : CompletableFuture.completedStage(null);
     }
 
     RouteTable of(Claim claim);

@@ -16,10 +16,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import org.apache.rocketmq.mqtt.common.internal.DrainedWills;
 import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
 import org.apache.rocketmq.mqtt.common.internal.QueueIds;
-import org.apache.rocketmq.mqtt.common.internal.SessionParking;
+import org.apache.rocketmq.mqtt.common.internal.Sessions;
+import org.apache.rocketmq.mqtt.common.internal.compat.PluginSessions;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -43,8 +43,7 @@ import org.jspecify.annotations.Nullable;
  * Sessions, wills, retained messages and bookmarks in memory. Adds the routes of stored sessions to the given table.
  * Answers immediately, except for the claim of a parked client. Safe for any thread.
  */
-public final class InMemoryMetadata
-        implements SessionStore, SessionParking, DrainedWills, WillStore, RetainedStore, Bookmarks {
+public final class InMemoryMetadata implements SessionStore, WillStore, RetainedStore, Bookmarks {
 
     /** As with {@code compatibleWith=d44a9946}. */
     public volatile boolean hasFormerFormats;
@@ -219,12 +218,36 @@ public final class InMemoryMetadata
                 due.values().stream().filter(each -> each.claim().equals(claim)).findFirst());
     }
 
-    @Override
-    public boolean canPark() {
-        return true;
+    /** These sessions with parking and delayed wills. */
+    public Sessions sessions() {
+        return new PluginSessions(this) {
+            @Override
+            public boolean canPark() {
+                return true;
+            }
+
+            @Override
+            public CompletionStage<Void> park(Claim claim, List<SessionChange> last, Payload seal, Duration patience) {
+                return InMemoryMetadata.this.park(claim, last, seal, patience);
+            }
+
+            @Override
+            public CompletionStage<Claimed> unpark(Claim parked, Payload seal) {
+                return InMemoryMetadata.this.unpark(parked, seal);
+            }
+
+            @Override
+            public boolean delaysWills() {
+                return true;
+            }
+
+            @Override
+            public CompletionStage<Void> delayWill(Claim claim, Duration delay) {
+                return InMemoryMetadata.this.delayWill(claim, delay);
+            }
+        };
     }
 
-    @Override
     public synchronized CompletionStage<Void> park(
             Claim claim, List<SessionChange> last, Payload seal, Duration patience) {
         InMemorySession entry = sessions.get(claim.client());
@@ -237,7 +260,6 @@ public final class InMemoryMetadata
         return CompletableFuture.completedStage(null);
     }
 
-    @Override
     public synchronized CompletionStage<Claimed> unpark(Claim parked, Payload seal) {
         InMemorySession before = sessions.get(parked.client());
         if (before == null || !isParked(parked, seal)) {
@@ -287,7 +309,6 @@ public final class InMemoryMetadata
         }
     }
 
-    @Override
     public synchronized CompletionStage<Void> delayWill(Claim claim, Duration delay) {
         if (isLive(claim)) {
             Objects.requireNonNull(sessions.get(claim.client())).isDrained = true;

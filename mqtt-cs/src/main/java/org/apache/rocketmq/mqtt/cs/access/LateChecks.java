@@ -17,19 +17,19 @@ import org.apache.rocketmq.mqtt.cs.PortCall;
 public final class LateChecks {
 
     private final Permissions permissions;
-    private final Authenticator authenticator;
+    private final LoginCheck users;
     private final Tenants tenants;
     private final Counter dropped;
 
     public LateChecks(Permissions permissions, Authenticator authenticator, Tenants tenants, Meters meters) {
         this.tenants = tenants;
         this.permissions = permissions;
-        this.authenticator = authenticator;
+        this.users = LoginCheck.of(authenticator);
         this.dropped = meters.discard("no_longer_allowed");
     }
 
     public CompletionStage<Standing> standingOf(Person person) {
-        return person.stamp() != 0 && authenticator instanceof LoginCheck users
+        return person.stamp() != 0
                 ? PortCall.invoke(() -> users.standingOf(person))
                 : CompletableFuture.completedStage(Standing.VALID);
     }

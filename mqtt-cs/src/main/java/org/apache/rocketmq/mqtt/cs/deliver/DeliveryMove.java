@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.apache.rocketmq.mqtt.common.internal.LargeSessions;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.QueuePosition;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
@@ -108,9 +107,8 @@ public record DeliveryMove(SessionDelivery delivery) {
     public DeliveryMemory memory() {
         DeliveryMemory.AbsenceEnd absence = DeliveryMemory.AbsenceEnd.NONE;
         Map<String, DeliveryMemory.RetainedLists> lists = new HashMap<>();
-        boolean hasShortNames = delivery.subscriptions.size() > Slices.SIZE
-                && delivery.context.loop.sessions instanceof LargeSessions store
-                && store.storesParts();
+        boolean hasShortNames =
+                delivery.subscriptions.size() > Slices.SIZE && delivery.context.loop.sessions.storesParts();
         for (QueueSubscription each : delivery.subscriptions) {
             absence = each.absence == null ? absence : each.absence.memory(); // they share one
             List<DeliveryMemory.RestOfList> unfinished = delivery.retained().unfinished(each);

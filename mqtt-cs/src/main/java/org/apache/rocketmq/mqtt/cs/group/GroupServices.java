@@ -4,7 +4,7 @@ package org.apache.rocketmq.mqtt.cs.group;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.function.BiConsumer;
 import org.apache.rocketmq.mqtt.common.internal.Host;
-import org.apache.rocketmq.mqtt.common.internal.SessionParking;
+import org.apache.rocketmq.mqtt.common.internal.compat.PluginSessions;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.deliver.EventLoopDelivery;
@@ -35,6 +35,6 @@ public record GroupServices(
 
     /** Whether all gateways know moves and a {@link GroupHandover}. */
     boolean canHandOver() {
-        return ports.sessions() instanceof SessionParking parking && parking.canPark();
+        return PluginSessions.complete(ports.sessions()).canPark();
     }
 }

@@ -55,9 +55,7 @@ public final class MessageCache {
             BooleanSupplier mayStoreReferences,
             Meters meters) {
         this.mayStoreReferences = mayStoreReferences;
-        this.budget = queues instanceof MemoryBudget.Owner owner
-                ? owner.memory()
-                : MemoryBudget.ofGateway(Runtime.getRuntime().maxMemory() / 8, meters);
+        this.budget = MemoryBudget.of(queues, meters);
         this.queues = queues;
         this.replays = replays;
         this.retained = retained;

@@ -9,8 +9,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.apache.rocketmq.mqtt.common.internal.PackedWrites;
 import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
+import org.apache.rocketmq.mqtt.common.internal.Sessions;
 import org.apache.rocketmq.mqtt.common.internal.collect.SlimQueue;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
@@ -140,7 +140,7 @@ final class BatchWriter implements SessionWriter {
     }
 
     /** Writes all that a crash must not undo. */
-    void commit(PackedWrites.Pack pack) {
+    void commit(Sessions.Pack pack) {
         isScheduled = false;
         writeTo(pack);
     }
@@ -174,12 +174,12 @@ final class BatchWriter implements SessionWriter {
 
     /** A pack of one write still saves the store from writing the whole session. */
     private void writeNow() {
-        PackedWrites.Pack pack = timer.newPack();
+        Sessions.Pack pack = timer.store.newPack();
         writeTo(pack);
         pack.send();
     }
 
-    private void writeTo(PackedWrites.Pack pack) {
+    private void writeTo(Sessions.Pack pack) {
         isDue = current != null || pause != null;
         if (closed || isDue || waitingForRetry || next == null) {
             return;

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.apache.rocketmq.mqtt.common.internal.PackedWrites;
+import org.apache.rocketmq.mqtt.common.internal.Sessions;
+import org.apache.rocketmq.mqtt.common.internal.compat.PluginSessions;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
@@ -27,7 +28,7 @@ public final class CommitTimer implements Runnable {
     /** So many sessions write together, also if most are not due yet, because a log entry costs far more than a write. */
     static final int MIN_STEP = 64;
 
-    final SessionStore store;
+    final Sessions store;
     final EventExecutor loop;
     final ConnectSettings settings;
     private final long tickNanos;
@@ -41,7 +42,7 @@ public final class CommitTimer implements Runnable {
     private record Tick(long dueAtNanos, Queue<BatchWriter> writers) {}
 
     public CommitTimer(SessionStore store, EventExecutor loop, ConnectSettings settings) {
-        this.store = store;
+        this.store = PluginSessions.complete(store);
         this.loop = loop;
         this.settings = settings;
         this.tickNanos = settings.commitInterval().toNanos() / TICKS_PER_INTERVAL;
@@ -87,13 +88,9 @@ public final class CommitTimer implements Runnable {
         if (!waiting.isEmpty()) {
             runAfter(Math.min(tickNanos, waiting.element().dueAtNanos - now));
         }
-        PackedWrites.Pack pack = newPack();
+        Sessions.Pack pack = store.newPack();
         step.forEach(writer -> writer.commit(pack));
         pack.send();
-    }
-
-    PackedWrites.Pack newPack() {
-        return store instanceof PackedWrites packed ? packed.newPack() : store::writeTaken;
     }
 
     private List<BatchWriter> takeStep(long now) {

@@ -99,7 +99,7 @@ public final class Arrival extends ChannelInboundHandlerAdapter {
             return;
         }
         String client = ticket.claim().client().value();
-        if (!node.canMoveSessions() || !node.ports().nodes().isLeaseSure()) {
+        if (!node.sessions().canPark() || !node.ports().nodes().isLeaseSure()) {
             decline(client, "the metadata is not available");
             return;
         }
@@ -172,7 +172,7 @@ public final class Arrival extends ChannelInboundHandlerAdapter {
         node.connectionLimiter().connected(channel);
         node.meters().arrived.increment();
 
-        if (node.ports().authenticator() instanceof BanRules bans && bans.isBanned(client.person())) {
+        if (BanRules.of(node.ports().authenticator()).isBanned(client.person())) {
             owner.end(EndRequest.DISMISSED);
         } else if (handler.session().subscriptions.all().size()
                 < owned.claimed().state().subscriptions().size()) {

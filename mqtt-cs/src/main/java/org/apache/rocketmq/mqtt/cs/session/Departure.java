@@ -9,8 +9,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.apache.rocketmq.mqtt.common.internal.ClaimBarrier;
-import org.apache.rocketmq.mqtt.common.internal.LargeSessions;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -128,7 +126,7 @@ final class Departure extends ChannelInboundHandlerAdapter {
         if (step != Step.NONE) {
             return;
         }
-        if (!node.canMoveSessions()) {
+        if (!node.sessions().canPark()) {
             giveUp(Feature.NOT_YET);
         } else if (!isRequired
                 && (awaitsClient() || isLarge() || !node.ports().nodes().isLeaseSure())) {
@@ -137,10 +135,9 @@ final class Departure extends ChannelInboundHandlerAdapter {
             step = Step.AWAITS_CLIENT;
             node.meters().leaving.up();
             begunAt = now();
-            if (!isRequired
-                    && !node.settings().restarts().movesAfterEachPacket()
-                    && node.ports().sessions() instanceof ClaimBarrier store) {
-                clusterAnswers = store.claimsKnownToAll()
+            if (!isRequired && !node.settings().restarts().movesAfterEachPacket()) {
+                clusterAnswers = node.sessions()
+                        .claimsKnownToAll()
                         .handle((done, fault) -> fault == null)
                         .toCompletableFuture();
             }
@@ -299,9 +296,7 @@ final class Departure extends ChannelInboundHandlerAdapter {
                 .filter(each -> each.delivery != null)
                 .map(each -> each.filter)
                 .toList();
-        return node.ports().sessions() instanceof LargeSessions store && store.keepsRoutes(filters)
-                ? List.of()
-                : filters;
+        return node.sessions().keepsRoutes(filters) ? List.of() : filters;
     }
 
     private void parked(FrontConnection.Handover handover, Payload seal) {

@@ -9,7 +9,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
-import org.apache.rocketmq.mqtt.common.internal.DrainedWills;
 import org.apache.rocketmq.mqtt.common.internal.Retry;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.jspecify.annotations.Nullable;
@@ -44,13 +43,13 @@ final class DrainedWill {
     static @Nullable DrainedWill delay(
             NodeServices node, EventExecutor loop, Claim claim, BooleanSupplier isDiscarded, Runnable close) {
         Duration delay = node.settings().restarts().willDelay();
-        if (delay.isZero() || !(node.ports().sessions() instanceof DrainedWills store)) {
+        if (delay.isZero() || !node.sessions().delaysWills()) {
             return null;
         }
         DrainedWill will = new DrainedWill(Retry.on(loop, PAUSES)
                 .run(failures -> isDiscarded.getAsBoolean()
                         ? CompletableFuture.<Void>completedStage(null)
-                        : store.delayWill(claim, delay))
+                        : node.sessions().delayWill(claim, delay))
                 .exceptionally(fault -> {
                     LOG.warn("client={} its will is not delayed", claim.client(), fault);
                     return null;

@@ -9,18 +9,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
-import org.apache.rocketmq.mqtt.common.internal.ClaimBarrier;
 import org.apache.rocketmq.mqtt.common.internal.Codec;
 import org.apache.rocketmq.mqtt.common.internal.PeerService;
 import org.apache.rocketmq.mqtt.common.internal.Retry;
+import org.apache.rocketmq.mqtt.common.internal.Sessions;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.internal.UnfinishedSends;
+import org.apache.rocketmq.mqtt.common.internal.compat.PluginSessions;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.Peers;
 import org.apache.rocketmq.mqtt.common.port.Peers.Service;
-import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -40,13 +40,13 @@ final class EarlierSends {
 
     private final Peers peers;
     private final Nodes nodes;
-    private final SessionStore sessions;
+    private final Sessions sessions;
     private final ConnectionRegistry registry;
 
     EarlierSends(Ports ports, ConnectionRegistry registry) {
         this.peers = ports.peers();
         this.nodes = ports.nodes();
-        this.sessions = ports.sessions();
+        this.sessions = PluginSessions.complete(ports.sessions());
         this.registry = registry;
         IS_SENDING.serve(peers, (node, claim) -> CompletableFuture.completedStage(isSendingBefore(claim)));
     }
@@ -89,10 +89,7 @@ final class EarlierSends {
      * the network. If it cannot be reached, its client need not wait for the link: readers skip a late copy (ADR 010).
      */
     private CompletionStage<Boolean> mayStillTell(String node) {
-        CompletionStage<Void> runs = sessions instanceof ClaimBarrier store
-                ? store.claimsKnownToAll()
-                : CompletableFuture.completedStage(null);
-        return runs.thenApply(known -> peers.isLinked(node));
+        return sessions.claimsKnownToAll().thenApply(known -> peers.isLinked(node));
     }
 
     private boolean isSendingBefore(Claim later) {

@@ -42,7 +42,7 @@ public record EventLoopServices(
                                 node.devices().replays(),
                                 new ReceiptWrites(node, executor),
                                 node.cache(),
-                                node.ports().nodes() instanceof LeaseRenewals lease ? lease : listener -> {}),
+                                LeaseRenewals.of(node.ports().nodes())),
                         node.devices().backlogs(),
                         node.ports().tracer(),
                         node.deliveryMeters(),

@@ -31,9 +31,7 @@ final class LeaseWaiters {
         this.host = host;
         this.renewedAtNanos = host.nanos() - ELECTION_NANOS;
         this.nodes = nodes;
-        if (nodes instanceof LeaseRenewals renewals) {
-            renewals.onRenewal(this::wakeAll);
-        }
+        LeaseRenewals.of(nodes).onRenewal(this::wakeAll);
     }
 
     /** Whether the lease is sure, or the members may only be electing a leader. Another node would be no faster then. */
@@ -47,7 +45,7 @@ final class LeaseWaiters {
             return true;
         }
         synchronized (this) {
-            if (waiting.add(task) && !(nodes instanceof LeaseRenewals)) {
+            if (waiting.add(task) && LeaseRenewals.of(nodes).equals(LeaseRenewals.UNTOLD)) {
                 Future<?> unused = loop.schedule(() -> wake(task), POLL_MILLIS, TimeUnit.MILLISECONDS);
             }
         }

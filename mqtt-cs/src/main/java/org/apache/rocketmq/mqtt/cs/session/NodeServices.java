@@ -5,7 +5,8 @@ import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 import org.apache.rocketmq.mqtt.common.internal.RetainedOrder;
-import org.apache.rocketmq.mqtt.common.internal.SessionParking;
+import org.apache.rocketmq.mqtt.common.internal.Sessions;
+import org.apache.rocketmq.mqtt.common.internal.compat.PluginSessions;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.Observation;
@@ -95,7 +96,7 @@ public record NodeServices(
         SubscribeChecks subscribeChecks = new SubscribeChecks(
                 permissions,
                 settings.maxSubscriptionsPerClient(),
-                ports.sessions(),
+                PluginSessions.complete(ports.sessions()),
                 new SubscriptionMemory(Runtime.getRuntime().maxMemory() / 2));
         return new NodeServices(
                 host,
@@ -130,9 +131,8 @@ public record NodeServices(
                 new TenantRates(host, devices.quotas(), devices.tenants()));
     }
 
-    /** Whether connections can leave this gateway and arrive at it. */
-    boolean canMoveSessions() {
-        return ports.sessions() instanceof SessionParking parking && parking.canPark();
+    Sessions sessions() {
+        return PluginSessions.complete(ports.sessions());
     }
 
     /** Whether large sessions are being parked, and the metadata can take them. */

@@ -9,7 +9,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
-import org.apache.rocketmq.mqtt.common.internal.OperatorClaims;
 import org.apache.rocketmq.mqtt.common.internal.Retry;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
@@ -17,7 +16,6 @@ import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
-import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
@@ -127,7 +125,7 @@ record SessionEditor(NodeServices node, EventExecutor loop) {
 
     /** Changes that go with the release would be dropped without an error after a later claim. */
     private CompletionStage<Void> writeAndRelease(Claimed claimed, List<SessionChange> changes, Edit edit) {
-        CompletionStage<Void> written = PortCall.invoke(() -> sessions().write(claimed.claim(), changes));
+        CompletionStage<Void> written = PortCall.invoke(() -> node.sessions().write(claimed.claim(), changes));
         return written.handle((done, fault) -> fault == null)
                 .thenCompose(isChanged -> release(
                         claimed, unwritten -> isChanged ? editedAgain(claimed, unwritten, changes, edit) : unwritten))
@@ -151,15 +149,12 @@ record SessionEditor(NodeServices node, EventExecutor loop) {
                     node.host().millis() + node.settings().metadataTimeout().toMillis();
         }
         CompletableFuture<Void> answered = unwritten().claimRequested(request.client(), request.cleanStart());
-        return PortCall.invoke(() -> sessions() instanceof OperatorClaims store
-                        ? store.claimForOperator(request)
-                        : sessions().claim(request))
-                .whenComplete((claimed, fault) -> {
-                    if (claimed != null && claimed.isPresent()) {
-                        unwritten().claimed(claimed.claim());
-                    }
-                    answered.complete(null);
-                });
+        return PortCall.invoke(() -> node.sessions().claimForOperator(request)).whenComplete((claimed, fault) -> {
+            if (claimed != null && claimed.isPresent()) {
+                unwritten().claimed(claimed.claim());
+            }
+            answered.complete(null);
+        });
     }
 
     /**
@@ -182,16 +177,12 @@ record SessionEditor(NodeServices node, EventExecutor loop) {
                         () -> inherited.thenApply(last).thenCompose(changes -> {
                             unwritten().closed(claim, changes);
                             return Retry.on(loop, PAUSES)
-                                    .run(failures -> sessions().release(claim, changes));
+                                    .run(failures -> node.sessions().release(claim, changes));
                         }))
                 .whenComplete((done, fault) -> unwritten().ended(claim));
     }
 
     private UnwrittenChanges unwritten() {
         return node.takeovers().unwritten;
-    }
-
-    private SessionStore sessions() {
-        return node.ports().sessions();
     }
 }

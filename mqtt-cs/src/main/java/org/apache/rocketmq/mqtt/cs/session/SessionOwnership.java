@@ -14,13 +14,12 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
-import org.apache.rocketmq.mqtt.common.internal.OwnedSessions;
-import org.apache.rocketmq.mqtt.common.internal.OwnedSessions.Answer;
-import org.apache.rocketmq.mqtt.common.internal.OwnedSessions.Granted;
-import org.apache.rocketmq.mqtt.common.internal.OwnedSessions.Occupied;
 import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
 import org.apache.rocketmq.mqtt.common.internal.Retry;
-import org.apache.rocketmq.mqtt.common.internal.SessionParking;
+import org.apache.rocketmq.mqtt.common.internal.Sessions;
+import org.apache.rocketmq.mqtt.common.internal.Sessions.Answer;
+import org.apache.rocketmq.mqtt.common.internal.Sessions.Granted;
+import org.apache.rocketmq.mqtt.common.internal.Sessions.Occupied;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.internal.UnfinishedSends;
 import org.apache.rocketmq.mqtt.common.internal.UnwantedCopies;
@@ -57,7 +56,7 @@ public final class SessionOwnership {
     private final UnwrittenChanges unwritten;
     private final BrokenLinks brokenLinks;
     private final EventExecutor loop;
-    private final SessionStore sessions;
+    private final Sessions sessions;
     private final SessionOwner owner;
     private final ClientId client;
     final boolean cleanStart;
@@ -116,7 +115,7 @@ public final class SessionOwnership {
         this.unwritten = node.takeovers().unwritten;
         this.brokenLinks = loop.brokenLinks();
         this.loop = loop.executor();
-        this.sessions = node.ports().sessions();
+        this.sessions = node.sessions();
         this.owner = owner;
         this.client = client;
         this.cleanStart = cleanStart;
@@ -154,28 +153,21 @@ public final class SessionOwnership {
             Consumer<@Nullable Owned> onDone,
             Consumer<Throwable> onFailure) {
         holder = person;
-        if (sessions instanceof OwnedSessions store) {
-            boolean mayReplaceAll = ownsId || node.permissions().isUnrestricted(person);
-            acquire(
-                    new Login(store, person, onForeign, onDone, onFailure),
-                    mayReplaceAll ? OwnedSessions.ANY_EPOCH : OwnedSessions.NO_EPOCH,
-                    cleanStart);
-        } else {
-            acquire(onDone, onFailure);
-        }
+
+        boolean mayReplaceAll = ownsId || node.permissions().isUnrestricted(person);
+        acquire(
+                new Login(person, onForeign, onDone, onFailure),
+                mayReplaceAll ? Sessions.ANY_EPOCH : Sessions.NO_EPOCH,
+                cleanStart);
     }
 
     private record Login(
-            OwnedSessions store,
-            Person person,
-            Runnable onForeign,
-            Consumer<@Nullable Owned> onDone,
-            Consumer<Throwable> onFailure) {}
+            Person person, Runnable onForeign, Consumer<@Nullable Owned> onDone, Consumer<Throwable> onFailure) {}
 
     private void acquire(Login login, long approvedEpoch, boolean isFresh) {
         if (!ended) {
             claim(
-                    () -> login.store.claim(request(isFresh), login.person, approvedEpoch, () -> !ended),
+                    () -> sessions.claim(request(isFresh), login.person, approvedEpoch, () -> !ended),
                     occupied -> succeed(login, occupied),
                     login.onDone,
                     login.onFailure);
@@ -198,7 +190,7 @@ public final class SessionOwnership {
                         .after(
                                 fault,
                                 0,
-                                () -> PortCall.run(() -> acquire(login, OwnedSessions.NO_EPOCH, cleanStart), owner),
+                                () -> PortCall.run(() -> acquire(login, Sessions.NO_EPOCH, cleanStart), owner),
                                 () -> failed(fault, login.onFailure)));
     }
 
@@ -229,7 +221,7 @@ public final class SessionOwnership {
     /** Like {@link #acquire}, for a connection that moves here. */
     void unpark(Ticket ticket, Payload seal, Consumer<@Nullable Owned> onDone, Consumer<Throwable> onFailure) {
         moved = ticket.terms();
-        claim(() -> parking().unpark(ticket.claim(), seal).thenApply(Granted::new), occupied -> {}, onDone, onFailure);
+        claim(() -> sessions.unpark(ticket.claim(), seal).thenApply(Granted::new), occupied -> {}, onDone, onFailure);
     }
 
     /** Runs a task as soon as no request for the claim is under way, also after {@link #cancel}. */
@@ -239,10 +231,6 @@ public final class SessionOwnership {
         } else {
             CompletableFuture<Void> unused = asking.thenRun(() -> PortCall.execute(loop, task));
         }
-    }
-
-    private SessionParking parking() {
-        return (SessionParking) sessions;
     }
 
     private void claim(
@@ -428,7 +416,7 @@ public final class SessionOwnership {
         }
         CompletionStage<Void> closed = elsewhere.thenAccept(last -> {
             if (last.disconnected() == due.claim().epoch()) {
-                node.wills().discard(due.claim(), CompletableFuture.completedStage(null), loop);
+                node.wills().fence.discard(due.claim(), CompletableFuture.completedStage(null), loop);
             }
         });
         return node.wills().publishOvertaken(due, closed, loop);
@@ -485,7 +473,7 @@ public final class SessionOwnership {
     void discardWill() {
         if (hasWill() && claimEnd == null) {
             claimEnd = new CompletableFuture<>();
-            node.wills().discard(Objects.requireNonNull(claim), claimEnd, loop);
+            node.wills().fence.discard(Objects.requireNonNull(claim), claimEnd, loop);
         }
     }
 
@@ -554,9 +542,8 @@ public final class SessionOwnership {
             // The client's next gateway may not reach this one.
             boolean mayLackLease = reason == DisconnectReason.LEASE_LOST
                     || !node.ports().nodes().isLeaseSure();
-            boolean passesOn = isStored
-                    && node.takeovers().passesChangesThroughStore()
-                    && node.registry().find(client) == null;
+            boolean passesOn =
+                    isStored && sessions.keepsLateEnds() && node.registry().find(client) == null;
             List<SessionChange> passed = new ArrayList<>(progress);
             if (endsSession && passesOn) {
                 passed.add(LastChanges.SESSION_ENDS);
@@ -628,7 +615,7 @@ public final class SessionOwnership {
     /** If it succeeds, {@link #leave} or {@link #endParked} must follow. */
     CompletionStage<Void> park(List<SessionChange> last, Payload seal, Duration patience) {
         Claim held = slot().claim();
-        return Retry.on(loop, PAUSES).run(failures -> parking().park(held, last, seal, patience));
+        return Retry.on(loop, PAUSES).run(failures -> sessions.park(held, last, seal, patience));
     }
 
     /** Gives a parked client up, instead of {@link #end}. */
@@ -645,7 +632,7 @@ public final class SessionOwnership {
                 .add(
                         "parked claim of " + client,
                         () -> Retry.on(loop, PAUSES)
-                                .run(failures -> parking().unpark(slot().claim(), seal))
+                                .run(failures -> sessions.unpark(slot().claim(), seal))
                                 .thenCompose(again -> reason.discardsWill()
                                         ? release(again.claim(), List.of())
                                         : endWithWill(again.claim(), List.of())));
@@ -659,7 +646,7 @@ public final class SessionOwnership {
 
     private void claimEnded(Claim held) {
         unwritten.ended(held);
-        node.wills().claimEnded(held, loop);
+        node.wills().fence.claimEnded(held, loop);
         if (claimEnd != null) {
             claimEnd.complete(null);
         }

@@ -4,8 +4,8 @@ package org.apache.rocketmq.mqtt.cs.session;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import org.apache.rocketmq.mqtt.common.internal.LargeSessions;
 import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
+import org.apache.rocketmq.mqtt.common.internal.Sessions;
 import org.apache.rocketmq.mqtt.common.internal.SpecialTopics;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -14,7 +14,6 @@ import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
-import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.cs.access.Limit;
 import org.apache.rocketmq.mqtt.cs.access.Permissions;
 import org.apache.rocketmq.mqtt.cs.access.Refusal;
@@ -43,10 +42,10 @@ final class SubscribeChecks {
     private final Permissions permissions;
     private final int maxFilters;
 
-    private final SessionStore sessions;
+    private final Sessions sessions;
     final SubscriptionMemory memory;
 
-    SubscribeChecks(Permissions permissions, int maxFilters, SessionStore sessions, SubscriptionMemory memory) {
+    SubscribeChecks(Permissions permissions, int maxFilters, Sessions sessions, SubscriptionMemory memory) {
         this.sessions = sessions;
         this.memory = memory;
         this.permissions = permissions;
@@ -143,10 +142,7 @@ final class SubscribeChecks {
     }
 
     private boolean canStore(long characters) {
-        return characters <= MAX_CHARACTERS_OF_WHOLE
-                || (characters <= MAX_STORED_CHARACTERS
-                        && sessions instanceof LargeSessions store
-                        && store.storesParts());
+        return characters <= MAX_CHARACTERS_OF_WHOLE || (characters <= MAX_STORED_CHARACTERS && sessions.storesParts());
     }
 
     /** Whether the client may have one more subscription, beside so many filters of so many characters. */

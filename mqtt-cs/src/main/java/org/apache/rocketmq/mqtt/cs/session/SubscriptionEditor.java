@@ -11,7 +11,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
-import org.apache.rocketmq.mqtt.common.internal.RouteLookup;
 import org.apache.rocketmq.mqtt.common.internal.ServerSubscriptions;
 import org.apache.rocketmq.mqtt.common.internal.SessionRoutes;
 import org.apache.rocketmq.mqtt.common.internal.SpecialTopics;
@@ -59,9 +58,7 @@ public record SubscriptionEditor(NodeServices node, EventExecutor loop) implemen
         return routes.add(filter)
                 .thenCompose(added -> PortCall.invoke(() -> queues().startPoint(filter))
                         .thenCompose(from -> store(client, filter, qos, from, expirySeconds))
-                        .thenCompose(stored -> routes instanceof SessionRoutes
-                                ? RouteLookup.of(routes).knownToAll()
-                                : CompletableFuture.<Void>completedStage(null))
+                        .thenCompose(stored -> SessionRoutes.afterReplacement(routes))
                         .whenComplete(
                                 (stored, failure) -> routes.remove(filter))); // the stored session has its own route
     }

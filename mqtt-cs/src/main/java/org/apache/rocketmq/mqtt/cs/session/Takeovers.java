@@ -15,14 +15,14 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
-import org.apache.rocketmq.mqtt.common.internal.ClaimBarrier;
 import org.apache.rocketmq.mqtt.common.internal.Codec;
 import org.apache.rocketmq.mqtt.common.internal.HeldSends;
 import org.apache.rocketmq.mqtt.common.internal.Host;
-import org.apache.rocketmq.mqtt.common.internal.LateEnds;
 import org.apache.rocketmq.mqtt.common.internal.PeerService;
 import org.apache.rocketmq.mqtt.common.internal.Retry;
+import org.apache.rocketmq.mqtt.common.internal.Sessions;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.internal.compat.PluginSessions;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
@@ -34,7 +34,6 @@ import org.apache.rocketmq.mqtt.common.port.Nodes.Node;
 import org.apache.rocketmq.mqtt.common.port.Peers;
 import org.apache.rocketmq.mqtt.common.port.Peers.Service;
 import org.apache.rocketmq.mqtt.common.port.RouteTable.RouteListener;
-import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -86,7 +85,7 @@ public final class Takeovers implements RouteListener {
     public final LaterConnections later;
     private final Host host;
     private final Duration patience;
-    private final SessionStore sessions;
+    private final Sessions sessions;
     private final HeldSends held;
     private final Peers peers;
     private final Nodes nodes;
@@ -110,7 +109,7 @@ public final class Takeovers implements RouteListener {
         this.sends = new EarlierSends(ports, registry);
         this.later = new LaterConnections(host, ports, registry);
         this.patience = patience;
-        this.sessions = ports.sessions();
+        this.sessions = PluginSessions.complete(ports.sessions());
         this.held = HeldSends.of(ports.store());
         this.peers = ports.peers();
         this.nodes = ports.nodes();
@@ -159,7 +158,7 @@ public final class Takeovers implements RouteListener {
     }
 
     private Payload answerWith(LastChanges last, Claim claim) {
-        long disconnected = wills.discardedEpoch(claim.client());
+        long disconnected = wills.fence.discardedEpoch(claim.client());
         Payload answer = new LastChanges(last.epoch(), last.changes(), disconnected).encode();
         if (answer.size() <= MAX_ANSWER_BYTES) {
             return answer;
@@ -328,19 +327,13 @@ public final class Takeovers implements RouteListener {
         return done.thenCompose(answer -> LastChanges.asksAgain(answer) ? awaitRelease(node, claimed, loop) : done);
     }
 
-    /** Whether a connection that is taken over by another node should end its claim, although that is fenced. */
-    boolean passesChangesThroughStore() {
-        return sessions instanceof LateEnds store && store.keepsLateEnds();
-    }
-
     /** The changes that the previous node has left in the store. Fails with RETRY while they may still come. */
     private CompletionStage<LastChanges> findLateEnd(Claimed claimed) {
-        if (!claimed.isPresent() || !passesChangesThroughStore()) {
+        if (!claimed.isPresent() || !sessions.keepsLateEnds()) {
             return CompletableFuture.completedStage(LastChanges.NONE);
         }
         Claim fenced = new Claim(claimed.claim().client(), claimed.fencedEpoch());
-        return ((LateEnds) sessions)
-                .findLateEnd(fenced)
+        return sessions.findLateEnd(fenced)
                 .thenApply(found -> LastChanges.ofEnd(
                         fenced.epoch(),
                         found.orElseThrow(() -> new GatewayException(Category.RETRY, fenced + " has not ended"))));
@@ -352,9 +345,9 @@ public final class Takeovers implements RouteListener {
     }
 
     private void whenClaimIsKnown(Retry retry, Runnable task) {
-        if (sessions instanceof ClaimBarrier store) {
+        if (sessions.announcesClaims()) {
             CompletionStage<Void> unused =
-                    retry.run(again -> store.claimsKnownToAll()).thenRun(task);
+                    retry.run(again -> sessions.claimsKnownToAll()).thenRun(task);
         }
     }
 

@@ -2,20 +2,15 @@
 package org.apache.rocketmq.mqtt.cs.session;
 
 import io.netty.util.concurrent.EventExecutor;
-import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
-import org.apache.rocketmq.mqtt.common.internal.FencedWills;
 import org.apache.rocketmq.mqtt.common.internal.FirstWillAttempt;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.LeasedAttempt;
@@ -23,7 +18,8 @@ import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore.Attempt;
 import org.apache.rocketmq.mqtt.common.internal.Retry;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
-import org.apache.rocketmq.mqtt.common.internal.UntriedWills;
+import org.apache.rocketmq.mqtt.common.internal.Wills;
+import org.apache.rocketmq.mqtt.common.internal.compat.PluginWills;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
@@ -34,13 +30,13 @@ import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
-import org.apache.rocketmq.mqtt.common.port.WillStore;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.access.LateChecks;
+import org.apache.rocketmq.mqtt.cs.compat.WillFence;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,13 +51,12 @@ public final class WillPublisher {
     private static final Logger LOG = LoggerFactory.getLogger(WillPublisher.class);
     private static final Backoff PAUSES = new Backoff(200, 1_000);
 
-    /** For gateways of earlier releases and stores of plug-ins, with which only the answer to a takeover tells. */
-    private static final Duration DISCARD_MEMORY = Duration.ofSeconds(10);
+    final WillFence fence;
 
     private final Host host;
     private final PublishStore store;
     private final LateChecks rights;
-    private final WillStore due;
+    private final Wills due;
     private final Nodes nodes;
     private final PauseDetector pauses;
     private final ConnectionRegistry registry;
@@ -74,12 +69,6 @@ public final class WillPublisher {
 
     /** Completes for each client when none of its wills is being stored. */
     private final Map<ClientId, CompletableFuture<Void>> unstored = new ConcurrentHashMap<>();
-
-    /** The epoch of each client whose connection had a will and ended with DISCONNECT, until the store knows that. */
-    private final Map<ClientId, Long> discarded = new ConcurrentHashMap<>();
-
-    /** Other nodes get the wills that were due to this one when it loses its lease. */
-    private final AtomicInteger leaseLosses = new AtomicInteger();
 
     /**
      * @param isOwn completes at the end of the attempts: false if another node has to store the will
@@ -98,13 +87,13 @@ public final class WillPublisher {
         this.host = host;
         this.store = store;
         this.rights = rights;
-        this.due = ports.wills();
+        this.due = PluginWills.complete(ports.wills());
         this.nodes = ports.nodes();
         this.pauses = ports.pauses();
         this.registry = registry;
         this.pendingWrites = pendingWrites;
         this.refused = refused;
-        ports.sessions().onLoss(leaseLosses::incrementAndGet);
+        this.fence = new WillFence(ports, PAUSES);
     }
 
     /** Publishes, from now on, the wills of dead nodes that become due to this node. */
@@ -125,10 +114,8 @@ public final class WillPublisher {
      * @return completes when the will is on its way to the store, or is not published here
      */
     CompletionStage<Void> publishOvertaken(DueWill will, CompletionStage<Void> closed, EventExecutor loop) {
-        CompletionStage<Boolean> isDue = closed.thenCompose(done -> Retry.on(loop, PAUSES)
-                .run(failures -> isDiscarded(will)
-                        ? CompletableFuture.completedStage(fence() == null)
-                        : isDueAfterTakeover(will)));
+        CompletionStage<Boolean> isDue = closed.thenCompose(
+                done -> Retry.on(loop, PAUSES).run(failures -> fence.isDueAfterTakeover(will.claim())));
         CompletionStage<Void> unused = publish(
                 will,
                 () -> isDue.thenCompose(
@@ -145,27 +132,6 @@ public final class WillPublisher {
         return holds.isEmpty()
                 ? storeEnded(will, originOf(will), loop)
                 : Stages.all(holds).thenComposeAsync(released -> storeEnded(will, originOf(will), loop), loop);
-    }
-
-    private @Nullable FencedWills fence() {
-        return due instanceof FencedWills fenced && fenced.isFencing() ? fenced : null;
-    }
-
-    /** @param losses the lease losses when the will became due. Without fencing, a question costs a log entry. */
-    private CompletionStage<Boolean> isDueHere(DueWill will, int losses) {
-        return due instanceof FencedWills store && (store.isFencing() || leaseLosses.get() != losses)
-                ? store.isDueHere(will.claim())
-                : CompletableFuture.completedStage(true);
-    }
-
-    private CompletionStage<Boolean> isDueAfterTakeover(DueWill will) {
-        return due instanceof FencedWills store && !store.isFencing()
-                ? store.isDueAfterTakeover(will.claim())
-                : isDueHere(will, leaseLosses.get());
-    }
-
-    private boolean isDiscarded(DueWill will) {
-        return discardedEpoch(will.claim().client()) == will.claim().epoch();
     }
 
     private static Origin originOf(DueWill will) {
@@ -187,45 +153,9 @@ public final class WillPublisher {
                 loop);
     }
 
-    /**
-     * The client has sent DISCONNECT, but its next connection may reach the metadata before the end of this one. The will
-     * then becomes due, and must not be published [MQTT-3.14.4-3].
-     *
-     * @param ended completes, on any thread, when the claim has ended in the metadata
-     */
-    void discard(Claim claim, CompletionStage<Void> ended, EventExecutor loop) {
-        if (loop.isShuttingDown()) {
-            return;
-        }
-        discarded.merge(claim.client(), claim.epoch(), Math::max);
-        Runnable forget = () -> discarded.remove(claim.client(), claim.epoch());
-        boolean isFenced = fence() != null;
-        if (due instanceof FencedWills store) {
-            CompletionStage<Void> unused =
-                    Retry.on(loop, PAUSES).run(failures -> store.discard(claim)).thenRun(isFenced ? forget : () -> {});
-        }
-        if (!isFenced) {
-            CompletionStage<Void> unused = ended.thenRun(() -> {
-                Future<?> unusedTimer = loop.schedule(forget, DISCARD_MEMORY.toMillis(), TimeUnit.MILLISECONDS);
-            });
-        }
-    }
-
-    /** Without fencing, a {@link #discard} leaves a will that was due already. The client's next gateway may not reach this one. */
-    void claimEnded(Claim claim, EventExecutor loop) {
-        if (discardedEpoch(claim.client()) == claim.epoch() && due instanceof FencedWills store && !store.isFencing()) {
-            CompletionStage<Void> unused = Retry.on(loop, PAUSES).run(failures -> store.discardDue(claim));
-        }
-    }
-
-    /** The epoch of the last {@link #discard} of a client; 0 if the store knows of it. */
-    long discardedEpoch(ClientId client) {
-        return discarded.getOrDefault(client, 0L);
-    }
-
     /** Publishes a will that another node may have published, unless the metadata knows better. */
     void publishDue(DueWill will, EventExecutor loop) {
-        boolean isFirst = due instanceof UntriedWills untried && untried.takeFirstAttempt(will);
+        boolean isFirst = due.takeFirstAttempt(will);
         CompletionStage<Void> unused = publish(
                 will,
                 () -> store(
@@ -283,38 +213,25 @@ public final class WillPublisher {
     CompletionStage<Void> stored(ClientId client, List<Long> epochs) {
         CompletableFuture<Void> here = unstored.get(client);
         CompletionStage<Void> all = here == null ? CompletableFuture.completedStage(null) : here;
-        if (due instanceof FencedWills store) {
-            for (long epoch : epochs) {
-                Claim earlier = new Claim(client, epoch);
-                Publishing own = publishing.get(earlier);
-                CompletionStage<Void> stored = own == null
-                        ? store.whenNotDue(earlier)
-                        : own.isOwn.thenCompose(
-                                isOwn -> isOwn ? CompletableFuture.completedStage(null) : store.whenNotDue(earlier));
-                all = all.thenCompose(done -> stored);
-            }
+        for (long epoch : epochs) {
+            Claim earlier = new Claim(client, epoch);
+            Publishing own = publishing.get(earlier);
+            CompletionStage<Void> stored = own == null
+                    ? due.whenNotDue(earlier)
+                    : own.isOwn.thenCompose(
+                            isOwn -> isOwn ? CompletableFuture.completedStage(null) : due.whenNotDue(earlier));
+            all = all.thenCompose(done -> stored);
         }
         return all;
     }
 
     /** A will that waits for a burst is not asked for its permission, so the node may have a new lease by then. */
     private Attempt firstAttempt(DueWill will) {
-        return new FirstWillAttempt(will.key(), pauses.now(), presentLease());
-    }
-
-    private BooleanSupplier presentLease() {
-        int losses = leaseLosses.get();
-        return () -> nodes.isLeaseSure() && leaseLosses.get() == losses;
+        return new FirstWillAttempt(will.key(), pauses.now(), fence.presentLease());
     }
 
     private Attempt attempt(DueWill will, boolean mayBeStored) {
-        int losses = leaseLosses.get();
-        boolean beginsInDoubt = fence() == null && !nodes.isLeaseSure();
-        return new LeasedAttempt(
-                will.key(),
-                mayBeStored,
-                pauses.now(),
-                beginsInDoubt ? () -> leaseLosses.get() == losses : presentLease());
+        return new LeasedAttempt(will.key(), mayBeStored, pauses.now(), fence.permit());
     }
 
     /**
@@ -323,20 +240,21 @@ public final class WillPublisher {
      */
     private CompletionStage<Boolean> store(
             DueWill will, Origin origin, IntFunction<Attempt> attempts, EventExecutor loop) {
-        if (isDiscarded(will)) {
+        if (fence.isDiscarded(will.claim())) {
             return CompletableFuture.completedStage(true);
         }
         Message message = will.will().message(will.claim().client(), host.millis());
-        int losses = leaseLosses.get();
+        Supplier<CompletionStage<Boolean>> staysDue = fence.staysDue(will.claim());
         return Retry.on(loop, PAUSES)
                 .run(failures -> failures == 0
-                        ? storeIfDue(will, origin, message, attempts.apply(0), losses)
+                        ? storeIfDue(will, origin, message, attempts.apply(0), staysDue)
                         : repeats.run(
                                 firstLevelOf(message.topic()),
                                 loop,
-                                () -> offer(will)
+                                // A client may have left this node because it cannot reach a broker.
+                                () -> due.offerToClientsNode(will.claim())
                                         .thenCompose(offered ->
-                                                storeIfDue(will, origin, message, attempts.apply(failures), losses))))
+                                                storeIfDue(will, origin, message, attempts.apply(failures), staysDue))))
                 .exceptionallyCompose(fault -> {
                     if (GatewayException.of(fault).category() == Category.RETRY) {
                         return CompletableFuture.failedStage(fault); // this node stops, and another one publishes it
@@ -351,20 +269,18 @@ public final class WillPublisher {
                 });
     }
 
-    /** A client may have left this node because it cannot reach a broker. */
-    private CompletionStage<Void> offer(DueWill will) {
-        FencedWills store = fence();
-        return store == null ? CompletableFuture.completedStage(null) : store.offerToClientsNode(will.claim());
-    }
-
     private static String firstLevelOf(TopicName topic) {
         return Tenant.of(topic).qualify(Tenant.local(topic).firstLevel());
     }
 
     private CompletionStage<Boolean> storeIfDue(
-            DueWill will, Origin origin, Message message, Attempt attempt, int losses) {
+            DueWill will,
+            Origin origin,
+            Message message,
+            Attempt attempt,
+            Supplier<CompletionStage<Boolean>> staysDue) {
         CompletionStage<Boolean> isDue =
-                attempt.mayBeStored() ? isDueHere(will, losses) : CompletableFuture.completedStage(true);
+                attempt.mayBeStored() ? staysDue.get() : CompletableFuture.completedStage(true);
         return isDue.thenCompose(
                         here -> here ? isAllowed(will.author(), message) : CompletableFuture.completedStage(false))
                 .thenCompose(isAllowed -> isAllowed

@@ -7,34 +7,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import org.apache.rocketmq.mqtt.common.internal.SessionParking;
-import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.internal.Sessions;
+import org.apache.rocketmq.mqtt.common.internal.compat.PluginSessions;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
-import org.apache.rocketmq.mqtt.common.model.Will;
 import org.apache.rocketmq.mqtt.common.port.Peers;
 import org.apache.rocketmq.mqtt.common.port.Peers.Handler;
 import org.apache.rocketmq.mqtt.common.port.Peers.Service;
-import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
-import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
-import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,7 +51,7 @@ final class RemoteGroupTest {
                 ports.store(),
                 ports.queues(),
                 ports.routes(),
-                new KeepsItsLease(ports.sessions()),
+                new KeepsItsLease((Sessions) ports.sessions()),
                 ports.wills(),
                 ports.retained(),
                 ports.retries(),
@@ -72,50 +65,32 @@ final class RemoteGroupTest {
                 ports.tracer());
     }
 
-    private record KeepsItsLease(SessionStore store) implements SessionStore, SessionParking {
+    private static final class KeepsItsLease extends PluginSessions {
+        private final Sessions store;
+
+        KeepsItsLease(Sessions store) {
+            super(store);
+            this.store = store;
+        }
+
         @Override
         public boolean canPark() {
-            return ((SessionParking) store).canPark();
+            return store.canPark();
         }
 
         @Override
         public CompletionStage<Void> park(Claim claim, List<SessionChange> last, Payload seal, Duration patience) {
-            return ((SessionParking) store).park(claim, last, seal, patience);
+            return store.park(claim, last, seal, patience);
         }
 
         @Override
         public CompletionStage<Claimed> unpark(Claim parked, Payload seal) {
-            return ((SessionParking) store).unpark(parked, seal);
+            return store.unpark(parked, seal);
         }
 
         @Override
-        public CompletionStage<Claimed> claim(ClientId client, boolean clean, @Nullable Will will) {
-            return store.claim(client, clean, will);
-        }
-
-        @Override
-        public CompletionStage<Claimed> claim(ClaimRequest request) {
-            return store.claim(request);
-        }
-
-        @Override
-        public CompletionStage<Void> write(Claim claim, List<SessionChange> changes) {
-            return store.write(claim, changes);
-        }
-
-        @Override
-        public CompletionStage<Set<Integer>> writeTaken(Claim claim, List<SessionChange> changes) {
-            return store.writeTaken(claim, changes);
-        }
-
-        @Override
-        public CompletionStage<Void> release(Claim claim, List<SessionChange> last) {
-            return store.release(claim, last);
-        }
-
-        @Override
-        public CompletionStage<Optional<DueWill>> end(Claim claim, List<SessionChange> last) {
-            return store.end(claim, last);
+        public boolean storesSentAhead() {
+            return false;
         }
 
         @Override

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.Host;
-import org.apache.rocketmq.mqtt.common.internal.OwnedSessions.Occupied;
+import org.apache.rocketmq.mqtt.common.internal.Sessions.Occupied;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SessionState;

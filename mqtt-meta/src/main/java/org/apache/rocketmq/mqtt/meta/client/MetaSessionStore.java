@@ -15,15 +15,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.internal.Answer;
-import org.apache.rocketmq.mqtt.common.internal.ClaimBarrier;
-import org.apache.rocketmq.mqtt.common.internal.DrainedWills;
-import org.apache.rocketmq.mqtt.common.internal.LargeSessions;
-import org.apache.rocketmq.mqtt.common.internal.LateEnds;
-import org.apache.rocketmq.mqtt.common.internal.OperatorClaims;
-import org.apache.rocketmq.mqtt.common.internal.OwnedSessions;
-import org.apache.rocketmq.mqtt.common.internal.PackedWrites;
 import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
-import org.apache.rocketmq.mqtt.common.internal.SessionParking;
+import org.apache.rocketmq.mqtt.common.internal.Sessions;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -35,7 +28,6 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.Will;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
-import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
@@ -53,16 +45,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Stores claims and sessions in the metadata. Safe for any thread. */
-final class MetaSessionStore
-        implements SessionStore,
-                ClaimBarrier,
-                LateEnds,
-                SessionParking,
-                DrainedWills,
-                OperatorClaims,
-                OwnedSessions,
-                LargeSessions,
-                PackedWrites {
+final class MetaSessionStore implements Sessions {
 
     private static final Logger LOG = LoggerFactory.getLogger(MetaSessionStore.class);
 
@@ -358,6 +341,11 @@ final class MetaSessionStore
     }
 
     @Override
+    public boolean delaysWills() {
+        return true;
+    }
+
+    @Override
     public CompletionStage<Void> delayWill(Claim claim, Duration delay) {
         return canPark()
                 ? metaOf(claim)
@@ -380,6 +368,11 @@ final class MetaSessionStore
                 LOG.error("listener failed after the loss of all claims", e);
             }
         }
+    }
+
+    @Override
+    public boolean announcesClaims() {
+        return true;
     }
 
     @Override

@@ -11,12 +11,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.apache.rocketmq.mqtt.common.internal.FencedWills;
-import org.apache.rocketmq.mqtt.common.internal.UntriedWills;
+import org.apache.rocketmq.mqtt.common.internal.Wills;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
-import org.apache.rocketmq.mqtt.common.port.WillStore;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
@@ -34,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * so that the wills of a dead node do not delay the clients of this one. Safe for any thread; listeners are called one
  * at a time.
  */
-final class MetaWillStore implements WillStore, UntriedWills, FencedWills {
+final class MetaWillStore implements Wills {
     private static final Logger LOG = LoggerFactory.getLogger(MetaWillStore.class);
 
     private static final long REPEAT_NANOS = 30_000_000_000L;

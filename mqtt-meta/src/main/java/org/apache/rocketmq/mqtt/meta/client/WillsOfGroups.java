@@ -3,14 +3,12 @@ package org.apache.rocketmq.mqtt.meta.client;
 
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import org.apache.rocketmq.mqtt.common.internal.FencedWills;
-import org.apache.rocketmq.mqtt.common.internal.UntriedWills;
+import org.apache.rocketmq.mqtt.common.internal.Wills;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
-import org.apache.rocketmq.mqtt.common.port.WillStore;
 
 /** Passes each call to the wills of the group that has the claim. Safe for any thread. */
-record WillsOfGroups(Groups groups) implements WillStore, UntriedWills, FencedWills {
+record WillsOfGroups(Groups groups) implements Wills {
 
     @Override
     public void listen(Consumer<DueWill> listener) {

@@ -6,10 +6,10 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.FilterLimits;
-import org.apache.rocketmq.mqtt.common.internal.OwnedSessions;
 import org.apache.rocketmq.mqtt.common.internal.Precedence;
 import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.Quotas;
+import org.apache.rocketmq.mqtt.common.internal.Sessions;
 import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
@@ -44,7 +44,7 @@ public sealed interface Command {
      * @param expirySeconds as in {@link ClaimRequest}. Null if the gateway does not know MQTT 5.0: then a
      *     clean claim stores no session, any other keeps it for the longest time, and the result has no parts of 5.0
      * @param holder null for operators and groups, and while gateways of earlier releases run
-     * @param approvedEpoch see {@link OwnedSessions#claim}
+     * @param approvedEpoch see {@link Sessions#claim}
      */
     record ClaimSession(
             ClientId client,
@@ -64,7 +64,7 @@ public sealed interface Command {
                 @Nullable Will will,
                 Map<QueueName, StartPoint> positions,
                 @Nullable Long expirySeconds) {
-            this(client, node, clean, will, positions, expirySeconds, null, OwnedSessions.NO_EPOCH);
+            this(client, node, clean, will, positions, expirySeconds, null, Sessions.NO_EPOCH);
         }
 
         public ClaimSession by(Person person, long approved) {

@@ -18,11 +18,11 @@ import java.util.Set;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.Codec;
 import org.apache.rocketmq.mqtt.common.internal.FilterLimits;
-import org.apache.rocketmq.mqtt.common.internal.OwnedSessions;
 import org.apache.rocketmq.mqtt.common.internal.PeerCodecs;
 import org.apache.rocketmq.mqtt.common.internal.Precedence;
 import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.Quotas;
+import org.apache.rocketmq.mqtt.common.internal.Sessions;
 import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.internal.Union;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -475,7 +475,7 @@ public final class MetaCodec {
                 .add(
                         13,
                         Result.Occupied.class,
-                        record(OwnedSessions.Occupied.class, CLAIM, PERSON, STATE, WILL_5.optional(), TEXT.optional()),
+                        record(Sessions.Occupied.class, CLAIM, PERSON, STATE, WILL_5.optional(), TEXT.optional()),
                         NUMBER)
                 .add(14, Result.OverQuota.class, QUOTA_REFUSAL)
                 .add(15, Result.NotWritten.class, SMALL.list())

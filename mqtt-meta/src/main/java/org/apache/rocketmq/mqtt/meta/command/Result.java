@@ -3,9 +3,9 @@ package org.apache.rocketmq.mqtt.meta.command;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.rocketmq.mqtt.common.internal.OwnedSessions;
 import org.apache.rocketmq.mqtt.common.internal.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
+import org.apache.rocketmq.mqtt.common.internal.Sessions;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -22,7 +22,7 @@ public sealed interface Result {
 
     record Done() implements Result {}
 
-    /** @param dueWills see {@link OwnedSessions.Granted} */
+    /** @param dueWills see {@link Sessions.Granted} */
     record Claimed(SessionStore.Claimed outcome, List<Long> dueWills, boolean addsRoutes) implements Result {
         public Claimed(SessionStore.Claimed outcome, List<Long> dueWills) {
             this(outcome, dueWills, false);
@@ -53,7 +53,7 @@ public sealed interface Result {
     }
 
     /** Nothing changed, because the client id belongs to another user. The parts are as in {@link #ofClaim}. */
-    record Occupied(OwnedSessions.Occupied session, long parts) implements Result {}
+    record Occupied(Sessions.Occupied session, long parts) implements Result {}
 
     static Result ofClaim(SessionStore.Claimed outcome, long parts) {
         return ofClaim(outcome, parts, List.of());

@@ -5,10 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.LongFunction;
-import org.apache.rocketmq.mqtt.common.internal.OwnedSessions;
 import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
 import org.apache.rocketmq.mqtt.common.internal.QueueIds;
 import org.apache.rocketmq.mqtt.common.internal.ReservedKeys;
+import org.apache.rocketmq.mqtt.common.internal.Sessions;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
@@ -150,7 +150,7 @@ record SessionRows(
                 || (holder != null
                         && next.user().equals(holder.user())
                         && next.rules().equals(holder.rules()))
-                || command.approvedEpoch() == OwnedSessions.ANY_EPOCH
+                || command.approvedEpoch() == Sessions.ANY_EPOCH
                 || command.approvedEpoch() == before.epoch()
                 || before.hasExpired(transaction.nowMillis)) {
             return null;
@@ -167,7 +167,7 @@ record SessionRows(
             return null;
         }
         return new Result.Occupied(
-                new OwnedSessions.Occupied(
+                new Sessions.Occupied(
                         new Claim(command.client(), before.epoch()), before.holder(), stored.state(), will, node),
                 stored.parts());
     }

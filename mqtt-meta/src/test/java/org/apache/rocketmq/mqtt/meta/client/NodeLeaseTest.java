@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
-import org.apache.rocketmq.mqtt.common.internal.UntriedWills;
+import org.apache.rocketmq.mqtt.common.internal.Wills;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -160,7 +160,7 @@ final class NodeLeaseTest {
     /** @return the wills that needed no search */
     private List<DueWill> publishWills() {
         List<DueWill> firstAttempts = new CopyOnWriteArrayList<>();
-        UntriedWills untried = (UntriedWills) node.wills();
+        Wills untried = (Wills) node.wills();
         node.wills().listen(will -> {
             if (untried.takeFirstAttempt(will) && !untried.takeFirstAttempt(will)) {
                 firstAttempts.add(will);

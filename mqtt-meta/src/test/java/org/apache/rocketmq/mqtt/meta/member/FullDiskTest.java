@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.mqtt.common.internal.Host;
-import org.apache.rocketmq.mqtt.common.internal.OwnedSessions;
+import org.apache.rocketmq.mqtt.common.internal.Sessions;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -157,13 +157,13 @@ final class FullDiskTest {
     }
 
     private static CompletionStage<Claim> connect(Metadata node, String client) {
-        return ((OwnedSessions) node.sessions())
+        return ((Sessions) node.sessions())
                 .claim(
                         new ClaimRequest(new ClientId(client), false, 1_000, null, Map.of()),
                         new Person(new ClientId(client), "", ""),
-                        OwnedSessions.ANY_EPOCH,
+                        Sessions.ANY_EPOCH,
                         () -> true)
-                .thenApply(answer -> ((OwnedSessions.Granted) answer).claimed().claim());
+                .thenApply(answer -> ((Sessions.Granted) answer).claimed().claim());
     }
 
     private static CompletionStage<Long> retain(Metadata node, Claim claim, String topic, String payload) {

@@ -17,9 +17,9 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.rocketmq.mqtt.common.internal.OwnedSessions;
 import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.Quotas;
+import org.apache.rocketmq.mqtt.common.internal.Sessions;
 import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -66,7 +66,7 @@ final class QuotasTest extends StateTestBase {
         return writer.apply(
                 node,
                 new Command.ClaimSession(client, node, expirySeconds == 0, will, Map.of(), expirySeconds)
-                        .by(new Person(client, user, ""), OwnedSessions.ANY_EPOCH));
+                        .by(new Person(client, user, ""), Sessions.ANY_EPOCH));
     }
 
     private Claim connected(String user, String id, long expirySeconds) {

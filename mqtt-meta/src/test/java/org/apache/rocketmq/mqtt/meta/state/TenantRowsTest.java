@@ -17,10 +17,10 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore;
-import org.apache.rocketmq.mqtt.common.internal.OwnedSessions;
 import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.Receipts;
+import org.apache.rocketmq.mqtt.common.internal.Sessions;
 import org.apache.rocketmq.mqtt.common.internal.Tenants;
 import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -80,7 +80,7 @@ final class TenantRowsTest extends StateTestBase {
         return writer.apply(
                 "n1",
                 new Command.ClaimSession(client, "n1", false, will, Map.of(), 60L)
-                        .by(new Person(client, tenant.qualify(user), ""), OwnedSessions.ANY_EPOCH));
+                        .by(new Person(client, tenant.qualify(user), ""), Sessions.ANY_EPOCH));
     }
 
     private Claim connected(Tenant tenant, String user, String id) {

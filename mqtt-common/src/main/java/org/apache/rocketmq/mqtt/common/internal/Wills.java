@@ -3,11 +3,15 @@ package org.apache.rocketmq.mqtt.common.internal;
 
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
+import org.apache.rocketmq.mqtt.common.port.WillStore;
 
-/** A store of wills that decides whether a node may still publish one. Safe for any thread; stages fail with RETRY. */
-public interface FencedWills {
+/** All that a gateway asks of its store of wills. The store of a plug-in has an adapter. Any thread; stages fail with RETRY. */
+public interface Wills extends WillStore {
+    /** Whether the caller makes the first attempt to store a will that was reported to it. It needs no search. True at most once. */
+    boolean takeFirstAttempt(DueWill will);
 
-    /** False during an upgrade from a release that cannot delete wills. Then {@link #isDueHere} can cost a log entry. */
+    /** Whether the store can delete wills, and so decides whether a node may publish one. If not, {@link #isDueHere} can cost a log entry. */
     boolean isFencing();
 
     /**
@@ -25,7 +29,7 @@ public interface FencedWills {
      */
     CompletionStage<Void> offerToClientsNode(Claim ended);
 
-    /** Completes when a node has stored a will that {@link OwnedSessions.Granted} names, or it is discarded. Never fails. */
+    /** Completes when a node has stored a will that {@link Sessions.Granted} names, or it is discarded. Never fails. */
     CompletionStage<Void> whenNotDue(Claim ended);
 
     /** Deletes the will of a claim that has ended. It needs no fencing. */
