@@ -86,7 +86,7 @@ final class ConsumeFlow {
 
     CompletionStage<?> consume(Basic.Consume method, String queue) {
         if (Arguments.priorityOf(method) != 0) {
-            queues.requireFleets("priorities of consumers");
+            queues.requirePolicies("priorities of consumers");
         }
         if (method.getNoLocal()) {
             throw ReplyCode.NOT_IMPLEMENTED.because("no_local=true (expected: false; RabbitMQ ignores this flag)");

@@ -13,8 +13,8 @@ import org.apache.rocketmq.mqtt.common.internal.Binding;
 import org.apache.rocketmq.mqtt.common.internal.BindingGraph;
 import org.apache.rocketmq.mqtt.common.internal.NamedQueues.Status;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.QueueAction;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.cs.compat.Formats;
 import org.apache.rocketmq.mqtt.cs.group.QueueAnswer.Result;
 import org.apache.rocketmq.mqtt.cs.group.QueueRequest;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +29,7 @@ record QueueBindings(Queues queues, Exchanges exchanges) {
 
     CompletionStage<Void> bind(Topology topology, String name, Binding asked) {
         if (!exchanges.hasConditions() && (!asked.isExact() || topology.isListed(asked.source()))) {
-            throw ReplyCode.PRECONDITION_FAILED.because("this kind of binding is " + Feature.NOT_YET);
+            throw ReplyCode.PRECONDITION_FAILED.because("this kind of binding is " + Formats.NOT_YET);
         }
         Binding binding = exchanges.hasConditions() ? queues.access.limited(asked) : Binding.of(asked.filter());
         BindingGraph.filtersOf(topology.waysTo(List.of(binding))).forEach(queues.access::bind);
@@ -120,7 +120,7 @@ record QueueBindings(Queues queues, Exchanges exchanges) {
         }
         Binding added = request.added().get(0);
         if (!added.equals(Binding.of(added.filter()))) {
-            throw new GatewayException(GatewayException.Category.RETRY, "links of exchanges are " + Feature.NOT_YET);
+            throw new GatewayException(GatewayException.Category.RETRY, "links of exchanges are " + Formats.NOT_YET);
         }
         return new QueueRequest.Bind(queues.tenant.qualify(added.filter()));
     }

@@ -28,7 +28,7 @@ import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.QueueAction;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+import org.apache.rocketmq.mqtt.cs.compat.Formats;
 import org.apache.rocketmq.mqtt.cs.group.QueueAnswer;
 import org.apache.rocketmq.mqtt.cs.group.QueueAnswer.Result;
 import org.apache.rocketmq.mqtt.cs.group.QueueMember;
@@ -181,7 +181,7 @@ public final class Queues {
     /** @param mayCreate false for a reserved name */
     CompletionStage<Status> declare(String name, QueueSettings declared, boolean mayCreate) {
         if (!declared.policy().equals(QueuePolicy.NONE)) {
-            requireFleets("queue arguments other than x-expires and x-message-ttl");
+            requirePolicies("queue arguments other than x-expires and x-message-ttl");
         }
         Person person = access.person();
         // The stamp is left out, since the dead letters of a queue do not end with a change of the password.
@@ -222,9 +222,9 @@ public final class Queues {
         }
     }
 
-    void requireFleets(String what) {
-        if (!session.allSupport(Feature.FLEETS)) {
-            throw ReplyCode.PRECONDITION_FAILED.because(what + " are " + Feature.NOT_YET);
+    void requirePolicies(String what) {
+        if (!session.formats().hasQueuePolicies()) {
+            throw ReplyCode.PRECONDITION_FAILED.because(what + " are " + Formats.NOT_YET);
         }
     }
 

@@ -32,8 +32,8 @@ import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.Peers;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.cs.compat.Formats;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -99,7 +99,7 @@ public final class Exchanges {
 
     /** Whether all gateways know conditions of bindings, and exchanges that are not {@link Exchange#isBasic}. */
     public boolean hasConditions() {
-        return nodes.allSupport(Feature.FLEETS);
+        return new Formats(nodes).hasConditions();
     }
 
     /** True at most once, because the caller then reads all queues. */

@@ -16,7 +16,6 @@ import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Accepted;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Verdict;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.ChannelOwner;
 import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
@@ -24,6 +23,7 @@ import org.apache.rocketmq.mqtt.cs.LogText;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
 import org.apache.rocketmq.mqtt.cs.codec.InboundFlow;
+import org.apache.rocketmq.mqtt.cs.compat.Formats;
 import org.apache.rocketmq.mqtt.cs.connect.ConnectMeters.Result;
 import org.apache.rocketmq.mqtt.cs.guard.RejectReason;
 import org.apache.rocketmq.mqtt.cs.session.EventLoopServices;
@@ -194,8 +194,8 @@ public final class ServiceLogin {
         } else if (!node.expectsMetadata()) {
             unavailable("no contact with the metadata", null, then);
             return;
-        } else if (!node.ports().nodes().allSupport(Feature.NAMED_QUEUES)) {
-            unavailable(client.protocol() + " is " + Feature.NOT_YET, null, then);
+        } else if (!Formats.of(node.ports()).hasNamedQueues()) {
+            unavailable(client.protocol() + " is " + Formats.NOT_YET, null, then);
             return;
         }
 

@@ -20,7 +20,6 @@ import org.apache.rocketmq.mqtt.common.internal.LocalSubscriptions;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Qos;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryReport;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
@@ -43,9 +42,6 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
 
     /** Until then the session finds its backlog, which must not count as new messages. */
     private static final int SETTLING_SECONDS = 3;
-
-    /** A gateway of an earlier release does not say that it still searches for the holder, so it gets this time. */
-    private static final long EARLIER_RELEASE_NANOS = TimeUnit.SECONDS.toNanos(4);
 
     private final GroupName name;
     private final GroupServices loop;
@@ -142,7 +138,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
             return;
         }
         isAsking = true;
-        long upTo = loop.nanoTime() - (loop.ports().nodes().allSupport(Feature.FLEETS) ? 0 : EARLIER_RELEASE_NANOS);
+        long upTo = loop.nanoTime() - loop.formats().silentSearchNanos();
         CompletionStage<Void> unused = peers.haveReported(name)
                 .thenAccept(haveAll -> run(() -> {
                     isAsking = false;

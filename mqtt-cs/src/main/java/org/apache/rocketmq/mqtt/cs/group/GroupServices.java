@@ -7,6 +7,7 @@ import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.compat.PluginSessions;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.Ports;
+import org.apache.rocketmq.mqtt.cs.compat.Formats;
 import org.apache.rocketmq.mqtt.cs.deliver.EventLoopDelivery;
 import org.apache.rocketmq.mqtt.cs.persist.CommitTimer;
 
@@ -27,6 +28,10 @@ public record GroupServices(
 
     public Host host() {
         return delivery.host();
+    }
+
+    Formats formats() {
+        return Formats.of(ports);
     }
 
     long nanoTime() {

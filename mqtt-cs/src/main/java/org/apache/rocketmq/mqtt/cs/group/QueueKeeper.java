@@ -18,7 +18,6 @@ import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -62,7 +61,7 @@ public final class QueueKeeper {
     }
 
     private void eachSecond() {
-        if (isSearching || --secondsLeft > 0 || !nodes.allSupport(Feature.FLEETS) || !nodes.isLeaseSure()) {
+        if (isSearching || --secondsLeft > 0 || !loops.get(0).formats().hasQueuePolicies() || !nodes.isLeaseSure()) {
             return;
         }
         isSearching = true;

@@ -18,7 +18,6 @@ import org.apache.rocketmq.mqtt.common.internal.QueueIds;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Qos;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.cs.PortCall;
@@ -288,7 +287,7 @@ public final class QueueMember implements GroupMember {
 
     /** The client does not want the message, which becomes a dead letter. */
     public void reject(GroupMessage message) {
-        if (loop.ports().nodes().allSupport(Feature.FLEETS)) {
+        if (loop.formats().hasQueuePolicies()) {
             settle(message, true);
         } else { // the holder may be of a release that stores no dead letters
             bury(message, Death.REJECTED.text);
@@ -297,7 +296,7 @@ public final class QueueMember implements GroupMember {
 
     /** The message has expired before the client could be sent it. */
     public void expire(GroupMessage message) {
-        if (loop.ports().nodes().allSupport(Feature.FLEETS)) {
+        if (loop.formats().hasQueuePolicies()) {
             group.returned(this, message.source(), SharedGroup.Reason.EXPIRED);
             answered();
         } else {

@@ -7,9 +7,9 @@ import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.NamedQueues;
 import org.apache.rocketmq.mqtt.common.internal.QueueIds;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.cs.compat.Formats;
 
 /** Makes each request of an operator as a member of the queue that leaves after the answer. Any thread. */
 public record QueueOperations(SharedGroups groups, GroupServices loop) implements NamedQueues {
@@ -25,9 +25,9 @@ public record QueueOperations(SharedGroups groups, GroupServices loop) implement
     }
 
     private CompletionStage<Optional<NamedQueues.Status>> ask(String name, QueueRequest request) {
-        if (!loop.ports().nodes().allSupport(Feature.NAMED_QUEUES)) {
+        if (!loop.formats().hasNamedQueues()) {
             return CompletableFuture.failedStage(
-                    new GatewayException(Category.REFUSED, "queues are " + Feature.NOT_YET));
+                    new GatewayException(Category.REFUSED, "queues are " + Formats.NOT_YET));
         }
         return Stages.start(
                 () -> {

@@ -12,7 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
@@ -22,6 +21,7 @@ import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.Slices;
 import org.apache.rocketmq.mqtt.cs.codec.InboundFlow.HoldReason;
 import org.apache.rocketmq.mqtt.cs.codec.PacketDecoder;
+import org.apache.rocketmq.mqtt.cs.compat.Formats;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryMove;
 import org.jspecify.annotations.Nullable;
 
@@ -127,7 +127,7 @@ final class Departure extends ChannelInboundHandlerAdapter {
             return;
         }
         if (!node.sessions().canPark()) {
-            giveUp(Feature.NOT_YET);
+            giveUp(Formats.NOT_YET);
         } else if (!isRequired
                 && (awaitsClient() || isLarge() || !node.ports().nodes().isLeaseSure())) {
             stay();

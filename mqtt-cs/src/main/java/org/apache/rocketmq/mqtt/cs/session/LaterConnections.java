@@ -17,12 +17,11 @@ import org.apache.rocketmq.mqtt.common.internal.RouteCopy;
 import org.apache.rocketmq.mqtt.common.internal.RouteLookup;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.Peers.Service;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
-import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.ChannelOwner;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.codec.InboundDecoder;
 import org.apache.rocketmq.mqtt.cs.codec.InboundFlow.HoldReason;
+import org.apache.rocketmq.mqtt.cs.compat.Formats;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
 
 /** Finds out whether a client has connected elsewhere while its earlier CONNECT waited. Safe for any thread. */
@@ -90,11 +89,10 @@ public final class LaterConnections {
                         (all, one) -> all.thenCombine(one, Boolean::logicalOr));
     }
 
-    /** A gateway of an earlier release refuses the question, so its connection is taken over. */
+    /** The connection at a gateway that does not know the question is taken over. */
     private CompletionStage<Boolean> ask(String node, Question question) {
         return SERVICE.ask(ports.peers(), node, question)
-                .exceptionallyCompose(fault -> GatewayException.of(fault).isRemoteRefusal()
-                                && !ports.nodes().allSupport(Feature.FLEETS)
+                .exceptionallyCompose(fault -> Formats.of(ports).isUnknownQuestion(fault)
                         ? CompletableFuture.completedStage(false)
                         : CompletableFuture.failedStage(fault));
     }

@@ -7,13 +7,13 @@ import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 import org.apache.rocketmq.mqtt.common.internal.RetainedOrder;
 import org.apache.rocketmq.mqtt.common.internal.Sessions;
 import org.apache.rocketmq.mqtt.common.internal.compat.PluginSessions;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.Observation;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.access.AutoSubscriptions;
 import org.apache.rocketmq.mqtt.cs.access.LateChecks;
 import org.apache.rocketmq.mqtt.cs.access.Permissions;
+import org.apache.rocketmq.mqtt.cs.compat.Formats;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryMeters;
 import org.apache.rocketmq.mqtt.cs.group.SharedGroups;
 import org.apache.rocketmq.mqtt.cs.guard.ConnectionLimiter;
@@ -112,7 +112,7 @@ public record NodeServices(
                         ports.queues(),
                         devices.replays(),
                         ports.retained(),
-                        () -> ports.nodes().allSupport(Feature.FLEETS),
+                        Formats.of(ports)::hasRetainedReferences,
                         ports.meters()),
                 registry,
                 new SharedGroups(ports.peers(), ports.nodes(), ports.meters()),
@@ -129,6 +129,10 @@ public record NodeServices(
                 new NodeEvents(host, ports, registry),
                 observer,
                 new TenantRates(host, devices.quotas(), devices.tenants()));
+    }
+
+    Formats formats() {
+        return Formats.of(ports);
     }
 
     Sessions sessions() {

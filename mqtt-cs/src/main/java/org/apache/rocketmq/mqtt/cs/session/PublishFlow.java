@@ -22,7 +22,6 @@ import org.apache.rocketmq.mqtt.common.model.TraceStep.Kind;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.PublishHistory;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
@@ -141,7 +140,7 @@ final class PublishFlow {
     private ReceivedPacketIds received() {
         if (received == null) {
             received = new ReceivedPacketIds(
-                    connection, node.ports().nodes(), writer, slot.claim().epoch());
+                    connection, node.formats(), writer, slot.claim().epoch());
         }
         return received;
     }
@@ -314,14 +313,13 @@ final class PublishFlow {
 
     /**
      * A message that is stored while this connection has its lease and its client is the first copy, which readers deliver
-     * too. Otherwise the next connection may have stored it before. Earlier releases forget in a crash that they have sent
-     * it from memory. Any thread.
+     * too. Otherwise the next connection may have stored it before. Any thread.
      */
     private boolean allowsQos2FromMemory() {
         return node.ports().nodes().isLeaseSure() // first, because only this can become true again
                 && !slot.hasLostLease()
                 && !permit.hasEnded()
-                && node.ports().nodes().allSupport(Feature.FLEETS)
+                && node.formats().sendsQos2FromMemory()
                 && node.ports().sessions().storesSentAhead();
     }
 

@@ -11,12 +11,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.zip.CRC32C;
 import org.apache.rocketmq.mqtt.common.internal.ReservedKeys;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
-import org.apache.rocketmq.mqtt.common.port.Nodes;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.Ack;
 import org.apache.rocketmq.mqtt.cs.codec.Packet.Publish;
 import org.apache.rocketmq.mqtt.cs.codec.PacketType;
 import org.apache.rocketmq.mqtt.cs.codec.ReasonCode;
+import org.apache.rocketmq.mqtt.cs.compat.Formats;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +34,7 @@ final class ReceivedPacketIds {
     private static final int LAST_PACKET_ID = 65_535;
 
     private final ClientConnection connection;
-    private final Nodes nodes;
+    private final Formats formats;
     private final SessionWriter writer;
     private final long epoch;
     final AckQueue pubRecs;
@@ -67,9 +66,9 @@ final class ReceivedPacketIds {
      */
     record Received(String key, boolean isNew, @Nullable CompletionStage<Void> recorded) {}
 
-    ReceivedPacketIds(ClientConnection connection, Nodes nodes, SessionWriter writer, long epoch) {
+    ReceivedPacketIds(ClientConnection connection, Formats formats, SessionWriter writer, long epoch) {
         this.connection = connection;
-        this.nodes = nodes;
+        this.formats = formats;
         this.writer = writer;
         this.epoch = epoch;
         this.pubRecs = new AckQueue(connection, PacketType.PUBREC);
@@ -168,7 +167,7 @@ final class ReceivedPacketIds {
                 && expectedPacketId != 0
                 && !unreleased.get(expectedPacketId)
                 && earlierUnreleased.isEmpty()
-                && nodes.allSupport(Feature.FLEETS)) { // earlier releases do not complete the key
+                && formats.hasReservedKeys()) {
             String key = ReservedKeys.reserve(newKey());
             reservation = new Reservation(expectedPacketId, key, record(expectedPacketId, key));
         }

@@ -17,13 +17,13 @@ import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.ClientEvents;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.SessionOwner;
 import org.apache.rocketmq.mqtt.cs.access.Permissions;
 import org.apache.rocketmq.mqtt.cs.access.ThrottleReason;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
 import org.apache.rocketmq.mqtt.cs.codec.InboundFlow;
+import org.apache.rocketmq.mqtt.cs.compat.Formats;
 import org.apache.rocketmq.mqtt.cs.group.QueueMember;
 import org.apache.rocketmq.mqtt.cs.memory.OutputScheduler;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
@@ -120,8 +120,8 @@ public final class ServiceSession {
         return new QueueMember(node.groups(), loop.forGroups(), queue, role);
     }
 
-    public boolean allSupport(Feature feature) {
-        return node.ports().nodes().allSupport(feature);
+    public Formats formats() {
+        return node.formats();
     }
 
     /** Whether a gateway is this one, or is connected to it. Any thread. */

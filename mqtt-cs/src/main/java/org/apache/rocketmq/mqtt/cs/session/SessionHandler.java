@@ -28,7 +28,6 @@ import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Accepted;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.FrontConnection;
 import org.apache.rocketmq.mqtt.cs.LinkActivity;
@@ -309,7 +308,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
     }
 
     Ticket.Login login() {
-        return Ticket.Login.of(client, node.ports().nodes().allSupport(Feature.FLEETS));
+        return Ticket.Login.of(client, node.formats().stampOf(client.person()));
     }
 
     Map<String, Integer> sentAliases() {

@@ -103,8 +103,8 @@ record Ticket(
             Map<Property, Long> numbers,
             LoginRules rules,
             long stamp) {
-        /** @param keepsStamp false while the next gateway may be of an earlier release. Rules must never be left out */
-        static Login of(ConnectedClient client, boolean keepsStamp) {
+
+        static Login of(ConnectedClient client, long stamp) {
             PacketProperties requested = client.requested();
             return new Login(
                     client.person().user(),
@@ -117,7 +117,7 @@ record Ticket(
                             .collect(Collectors.toMap(
                                     each -> each, each -> requested.number(each, 0), (a, b) -> a, TreeMap::new)),
                     client.person().rules(),
-                    keepsStamp ? client.person().stamp() : 0);
+                    stamp);
         }
 
         PacketProperties requested() {
