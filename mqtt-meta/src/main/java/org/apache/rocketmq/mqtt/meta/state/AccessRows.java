@@ -18,7 +18,7 @@ import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.jspecify.annotations.Nullable;
 
-/** The rows and the log of the {@link AccessStore}, in {@link Table#REMOVED}. */
+/** The rows and the log of the {@link AccessStore}, in {@link Table#MIXED}. */
 final class AccessRows {
     /** A page ends with the row or the write that exceeds this size. */
     private static final int PAGE_BYTES = 1 << 18;
@@ -64,7 +64,7 @@ final class AccessRows {
         if (refusal != null) {
             return refusal;
         }
-        long revision = revision(transaction.get(Table.REMOVED, Keys.ACCESS_REVISION)) + 1;
+        long revision = revision(transaction.get(Table.MIXED, Keys.ACCESS_REVISION)) + 1;
         Write write = new Write(kind, new ArrayList<>(), new ArrayList<>());
         for (Edit edit : command.edits()) {
             Row old = get(transaction, kind, edit.name());
@@ -74,8 +74,8 @@ final class AccessRows {
             }
         }
         if (!write.added().isEmpty() || !write.changed().isEmpty()) {
-            transaction.put(Table.REMOVED, logKey(revision), LOGGED.encode(new Logged(revision, write)));
-            transaction.put(Table.REMOVED, Keys.ACCESS_REVISION, Keys.of(revision));
+            transaction.put(Table.MIXED, logKey(revision), LOGGED.encode(new Logged(revision, write)));
+            transaction.put(Table.MIXED, Keys.ACCESS_REVISION, Keys.of(revision));
             transaction.clusterStateChanged(); // ends the long polls of all gateways
         }
         return new Result.Compared(true);
@@ -87,22 +87,22 @@ final class AccessRows {
     }
 
     static @Nullable Row get(StateTransaction transaction, String kind, String name) {
-        byte[] stored = transaction.get(Table.REMOVED, key(kind, name));
+        byte[] stored = transaction.get(Table.MIXED, key(kind, name));
         return stored == null ? null : row(name, stored);
     }
 
     private static void set(StateTransaction transaction, byte[] key, @Nullable String value, long revision) {
         if (value == null) {
-            transaction.delete(Table.REMOVED, key);
+            transaction.delete(Table.MIXED, key);
         } else {
-            transaction.put(Table.REMOVED, key, VALUE.encode(new Value(revision, value)));
+            transaction.put(Table.MIXED, key, VALUE.encode(new Value(revision, value)));
         }
     }
 
     static Answer find(TableStore store, Query.FindAccess query) {
         List<Row> found = new ArrayList<>();
         for (String name : query.names()) {
-            byte[] stored = store.get(Table.REMOVED, key(query.kind(), name));
+            byte[] stored = store.get(Table.MIXED, key(query.kind(), name));
             if (stored != null) {
                 found.add(row(name, stored));
             }
@@ -115,7 +115,7 @@ final class AccessRows {
         byte[] after = Keys.after(key(query.kind(), query.after()));
         int nameAt = key(query.kind(), "").length;
         List<Row> found = new ArrayList<>();
-        try (RangeScan scan = store.scan(Table.REMOVED, Keys.end(prefix))) {
+        try (RangeScan scan = store.scan(Table.MIXED, Keys.end(prefix))) {
             scan.seek(Arrays.compareUnsigned(prefix, after) > 0 ? prefix : after);
             int bytes = 0;
             for (; scan.isValid() && found.size() < query.most() && bytes < PAGE_BYTES; scan.next()) {
@@ -129,7 +129,7 @@ final class AccessRows {
     }
 
     static Answer logAfter(TableStore store, long known) {
-        long latest = revision(store.get(Table.REMOVED, Keys.ACCESS_REVISION));
+        long latest = revision(store.get(Table.MIXED, Keys.ACCESS_REVISION));
         Answer gap = new Answer.AccessLog(new Log(null, latest, latest));
         if (known < 0 || known > latest) {
             return gap;
@@ -137,7 +137,7 @@ final class AccessRows {
         List<Write> writes = new ArrayList<>();
         int bytes = 0;
         for (long next = known + 1; next <= latest && bytes < PAGE_BYTES; next++) {
-            byte[] stored = Objects.requireNonNull(store.get(Table.REMOVED, logKey(next)));
+            byte[] stored = Objects.requireNonNull(store.get(Table.MIXED, logKey(next)));
             Logged logged = LOGGED.decode(stored);
             if (logged.revision != next) {
                 return gap;

@@ -32,24 +32,24 @@ record ClaimRows(StateTransaction transaction) {
             return;
         }
         if (row.isParked()) {
-            transaction.put(Table.REMOVED, parkedKey(client), Table.NONE);
+            transaction.put(Table.MIXED, parkedKey(client), Table.NONE);
         } else if (!row.clean() && !QueueIds.isSession(client)) { // the limit for sessions does not apply to a queue
             transaction.put(Table.IDLE, Keys.idle(row.endedAt(), client.value()), Table.NONE);
         }
         if (row.nextAt() != Long.MAX_VALUE) {
-            transaction.put(Table.REMOVED, Keys.timed(Keys.BY_CLAIM_TIME, row.nextAt(), client.value()), Table.NONE);
+            transaction.put(Table.MIXED, Keys.timed(Keys.BY_CLAIM_TIME, row.nextAt(), client.value()), Table.NONE);
         }
     }
 
     /** Deletes the keys that point to an ended or parked claim. */
     void deleteKeys(ClientId client, ClaimRow row) {
         if (row.isParked()) {
-            transaction.delete(Table.REMOVED, parkedKey(client));
+            transaction.delete(Table.MIXED, parkedKey(client));
         } else {
             transaction.delete(Table.IDLE, Keys.idle(row.endedAt(), client.value()));
         }
         if (row.nextAt() != Long.MAX_VALUE) {
-            transaction.delete(Table.REMOVED, Keys.timed(Keys.BY_CLAIM_TIME, row.nextAt(), client.value()));
+            transaction.delete(Table.MIXED, Keys.timed(Keys.BY_CLAIM_TIME, row.nextAt(), client.value()));
         }
     }
 

@@ -47,7 +47,7 @@ record ClientQueries(TableStore store) {
     /** Merges the clients of all nodes and the parked ones: there may be a million stored sessions between two. */
     private Answer connected(Query.ListClients query) {
         List<Answer.ClientPage> pages = new ArrayList<>();
-        pages.add(range(query, Table.REMOVED, Keys.OF_PARKED));
+        pages.add(range(query, Table.MIXED, Keys.OF_PARKED));
         for (byte[] node : store.rows(Table.NODES, Table.NONE, Table.NONE, Integer.MAX_VALUE)
                 .keySet()) {
             pages.add(range(query, Table.ROUTES, Keys.clientsOf(Keys.text(node))));

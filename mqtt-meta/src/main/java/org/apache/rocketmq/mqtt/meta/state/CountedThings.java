@@ -33,7 +33,7 @@ record CountedThings(StateTransaction transaction, QuotaRows quotas, ClaimRows c
                 && Quotas.tenantOf(command.user()).isDefault()
                 && !quotas.isCounted(kind)
                 && (kind == QuotaKind.CONNECTIONS || kind == QuotaKind.SESSIONS)) {
-            transaction.put(Table.REMOVED, QuotaKeys.UNCOUNTED_CLAIMS, Table.NONE);
+            transaction.put(Table.MIXED, QuotaKeys.UNCOUNTED_CLAIMS, Table.NONE);
         }
         quotas.setLimit(command.user(), kind, command.limit());
         countOlderClaims();
@@ -42,16 +42,16 @@ record CountedThings(StateTransaction transaction, QuotaRows quotas, ClaimRows c
 
     /** Takes one step. */
     void countOlderClaims() {
-        byte[] from = transaction.get(Table.REMOVED, QuotaKeys.UNCOUNTED_CLAIMS);
+        byte[] from = transaction.get(Table.MIXED, QuotaKeys.UNCOUNTED_CLAIMS);
         if (from == null) {
             return;
         }
         SortedMap<byte[], ClaimRow> rows = transaction.rows(Table.CLAIMS, from, Table.NONE, ROWS_PER_ENTRY);
         rows.forEach((client, row) -> count(Keys.text(client), row.user(), row.isConnected(), !row.clean()));
         if (rows.size() < ROWS_PER_ENTRY) {
-            transaction.delete(Table.REMOVED, QuotaKeys.UNCOUNTED_CLAIMS);
+            transaction.delete(Table.MIXED, QuotaKeys.UNCOUNTED_CLAIMS);
         } else {
-            transaction.put(Table.REMOVED, QuotaKeys.UNCOUNTED_CLAIMS, Keys.after(rows.lastKey()));
+            transaction.put(Table.MIXED, QuotaKeys.UNCOUNTED_CLAIMS, Keys.after(rows.lastKey()));
         }
     }
 
@@ -153,7 +153,7 @@ record CountedThings(StateTransaction transaction, QuotaRows quotas, ClaimRows c
         quotas.charge(kind, thing, user, 1);
         if (!isReplay) {
             byte[] key = Keys.timed(Keys.BY_RESERVATION, transaction.nowMillis + RESERVATION_MILLIS, thing);
-            transaction.put(Table.REMOVED, key, QuotaKind.CODEC.encode(kind));
+            transaction.put(Table.MIXED, key, QuotaKind.CODEC.encode(kind));
         }
         return Result.DONE;
     }
@@ -161,9 +161,9 @@ record CountedThings(StateTransaction transaction, QuotaRows quotas, ClaimRows c
     /** Releases what was reserved and never created, for example by a gateway that crashed. */
     void endReservations() {
         for (byte[] key : transaction.takeTimed(Keys.BY_RESERVATION, transaction.nowMillis, ROWS_PER_ENTRY)) {
-            QuotaKind kind = QuotaKind.CODEC.decode(Objects.requireNonNull(transaction.get(Table.REMOVED, key)));
+            QuotaKind kind = QuotaKind.CODEC.decode(Objects.requireNonNull(transaction.get(Table.MIXED, key)));
             String thing = Keys.textAfterTime(key, Keys.BY_RESERVATION);
-            transaction.delete(Table.REMOVED, key);
+            transaction.delete(Table.MIXED, key);
             if (!exists(kind, thing)) {
                 quotas.release(kind, thing);
             }

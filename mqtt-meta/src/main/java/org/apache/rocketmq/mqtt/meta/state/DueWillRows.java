@@ -35,15 +35,15 @@ record DueWillRows(StateTransaction transaction) {
 
     /** The epochs of a client's due wills, ascending. Those that became due before format 5 are missing. */
     List<Long> of(ClientId client) {
-        byte[] row = transaction.head.dueWills == 0 ? null : transaction.get(Table.REMOVED, keyOf(client));
+        byte[] row = transaction.head.dueWills == 0 ? null : transaction.get(Table.MIXED, keyOf(client));
         return row == null ? List.of() : Codec.ASCENDING.decode(row);
     }
 
     private void putOf(ClientId client, List<Long> all) {
         if (all.isEmpty()) {
-            transaction.delete(Table.REMOVED, keyOf(client));
+            transaction.delete(Table.MIXED, keyOf(client));
         } else {
-            transaction.put(Table.REMOVED, keyOf(client), Codec.ASCENDING.encode(all));
+            transaction.put(Table.MIXED, keyOf(client), Codec.ASCENDING.encode(all));
         }
     }
 

@@ -20,7 +20,7 @@ final class EarliestTimes {
     void added(Table<?> table, byte[] key) {
         if (table.equals(Table.IDLE)) {
             lower(slot(Keys.BY_END), Keys.number(key, 0));
-        } else if (table.equals(Table.REMOVED) && hasTime(key[0])) {
+        } else if (table.equals(Table.MIXED) && hasTime(key[0])) {
             lower(key[0], Keys.number(key, 1));
         }
     }

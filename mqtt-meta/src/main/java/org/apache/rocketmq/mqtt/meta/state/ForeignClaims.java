@@ -78,8 +78,8 @@ record ForeignClaims(StateTransaction transaction, SessionRows sessions) {
 
     void forgetOld(int most) {
         for (byte[] key : transaction.takeTimed(Keys.BY_FOREIGN_CLAIM, transaction.nowMillis, most)) {
-            transaction.delete(Table.REMOVED, key);
-            transaction.delete(Table.REMOVED, key(Keys.textAfterTime(key, Keys.BY_FOREIGN_CLAIM)));
+            transaction.delete(Table.MIXED, key);
+            transaction.delete(Table.MIXED, key(Keys.textAfterTime(key, Keys.BY_FOREIGN_CLAIM)));
         }
     }
 
@@ -89,15 +89,15 @@ record ForeignClaims(StateTransaction transaction, SessionRows sessions) {
         if (before == null) {
             forgetOld(FORGOTTEN_AT_ONCE);
         } else {
-            transaction.delete(Table.REMOVED, Keys.timed(Keys.BY_FOREIGN_CLAIM, before.forgottenAt, client));
+            transaction.delete(Table.MIXED, Keys.timed(Keys.BY_FOREIGN_CLAIM, before.forgottenAt, client));
         }
         long forgottenAt = transaction.nowMillis + (held.isEmpty() ? MEMORY_MILLIS : HELD_MILLIS);
-        transaction.put(Table.REMOVED, key(client), ROW.encode(new Row(claim.epoch(), forgottenAt, held)));
-        transaction.put(Table.REMOVED, Keys.timed(Keys.BY_FOREIGN_CLAIM, forgottenAt, client), Table.NONE);
+        transaction.put(Table.MIXED, key(client), ROW.encode(new Row(claim.epoch(), forgottenAt, held)));
+        transaction.put(Table.MIXED, Keys.timed(Keys.BY_FOREIGN_CLAIM, forgottenAt, client), Table.NONE);
     }
 
     private @Nullable Row find(ClientId client) {
-        byte[] row = transaction.get(Table.REMOVED, key(client.value()));
+        byte[] row = transaction.get(Table.MIXED, key(client.value()));
         return row == null ? null : ROW.decode(row);
     }
 

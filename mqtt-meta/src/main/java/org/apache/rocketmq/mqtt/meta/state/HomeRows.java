@@ -63,7 +63,7 @@ record HomeRows(StateTransaction transaction, ClaimRows claims, SessionRows sess
         }
         long token = tokenOf(client);
         if (token == SEARCHED) {
-            transaction.delete(Table.REMOVED, key(client));
+            transaction.delete(Table.MIXED, key(client));
             return null;
         }
         return hasArrived(client) ? null : await(client);
@@ -84,7 +84,7 @@ record HomeRows(StateTransaction transaction, ClaimRows claims, SessionRows sess
     /** The token keeps a delayed copy out, after the session was used and deleted here. */
     private Result await(ClientId client) {
         if (tokenOf(client) <= SEARCHED) {
-            transaction.put(Table.REMOVED, key(client), Keys.of(transaction.head.index));
+            transaction.put(Table.MIXED, key(client), Keys.of(transaction.head.index));
         }
         return new Result.Awaited(tokenOf(client));
     }
@@ -178,9 +178,8 @@ record HomeRows(StateTransaction transaction, ClaimRows claims, SessionRows sess
     }
 
     Result forgetAwaited(int most) {
-        Set<byte[]> keys =
-                transaction.rows(Table.REMOVED, Keys.OF_AWAITED, most).keySet();
-        keys.forEach(key -> transaction.delete(Table.REMOVED, key));
+        Set<byte[]> keys = transaction.rows(Table.MIXED, Keys.OF_AWAITED, most).keySet();
+        keys.forEach(key -> transaction.delete(Table.MIXED, key));
         return keys.size() == most ? new Result.StillEnding() : Result.DONE;
     }
 
@@ -189,9 +188,9 @@ record HomeRows(StateTransaction transaction, ClaimRows claims, SessionRows sess
         if (isAwaited(client, command.token())) {
             transaction.skipEpochsTo(command.epoch());
             if (transaction.head.division.isSettled() || claims.latest(client) != null) {
-                transaction.delete(Table.REMOVED, key(client));
+                transaction.delete(Table.MIXED, key(client));
             } else {
-                transaction.put(Table.REMOVED, key(client), Keys.of(SEARCHED));
+                transaction.put(Table.MIXED, key(client), Keys.of(SEARCHED));
             }
         }
         return Result.DONE;
@@ -202,7 +201,7 @@ record HomeRows(StateTransaction transaction, ClaimRows claims, SessionRows sess
     }
 
     private long tokenOf(ClientId client) {
-        byte[] row = transaction.get(Table.REMOVED, key(client));
+        byte[] row = transaction.get(Table.MIXED, key(client));
         return row == null ? NO_TOKEN : Keys.number(row, 0);
     }
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** Encodes the keys of rows. Node names end with a zero byte, which no key contains. Numbers are big-endian. */
 final class Keys {
 
-    /** The kinds of keys in {@link Table#REMOVED}. Those by time have the time next. */
+    /** The kinds of keys in {@link Table#MIXED}. Those by time have the time next. */
     static final byte[] BY_TOPIC = {0};
 
     static final byte[] BY_TIME = {1};
@@ -30,7 +30,7 @@ final class Keys {
     /** When the rows {@link #OF_FOREIGN_CLAIM} are deleted. */
     static final byte[] BY_FOREIGN_CLAIM = {9};
 
-    /** The lists of the {@link RetainedIndex} in {@link Table#REMOVED}, and the single key of its progress. */
+    /** The lists of the {@link RetainedIndex} in {@link Table#MIXED}, and the single key of its progress. */
     static final byte[] BY_LEVEL = {16};
 
     static final byte[] INDEX_PROGRESS = {17};
@@ -38,26 +38,26 @@ final class Keys {
     /** The single key of the next topic that lacks its key {@link #BY_MAX_AGE}. */
     static final byte[] MAX_AGE_PROGRESS = {18};
 
-    /** In {@link Table#REMOVED}: for each group, the key of {@link Table#ROUTES} at which its summary continues. */
+    /** In {@link Table#MIXED}: for each group, the key of {@link Table#ROUTES} at which its summary continues. */
     static final byte[] SUMMARY_PROGRESS = {24};
 
-    /** In {@link Table#REMOVED}, by client: the tokens of {@link HomeRows}, and the {@link ForeignClaims}. */
+    /** In {@link Table#MIXED}, by client: the tokens of {@link HomeRows}, and the {@link ForeignClaims}. */
     static final byte[] OF_AWAITED = {25};
 
     static final byte[] OF_FOREIGN_CLAIM = {26};
 
-    /** In {@link Table#REMOVED}, by client: the epochs of its due wills. */
+    /** In {@link Table#MIXED}, by client: the epochs of its due wills. */
     static final byte[] OF_DUE_WILLS = {27};
     /** A dead node, while its claims end, to the time of its last renewal. */
     static final byte[] OF_ENDING_NODE = {28};
 
-    /** The {@link AccessRows} in {@link Table#REMOVED}, their log, and the single key of their revision. */
+    /** The {@link AccessRows} in {@link Table#MIXED}, their log, and the single key of their revision. */
     static final byte[] OF_ACCESS = {32};
 
     static final byte[] ACCESS_LOG = {33};
     static final byte[] ACCESS_REVISION = {34};
 
-    /** In {@link Table#REMOVED}, by name: the tenants that were deleted. See {@link TenantRemoval}. */
+    /** In {@link Table#MIXED}, by name: the tenants that were deleted. See {@link TenantRemoval}. */
     static final byte[] OF_DELETED_TENANT = {35};
 
     /** The keys in {@link Table#IDLE} begin with their time. */

@@ -35,7 +35,7 @@ record LeavingQueries(TableStore store, StateHeader head) {
 
         List<Answer.Client> due = new ArrayList<>();
         String nextDue = page(
-                Table.REMOVED,
+                Table.MIXED,
                 Keys.OF_DUE_WILLS,
                 query.after(),
                 id -> !head.division.isHomeOf(new ClientId(id)),
@@ -49,7 +49,7 @@ record LeavingQueries(TableStore store, StateHeader head) {
         Predicate<String> leaves = topic -> !head.division.isHomeOf(new TopicName(topic));
         String next = query.ofRemovals()
                 ? page(
-                        Table.REMOVED,
+                        Table.MIXED,
                         Keys.BY_TOPIC,
                         query.after(),
                         leaves,
@@ -69,7 +69,7 @@ record LeavingQueries(TableStore store, StateHeader head) {
         if (row != null) {
             return new Answer.LeavingPage(List.of(message(topic, row)), null);
         }
-        byte[] removed = store.get(Table.REMOVED, Keys.join(Keys.BY_TOPIC, topic));
+        byte[] removed = store.get(Table.MIXED, Keys.join(Keys.BY_TOPIC, topic));
         return new Answer.LeavingPage(removed == null ? List.of() : List.of(removal(name, removed)), null);
     }
 

@@ -193,7 +193,7 @@ public final class MetaState implements AutoCloseable {
         StateHeader now = head;
         return now.retainedAges.sinceMillis() != 0
                 && whileOpen(() -> isDue(Keys.BY_MAX_AGE, nowMillis + now.clockLag)
-                        || store.get(Table.REMOVED, Keys.MAX_AGE_PROGRESS) != null);
+                        || store.get(Table.MIXED, Keys.MAX_AGE_PROGRESS) != null);
     }
 
     /** Whether dead nodes have rows left, or wills that were assigned to nodes are not published yet. */
@@ -207,7 +207,7 @@ public final class MetaState implements AutoCloseable {
         if (first > nowMillis) {
             return false;
         }
-        try (RangeScan scan = store.scan(Table.REMOVED, Keys.end(Keys.join(kind, Keys.of(nowMillis))))) {
+        try (RangeScan scan = store.scan(Table.MIXED, Keys.end(Keys.join(kind, Keys.of(nowMillis))))) {
             scan.seek(Keys.join(kind, Keys.of(first)));
             return scan.isValid();
         }
@@ -215,7 +215,7 @@ public final class MetaState implements AutoCloseable {
 
     private long firstTime(byte[] kind) {
         byte[] from = Keys.join(kind, Keys.of(earliest.of(kind)));
-        SortedMap<byte[], byte[]> first = store.rows(Table.REMOVED, from, kind, 1);
+        SortedMap<byte[], byte[]> first = store.rows(Table.MIXED, from, kind, 1);
         return first.isEmpty() ? Long.MAX_VALUE : Keys.number(first.firstKey(), kind.length);
     }
 

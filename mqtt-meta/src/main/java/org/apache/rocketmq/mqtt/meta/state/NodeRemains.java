@@ -22,19 +22,19 @@ record NodeRemains(StateTransaction transaction, SessionRows sessions, DueWillRo
     void noteLastRenewal(String node) {
         NodeRow row = transaction.node(node);
         if (row != null && transaction.head.uses(Feature.FORMAT_5)) {
-            transaction.put(Table.REMOVED, renewalKey(node), Keys.of(row.renewedAt()));
+            transaction.put(Table.MIXED, renewalKey(node), Keys.of(row.renewedAt()));
         }
     }
 
     /** 0 unless the claims of the node are being ended. */
     static long lastRenewal(StateTransaction transaction, String node) {
-        byte[] time = transaction.get(Table.REMOVED, renewalKey(node));
+        byte[] time = transaction.get(Table.MIXED, renewalKey(node));
         return time == null ? 0 : Keys.number(time, 0);
     }
 
     private void forgetLastRenewal(String node) {
-        if (transaction.has(Table.REMOVED, renewalKey(node))) {
-            transaction.delete(Table.REMOVED, renewalKey(node));
+        if (transaction.has(Table.MIXED, renewalKey(node))) {
+            transaction.delete(Table.MIXED, renewalKey(node));
         }
     }
 

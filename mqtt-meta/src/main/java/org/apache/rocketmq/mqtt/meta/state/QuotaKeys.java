@@ -17,7 +17,7 @@ import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.jspecify.annotations.Nullable;
 
-/** The keys and rows of quotas in {@link Table#REMOVED}. There are none until a limit is set, or a tenant is used. */
+/** The keys and rows of quotas in {@link Table#MIXED}. There are none until a limit is set, or a tenant is used. */
 final class QuotaKeys {
     static final byte[] SUMMARY = {48};
     static final byte[] ACCOUNTS = {49};

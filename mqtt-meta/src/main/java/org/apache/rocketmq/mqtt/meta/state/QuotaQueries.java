@@ -22,11 +22,11 @@ import org.apache.rocketmq.mqtt.meta.state.QuotaKeys.Summary;
 /** Reads the committed rows of quotas. Safe for any thread. */
 record QuotaQueries(TableStore store) {
     Set<QuotaKind> counted() {
-        return Summary.of(store.get(Table.REMOVED, QuotaKeys.SUMMARY)).limits().keySet();
+        return Summary.of(store.get(Table.MIXED, QuotaKeys.SUMMARY)).limits().keySet();
     }
 
     boolean hasUncountedClaims() {
-        return store.get(Table.REMOVED, QuotaKeys.UNCOUNTED_CLAIMS) != null;
+        return store.get(Table.MIXED, QuotaKeys.UNCOUNTED_CLAIMS) != null;
     }
 
     Answer list(Query.ListQuotas query, StateHeader head) {
@@ -44,7 +44,7 @@ record QuotaQueries(TableStore store) {
                 query.after() == null ? Table.NONE : Keys.after(HexFormat.of().parseHex(query.after()));
         for (byte[] range : QuotaKeys.accountsOf(query.tenant())) {
             byte[] from = Arrays.compareUnsigned(after, range) > 0 ? after : range;
-            rows.putAll(store.rows(Table.REMOVED, from, range, query.most() - rows.size()));
+            rows.putAll(store.rows(Table.MIXED, from, range, query.most() - rows.size()));
         }
         List<Quotas.Use> uses = new ArrayList<>();
         rows.forEach((key, row) -> use(
@@ -73,13 +73,13 @@ record QuotaQueries(TableStore store) {
     }
 
     private Account account(String user, QuotaKind kind) {
-        return Account.of(store.get(Table.REMOVED, QuotaKeys.account(user, kind)));
+        return Account.of(store.get(Table.MIXED, QuotaKeys.account(user, kind)));
     }
 
     Answer refusals() {
         return new Answer.QuotaRefusals(
                 store
-                        .rows(Table.REMOVED, QuotaKeys.REFUSALS, QuotaKeys.REFUSALS, QuotaKeys.REFUSAL_ROWS)
+                        .rows(Table.MIXED, QuotaKeys.REFUSALS, QuotaKeys.REFUSALS, QuotaKeys.REFUSAL_ROWS)
                         .values()
                         .stream()
                         .map(MetaCodec.QUOTA_REFUSAL::decode)

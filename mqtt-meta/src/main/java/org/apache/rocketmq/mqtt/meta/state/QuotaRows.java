@@ -36,7 +36,7 @@ record QuotaRows(StateTransaction transaction) {
 
     private void put(Summary summary) {
         transaction.quotas = summary;
-        transaction.put(Table.REMOVED, QuotaKeys.SUMMARY, Summary.FORMAT.encode(summary));
+        transaction.put(Table.MIXED, QuotaKeys.SUMMARY, Summary.FORMAT.encode(summary));
     }
 
     private static Map<QuotaKind, Long> plus(Map<QuotaKind, Long> counts, QuotaKind kind, long change) {
@@ -82,7 +82,7 @@ record QuotaRows(StateTransaction transaction) {
                         ? new Summary(plus(all.limits(), kind, added), all.charges(), all.ofTenants())
                         : new Summary(all.limits(), all.charges(), all.ofTenants() + added));
         if (kind.isRate() && limit == null) {
-            transaction.delete(Table.REMOVED, QuotaKeys.rate(user, kind));
+            transaction.delete(Table.MIXED, QuotaKeys.rate(user, kind));
         }
         if (isCounted(kind) != wasCounted) {
             transaction.clusterStateChanged();
@@ -153,7 +153,7 @@ record QuotaRows(StateTransaction transaction) {
         Quotas.Refused last = row == null ? null : MetaCodec.QUOTA_REFUSAL.decode(row);
         long count = last != null && last.kind() == kind && last.user().equals(user) ? last.count() + 1 : 1;
         Quotas.Refused refused = new Quotas.Refused(user, kind, limit, client, transaction.nowMillis, count);
-        transaction.put(Table.REMOVED, key, MetaCodec.QUOTA_REFUSAL.encode(refused));
+        transaction.put(Table.MIXED, key, MetaCodec.QUOTA_REFUSAL.encode(refused));
         return new Result.OverQuota(refused);
     }
 
@@ -174,11 +174,11 @@ record QuotaRows(StateTransaction transaction) {
             return;
         }
         if (before != null) {
-            transaction.delete(Table.REMOVED, QuotaKeys.charge(kind, thing));
+            transaction.delete(Table.MIXED, QuotaKeys.charge(kind, thing));
             book(kind, before, -1);
         }
         if (after != null) {
-            transaction.put(Table.REMOVED, QuotaKeys.charge(kind, thing), Charge.FORMAT.encode(after));
+            transaction.put(Table.MIXED, QuotaKeys.charge(kind, thing), Charge.FORMAT.encode(after));
             book(kind, after, 1);
         }
     }
@@ -205,7 +205,7 @@ record QuotaRows(StateTransaction transaction) {
     }
 
     List<String> things(QuotaKind kind, String prefix) {
-        return transaction.rows(Table.REMOVED, QuotaKeys.charge(kind, prefix), Integer.MAX_VALUE).keySet().stream()
+        return transaction.rows(Table.MIXED, QuotaKeys.charge(kind, prefix), Integer.MAX_VALUE).keySet().stream()
                 .map(QuotaKeys::thingOfCharge)
                 .toList();
     }
@@ -226,7 +226,7 @@ record QuotaRows(StateTransaction transaction) {
         if (client == null || !isCounted(kind, client.value())) {
             return null;
         }
-        SortedMap<byte[], byte[]> authors = transaction.rows(Table.REMOVED, QuotaKeys.author(client, ""), 1);
+        SortedMap<byte[], byte[]> authors = transaction.rows(Table.MIXED, QuotaKeys.author(client, ""), 1);
         if (!authors.isEmpty()) {
             return Keys.text(authors.values().iterator().next());
         }
@@ -237,7 +237,7 @@ record QuotaRows(StateTransaction transaction) {
     /** Remembers the user of a will or a delayed message until it is {@link #published}. */
     void publishing(@Nullable ClientId client, String message, @Nullable String user) {
         if (client != null && user != null && (!summary().limits().isEmpty() || isOfCountedTenant(user))) {
-            transaction.put(Table.REMOVED, QuotaKeys.author(client, message), Keys.of(user));
+            transaction.put(Table.MIXED, QuotaKeys.author(client, message), Keys.of(user));
         }
     }
 
@@ -246,7 +246,7 @@ record QuotaRows(StateTransaction transaction) {
         if (client != null
                 && (summary() != Summary.UNUSED || client.value().contains(Tenant.MARK))
                 && get(QuotaKeys.author(client, message)) != null) {
-            transaction.delete(Table.REMOVED, QuotaKeys.author(client, message));
+            transaction.delete(Table.MIXED, QuotaKeys.author(client, message));
         }
     }
 
@@ -256,13 +256,13 @@ record QuotaRows(StateTransaction transaction) {
 
     private void put(String user, QuotaKind kind, Account account) {
         if (account.equals(Account.EMPTY)) {
-            transaction.delete(Table.REMOVED, QuotaKeys.account(user, kind));
+            transaction.delete(Table.MIXED, QuotaKeys.account(user, kind));
         } else {
-            transaction.put(Table.REMOVED, QuotaKeys.account(user, kind), Account.FORMAT.encode(account));
+            transaction.put(Table.MIXED, QuotaKeys.account(user, kind), Account.FORMAT.encode(account));
         }
     }
 
     private byte @Nullable [] get(byte[] key) {
-        return transaction.get(Table.REMOVED, key);
+        return transaction.get(Table.MIXED, key);
     }
 }

@@ -77,12 +77,12 @@ record RateRows(StateTransaction transaction, QuotaRows quotas) {
         }
         byte[] key = QuotaKeys.rate(account, kind);
         long perSecond = Math.min(limit, Demand.HIGHEST);
-        Connects now = Connects.of(transaction.get(Table.REMOVED, key)).at(transaction.nowMillis, perSecond);
+        Connects now = Connects.of(transaction.get(Table.MIXED, key)).at(transaction.nowMillis, perSecond);
         if (now.taken + 1_000 > perSecond * 1_000) {
             return quotas.refuse(account, kind, limit, client);
         }
         Connects after = new Connects(now.atMillis, now.taken + 1_000, now.count + 1, now.countBefore);
-        transaction.put(Table.REMOVED, key, Connects.FORMAT.encode(after));
+        transaction.put(Table.MIXED, key, Connects.FORMAT.encode(after));
         return null;
     }
 
@@ -104,7 +104,7 @@ record RateRows(StateTransaction transaction, QuotaRows quotas) {
             return Quotas.UNLIMITED;
         }
         byte[] key = QuotaKeys.rate(demand.tenant().prefix(), demand.kind());
-        List<Share> shares = new ArrayList<>(sharesIn(transaction.get(Table.REMOVED, key)));
+        List<Share> shares = new ArrayList<>(sharesIn(transaction.get(Table.MIXED, key)));
         shares.removeIf(each -> each.node.equals(node) || !Objects.equals(living.get(each.node), each.incarnation));
         long granted = 0;
         if (demand.clients() > 0) {
@@ -116,7 +116,7 @@ record RateRows(StateTransaction transaction, QuotaRows quotas) {
             shares.add(
                     new Share(node, incarnation, own.clients, own.wanted, own.used, Math.max(granted, demand.held())));
         }
-        transaction.put(Table.REMOVED, key, Shares.FORMAT.encode(new Shares(shares)));
+        transaction.put(Table.MIXED, key, Shares.FORMAT.encode(new Shares(shares)));
         return granted;
     }
 
@@ -147,7 +147,7 @@ record RateRows(StateTransaction transaction, QuotaRows quotas) {
 
     /** About what a tenant has done in the last second. */
     static long used(TableStore store, String account, QuotaKind kind, long nowMillis) {
-        byte[] row = store.get(Table.REMOVED, QuotaKeys.rate(account, kind));
+        byte[] row = store.get(Table.MIXED, QuotaKeys.rate(account, kind));
         if (kind == QuotaKind.CONNECT_RATE) {
             return Connects.of(row).at(nowMillis, 0).countBefore;
         }

@@ -46,7 +46,7 @@ final class RetainedCandidates implements AutoCloseable {
         byte[] key = Keys.join(list, from);
         RangeScan rows;
         if (current == scans.size()) {
-            scans.add(store.scan(isIndexed ? Table.REMOVED : Table.RETAINED, Keys.end(Keys.join(list, prefix))));
+            scans.add(store.scan(isIndexed ? Table.MIXED : Table.RETAINED, Keys.end(Keys.join(list, prefix))));
             rows = scans.get(current);
             rows.seek(key);
         } else {

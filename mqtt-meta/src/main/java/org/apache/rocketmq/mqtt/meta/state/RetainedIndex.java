@@ -32,7 +32,7 @@ record RetainedIndex(StateTransaction transaction) {
     private static final byte[] COMPLETE = {(byte) 0xFF};
 
     static boolean isComplete(TableStore store) {
-        return Arrays.equals(store.get(Table.REMOVED, Keys.INDEX_PROGRESS), COMPLETE);
+        return Arrays.equals(store.get(Table.MIXED, Keys.INDEX_PROGRESS), COMPLETE);
     }
 
     /** The prefixes of lists that each contain all matches of a filter; none if the table serves as well. */
@@ -60,11 +60,11 @@ record RetainedIndex(StateTransaction transaction) {
     }
 
     void add(byte[] topic) {
-        keysOf(topic).forEach(key -> transaction.put(Table.REMOVED, key, Table.NONE));
+        keysOf(topic).forEach(key -> transaction.put(Table.MIXED, key, Table.NONE));
     }
 
     void remove(byte[] topic) {
-        keysOf(topic).forEach(key -> transaction.delete(Table.REMOVED, key));
+        keysOf(topic).forEach(key -> transaction.delete(Table.MIXED, key));
     }
 
     private List<byte[]> keysOf(byte[] topic) {
@@ -86,12 +86,12 @@ record RetainedIndex(StateTransaction transaction) {
 
     /** Adds some of the topics that are older than the index, if any are left. */
     void build() {
-        byte[] progress = transaction.get(Table.REMOVED, Keys.INDEX_PROGRESS);
+        byte[] progress = transaction.get(Table.MIXED, Keys.INDEX_PROGRESS);
         if (!isInUse() || Arrays.equals(progress, COMPLETE)) {
             return;
         }
         byte[] next = step(transaction, progress == null ? Table.NONE : progress, (topic, row) -> add(topic));
-        transaction.put(Table.REMOVED, Keys.INDEX_PROGRESS, next == null ? COMPLETE : next);
+        transaction.put(Table.MIXED, Keys.INDEX_PROGRESS, next == null ? COMPLETE : next);
     }
 
     /** Visits as many retained messages from a topic on as one entry may. Returns the next topic; null at the end. */

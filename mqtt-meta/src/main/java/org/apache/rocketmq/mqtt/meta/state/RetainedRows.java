@@ -119,7 +119,7 @@ record RetainedRows(
         byte[] topic = Keys.of(message.topic().value());
         if (!division.takesCopies()
                 || transaction.has(Table.RETAINED, topic)
-                || transaction.has(Table.REMOVED, Keys.join(Keys.BY_TOPIC, topic))) {
+                || transaction.has(Table.MIXED, Keys.join(Keys.BY_TOPIC, topic))) {
             return Result.DONE;
         }
         if (message.payload().isEmpty()) {
@@ -222,7 +222,7 @@ record RetainedRows(
         if (row != null) {
             return LastWrite.of(row);
         }
-        byte[] removed = transaction.get(Table.REMOVED, Keys.join(Keys.BY_TOPIC, topic));
+        byte[] removed = transaction.get(Table.MIXED, Keys.join(Keys.BY_TOPIC, topic));
         return removed == null ? null : LastWrite.ofRemoval(removed);
     }
 
@@ -284,21 +284,21 @@ record RetainedRows(
 
     private void continueAt(byte @Nullable [] topic) {
         if (topic == null) {
-            transaction.delete(Table.REMOVED, Keys.MAX_AGE_PROGRESS);
+            transaction.delete(Table.MIXED, Keys.MAX_AGE_PROGRESS);
         } else {
-            transaction.put(Table.REMOVED, Keys.MAX_AGE_PROGRESS, topic);
+            transaction.put(Table.MIXED, Keys.MAX_AGE_PROGRESS, topic);
         }
     }
 
     /** Deletes messages that have reached their maximum age, and returns their number. */
     int deleteTooOld(int most) {
-        byte[] progress = transaction.get(Table.REMOVED, Keys.MAX_AGE_PROGRESS);
+        byte[] progress = transaction.get(Table.MIXED, Keys.MAX_AGE_PROGRESS);
         if (progress != null) {
             continueAt(RetainedIndex.step(transaction, progress, this::addAgeKey));
         }
         int deleted = 0;
         for (byte[] key : transaction.takeTimed(Keys.BY_MAX_AGE, transaction.systemMillis(), most)) {
-            transaction.delete(Table.REMOVED, key);
+            transaction.delete(Table.MIXED, key);
             byte[] topic = Arrays.copyOfRange(key, Keys.BY_MAX_AGE.length + Long.BYTES, key.length);
             RetainedRow row = transaction.get(Table.RETAINED, topic);
             if (row != null && transaction.head.isTooOld(topic, row)) {
@@ -312,15 +312,15 @@ record RetainedRows(
     private void addAgeKey(byte[] topic, RetainedRow row) {
         byte[] key = transaction.head.retainedAges.keyOf(topic, row);
         if (key != null) {
-            transaction.put(Table.REMOVED, key, Table.NONE);
+            transaction.put(Table.MIXED, key, Table.NONE);
         }
     }
 
     /** Remembers the removal of a message for an hour, instead of an earlier one. */
     private void remember(byte[] topic, LastWrite removal) {
         deleteRemoval(topic);
-        transaction.put(Table.REMOVED, Keys.join(Keys.BY_TOPIC, topic), removal.asRemoval(transaction.nowMillis));
-        transaction.put(Table.REMOVED, Keys.join(Keys.BY_TIME, Keys.of(transaction.nowMillis), topic), Table.NONE);
+        transaction.put(Table.MIXED, Keys.join(Keys.BY_TOPIC, topic), removal.asRemoval(transaction.nowMillis));
+        transaction.put(Table.MIXED, Keys.join(Keys.BY_TIME, Keys.of(transaction.nowMillis), topic), Table.NONE);
         deleteOldRemovals(DELETED_PER_REMOVAL);
     }
 
@@ -340,7 +340,7 @@ record RetainedRows(
             transaction.head.retained++;
             addAgeKey(topic, row);
             if (row.deletedAt() != 0) {
-                transaction.put(Table.REMOVED, expiryKey(topic, row), Table.NONE);
+                transaction.put(Table.MIXED, expiryKey(topic, row), Table.NONE);
             }
         }
     }
@@ -350,10 +350,10 @@ record RetainedRows(
         transaction.head.retained--;
         byte[] ageKey = transaction.head.retainedAges.keyOf(topic, row);
         if (ageKey != null) {
-            transaction.delete(Table.REMOVED, ageKey);
+            transaction.delete(Table.MIXED, ageKey);
         }
         if (row.deletedAt() != 0) {
-            transaction.delete(Table.REMOVED, expiryKey(topic, row));
+            transaction.delete(Table.MIXED, expiryKey(topic, row));
         }
     }
 
@@ -363,11 +363,11 @@ record RetainedRows(
 
     private void deleteRemoval(byte[] topic) {
         byte[] key = Keys.join(Keys.BY_TOPIC, topic);
-        byte[] removed = transaction.get(Table.REMOVED, key);
+        byte[] removed = transaction.get(Table.MIXED, key);
         if (removed != null) {
-            transaction.delete(Table.REMOVED, key);
+            transaction.delete(Table.MIXED, key);
             byte[] removedAt = Keys.of(Keys.number(removed, Long.BYTES));
-            transaction.delete(Table.REMOVED, Keys.join(Keys.BY_TIME, removedAt, topic));
+            transaction.delete(Table.MIXED, Keys.join(Keys.BY_TIME, removedAt, topic));
         }
     }
 

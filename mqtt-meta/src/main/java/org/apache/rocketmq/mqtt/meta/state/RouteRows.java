@@ -71,14 +71,14 @@ record RouteRows(StateTransaction transaction, RecentChanges changes) {
         if (!transaction.head.uses(Feature.FLEETS)) {
             return new Result.Refused("a summary of routes is " + Feature.NOT_YET);
         }
-        byte[] progress = transaction.get(Table.REMOVED, progressKey(group));
+        byte[] progress = transaction.get(Table.MIXED, progressKey(group));
         if (Arrays.equals(progress, COMPLETE)) {
             return Result.DONE;
         }
         byte[] next = group.equals(RouteShapes.CLIENTS)
                 ? COMPLETE
                 : countShapes(group, progress == null ? Table.NONE : progress);
-        transaction.put(Table.REMOVED, progressKey(group), next);
+        transaction.put(Table.MIXED, progressKey(group), next);
         if (!Arrays.equals(next, COMPLETE)) {
             return new Result.StillEnding();
         }
@@ -120,7 +120,7 @@ record RouteRows(StateTransaction transaction, RecentChanges changes) {
     /** Whether the shape of a route is counted now, and not by a later step of a summary. */
     private boolean hasCountedShape(RouteRow row) {
         String group = row.kind() == Kind.FILTER ? RouteShapes.groupOf(Kind.FILTER, row.key()) : null;
-        byte[] progress = group == null ? null : transaction.get(Table.REMOVED, progressKey(group));
+        byte[] progress = group == null ? null : transaction.get(Table.MIXED, progressKey(group));
         return progress != null && Arrays.compareUnsigned(Keys.route(row), progress) < 0;
     }
 

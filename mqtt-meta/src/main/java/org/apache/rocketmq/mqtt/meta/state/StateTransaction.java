@@ -221,7 +221,7 @@ final class StateTransaction implements AutoCloseable {
             return taken;
         }
         long next = Long.MAX_VALUE;
-        try (RangeScan rows = store.scan(kind.length == 0 ? Table.IDLE : Table.REMOVED, Keys.end(kind))) {
+        try (RangeScan rows = store.scan(kind.length == 0 ? Table.IDLE : Table.MIXED, Keys.end(kind))) {
             rows.seek(Keys.join(kind, Keys.of(from)));
             for (; rows.isValid() && Keys.startsWith(rows.key(), kind); rows.next()) {
                 long time = Keys.number(rows.key(), kind.length);

@@ -104,12 +104,10 @@ record Table<R>(String name, Codec<R> rows) {
                     LastWrite.Kind.CODEC));
 
     /**
-     * Topic, and also removal time and topic, for recently removed retained messages. The first byte of the key tells
-     * which. Other first bytes stand for the times at which retained messages are deleted, and at which something
-     * happens to ended claims, for parked clients and for {@linkplain TimetableKeys timetables}:
-     * earlier builds cannot open a folder with another table.
+     * Many kinds of rows, such as users, quotas, timetables and indexes, because earlier builds cannot open a folder with
+     * another table. The first byte of a key tells the kind: see {@link Keys}. The stored name is that of the first kind.
      */
-    static final Table<byte[]> REMOVED = new Table<>("removed", Codec.BYTES);
+    static final Table<byte[]> MIXED = new Table<>("removed", Codec.BYTES);
 
     /** Owner, kind and key of each route. Filters of stored sessions have the number of sessions as content,
      * shapes the number of their routes, and summaries their revision. */
@@ -147,7 +145,7 @@ record Table<R>(String name, Codec<R> rows) {
     static final Table<Long> BOOKMARKS = new Table<>("bookmarks", I64);
 
     static final List<Table<?>> ALL = List.of(
-            HEAD, CLAIMS, SESSIONS, IDLE, RETAINED, REMOVED, ROUTES, CHANGES, DUE, DUE_OF, NODES, DUTIES, SENDERS,
+            HEAD, CLAIMS, SESSIONS, IDLE, RETAINED, MIXED, ROUTES, CHANGES, DUE, DUE_OF, NODES, DUTIES, SENDERS,
             BOOKMARKS);
 
     /** A table with a version in each row. */

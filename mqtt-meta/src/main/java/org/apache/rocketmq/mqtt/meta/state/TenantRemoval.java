@@ -57,9 +57,7 @@ record TenantRemoval(StateTransaction transaction, SessionRows sessions, Retaine
     /** The refusal of a command that would store a name of a deleted tenant; null for other names. */
     @Nullable
     Result refusal(String name) {
-        return name.contains(Tenant.MARK) && transaction.has(Table.REMOVED, mark(Quotas.tenantOf(name)))
-                ? DELETED
-                : null;
+        return name.contains(Tenant.MARK) && transaction.has(Table.MIXED, mark(Quotas.tenantOf(name))) ? DELETED : null;
     }
 
     /** A negative value removes its bookmark, which is always allowed. */
@@ -85,7 +83,7 @@ record TenantRemoval(StateTransaction transaction, SessionRows sessions, Retaine
                     .map(Tenant::new)
                     .filter(tenant -> stateOf(tenant) == TenantEntry.State.ACTIVE
                             || stateOf(tenant) == TenantEntry.State.SUSPENDED)
-                    .forEach(tenant -> transaction.delete(Table.REMOVED, mark(tenant)));
+                    .forEach(tenant -> transaction.delete(Table.MIXED, mark(tenant)));
         }
         return result;
     }
@@ -106,7 +104,7 @@ record TenantRemoval(StateTransaction transaction, SessionRows sessions, Retaine
             return new Result.Refused("tenant " + tenant + " is not being deleted");
         }
         if (isRoot) {
-            transaction.put(Table.REMOVED, mark(tenant), Table.NONE);
+            transaction.put(Table.MIXED, mark(tenant), Table.NONE);
         }
         List<Range> ranges = rangesOf(tenant);
         byte[] from = command.from().key().bytes();
@@ -145,19 +143,19 @@ record TenantRemoval(StateTransaction transaction, SessionRows sessions, Retaine
         for (String timetable : List.of(DelayedMessages.TIMETABLE, Receipts.TIMETABLE)) {
             TimetableRows rows = new TimetableRows(transaction, new TimetableKeys(timetable));
             byte[] entries = rows.keys().entry("");
-            ranges.add(Range.of(Table.REMOVED, entries, key -> rows.removeIfOf(tenant, textAfter(entries, key))));
+            ranges.add(Range.of(Table.MIXED, entries, key -> rows.removeIfOf(tenant, textAfter(entries, key))));
         }
         ranges.add(Range.of(Table.CLAIMS, Keys.of(TopicFilter.SHARED), key -> removeClaim(tenant, key)));
         names.forEach(name -> ranges.add(Range.of(Table.RETAINED, Keys.of(name), this::removeRetained)));
         ranges.add(Range.of(Table.BOOKMARKS, Table.NONE, key -> removeBookmark(tenant, key)));
         for (String kind : ACCESS_KINDS) {
             names.forEach(name ->
-                    ranges.add(new Range(Table.REMOVED, AccessRows.key(kind, name), keys -> removeAccess(kind, keys))));
+                    ranges.add(new Range(Table.MIXED, AccessRows.key(kind, name), keys -> removeAccess(kind, keys))));
         }
         RESERVED.forEach(kind ->
-                ranges.add(Range.of(Table.REMOVED, QuotaKeys.charge(kind, ""), key -> release(tenant, kind, key))));
-        QuotaKeys.accountsOf(tenant).forEach(prefix -> ranges.add(Range.of(Table.REMOVED, prefix, this::removeLimit)));
-        ranges.add(Range.of(Table.REMOVED, QuotaKeys.REFUSALS, key -> removeRefusal(tenant, key)));
+                ranges.add(Range.of(Table.MIXED, QuotaKeys.charge(kind, ""), key -> release(tenant, kind, key))));
+        QuotaKeys.accountsOf(tenant).forEach(prefix -> ranges.add(Range.of(Table.MIXED, prefix, this::removeLimit)));
+        ranges.add(Range.of(Table.MIXED, QuotaKeys.REFUSALS, key -> removeRefusal(tenant, key)));
         return ranges;
     }
 
@@ -207,7 +205,7 @@ record TenantRemoval(StateTransaction transaction, SessionRows sessions, Retaine
 
     private void release(Tenant tenant, QuotaKind kind, byte[] key) {
         if (Quotas.tenantOf(
-                        QuotaKeys.Charge.FORMAT.decode(row(Table.REMOVED, key)).user())
+                        QuotaKeys.Charge.FORMAT.decode(row(Table.MIXED, key)).user())
                 .equals(tenant)) {
             quotas().release(kind, QuotaKeys.thingOfCharge(key));
         }
@@ -219,9 +217,9 @@ record TenantRemoval(StateTransaction transaction, SessionRows sessions, Retaine
 
     private void removeRefusal(Tenant tenant, byte[] key) {
         if (Quotas.tenantOf(
-                        MetaCodec.QUOTA_REFUSAL.decode(row(Table.REMOVED, key)).user())
+                        MetaCodec.QUOTA_REFUSAL.decode(row(Table.MIXED, key)).user())
                 .equals(tenant)) {
-            transaction.delete(Table.REMOVED, key);
+            transaction.delete(Table.MIXED, key);
         }
     }
 }

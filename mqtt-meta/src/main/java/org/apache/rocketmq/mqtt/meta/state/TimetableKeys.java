@@ -7,7 +7,7 @@ import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.meta.command.MetaCodec;
 import org.jspecify.annotations.Nullable;
 
-/** The keys of a timetable in {@link Table#REMOVED}. */
+/** The keys of a timetable in {@link Table#MIXED}. */
 record TimetableKeys(String timetable) {
     /** Its {@link Totals}. */
     byte[] totals() {

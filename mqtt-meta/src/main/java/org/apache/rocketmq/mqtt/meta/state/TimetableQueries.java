@@ -41,7 +41,7 @@ record TimetableQueries(TableStore store, TimetableKeys keys) {
         long inPage = 0;
         long examined = 0;
         String next = null;
-        try (RangeScan rows = store.scan(Table.REMOVED, end)) {
+        try (RangeScan rows = store.scan(Table.MIXED, end)) {
             for (rows.seek(from); next == null && rows.isValid(); rows.next()) {
                 Row row = row(Keys.text(rows.value())); // null if it was removed after the scan began
                 examined += row == null ? 1 : row.entry().units();
@@ -65,11 +65,11 @@ record TimetableQueries(TableStore store, TimetableKeys keys) {
     }
 
     private @Nullable Row row(String id) {
-        byte[] row = store.get(Table.REMOVED, keys.entry(id));
+        byte[] row = store.get(Table.MIXED, keys.entry(id));
         return row == null ? null : Row.FORMAT.decode(row);
     }
 
     private Totals totals() {
-        return Totals.of(store.get(Table.REMOVED, keys.totals()));
+        return Totals.of(store.get(Table.MIXED, keys.totals()));
     }
 }

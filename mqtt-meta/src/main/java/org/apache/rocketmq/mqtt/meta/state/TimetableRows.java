@@ -30,8 +30,8 @@ record TimetableRows(StateTransaction transaction, TimetableKeys keys) {
     private static final long SOON_MILLIS = TimetableWorker.LOOK_MILLIS * 3 / 2;
 
     Result add(Entry entry, Timetable.Quota quota) {
-        if (transaction.has(Table.REMOVED, keys.entry(entry.id()))
-                || transaction.has(Table.REMOVED, keys.remembered(entry.id()))) {
+        if (transaction.has(Table.MIXED, keys.entry(entry.id()))
+                || transaction.has(Table.MIXED, keys.remembered(entry.id()))) {
             return Result.DONE;
         }
         Totals before = totals();
@@ -92,7 +92,7 @@ record TimetableRows(StateTransaction transaction, TimetableKeys keys) {
         byte[] first = totals.floorMillis() >= endMillis
                 ? null
                 : transaction.firstKey(
-                        Table.REMOVED,
+                        Table.MIXED,
                         Keys.join(prefix, Keys.of(totals.floorMillis())),
                         Keys.join(prefix, Keys.of(endMillis)));
         return first == null ? endMillis : Keys.number(first, prefix.length);
@@ -116,7 +116,7 @@ record TimetableRows(StateTransaction transaction, TimetableKeys keys) {
             if (row == null) {
                 gone.add(i);
             } else if (!row.isBegun()) {
-                transaction.delete(Table.REMOVED, keys.order(row));
+                transaction.delete(Table.MIXED, keys.order(row));
                 put(new Row(row.sequence(), true, row.entry()));
                 Entry entry = row.entry();
                 if (entry.author() != null) {
@@ -151,8 +151,8 @@ record TimetableRows(StateTransaction transaction, TimetableKeys keys) {
 
     private void remove(Row row) {
         Entry entry = row.entry();
-        transaction.delete(Table.REMOVED, keys.entry(entry.id()));
-        transaction.delete(Table.REMOVED, keys.order(row));
+        transaction.delete(Table.MIXED, keys.entry(entry.id()));
+        transaction.delete(Table.MIXED, keys.order(row));
         addUnits(entry.owner(), -entry.units());
         quotas().release(kind(), entry.id());
         quotas().published(entry.message().publisher(), entry.id());
@@ -163,10 +163,10 @@ record TimetableRows(StateTransaction transaction, TimetableKeys keys) {
 
     private void remember(String id) {
         byte[] key = keys.remembered(id);
-        if (!transaction.has(Table.REMOVED, key)) {
-            transaction.put(Table.REMOVED, key, Table.NONE);
+        if (!transaction.has(Table.MIXED, key)) {
+            transaction.put(Table.MIXED, key, Table.NONE);
             transaction.put(
-                    Table.REMOVED, Keys.join(Keys.BY_FORGETTING, Keys.of(transaction.nowMillis), key), Table.NONE);
+                    Table.MIXED, Keys.join(Keys.BY_FORGETTING, Keys.of(transaction.nowMillis), key), Table.NONE);
             forgetOld(transaction, FORGOTTEN_AT_ONCE);
         }
     }
@@ -174,32 +174,32 @@ record TimetableRows(StateTransaction transaction, TimetableKeys keys) {
     /** Forgets old ids of all timetables. */
     static void forgetOld(StateTransaction transaction, int most) {
         for (byte[] key : transaction.takeTimed(Keys.BY_FORGETTING, transaction.nowMillis - MEMORY_MILLIS, most)) {
-            transaction.delete(Table.REMOVED, key);
+            transaction.delete(Table.MIXED, key);
             transaction.delete(
-                    Table.REMOVED, Arrays.copyOfRange(key, Keys.BY_FORGETTING.length + Long.BYTES, key.length));
+                    Table.MIXED, Arrays.copyOfRange(key, Keys.BY_FORGETTING.length + Long.BYTES, key.length));
         }
     }
 
     private @Nullable Row find(String id) {
-        byte[] row = transaction.get(Table.REMOVED, keys.entry(id));
+        byte[] row = transaction.get(Table.MIXED, keys.entry(id));
         return row == null ? null : Row.FORMAT.decode(row);
     }
 
     private void put(Row row) {
-        transaction.put(Table.REMOVED, keys.entry(row.entry().id()), Row.FORMAT.encode(row));
-        transaction.put(Table.REMOVED, keys.order(row), Keys.of(row.entry().id()));
+        transaction.put(Table.MIXED, keys.entry(row.entry().id()), Row.FORMAT.encode(row));
+        transaction.put(Table.MIXED, keys.order(row), Keys.of(row.entry().id()));
     }
 
     private Totals totals() {
-        return Totals.of(transaction.get(Table.REMOVED, keys.totals()));
+        return Totals.of(transaction.get(Table.MIXED, keys.totals()));
     }
 
     private void put(Totals totals) {
-        transaction.put(Table.REMOVED, keys.totals(), totals.bytes());
+        transaction.put(Table.MIXED, keys.totals(), totals.bytes());
     }
 
     private long unitsOf(String owner) {
-        byte[] units = transaction.get(Table.REMOVED, keys.ofOwner(owner));
+        byte[] units = transaction.get(Table.MIXED, keys.ofOwner(owner));
         return units == null ? 0 : Keys.number(units, 0);
     }
 
@@ -209,9 +209,9 @@ record TimetableRows(StateTransaction transaction, TimetableKeys keys) {
         }
         long units = unitsOf(owner) + change;
         if (units == 0) {
-            transaction.delete(Table.REMOVED, keys.ofOwner(owner));
+            transaction.delete(Table.MIXED, keys.ofOwner(owner));
         } else {
-            transaction.put(Table.REMOVED, keys.ofOwner(owner), Keys.of(units));
+            transaction.put(Table.MIXED, keys.ofOwner(owner), Keys.of(units));
         }
     }
 }
