@@ -20,10 +20,7 @@ import org.apache.rocketmq.mqtt.api.http.Route;
 import org.apache.rocketmq.mqtt.api.resource.ClientResource.Changed;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
-import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
-import org.apache.rocketmq.mqtt.common.internal.ServerSubscriptions;
-import org.apache.rocketmq.mqtt.common.internal.UnfinishedSends;
-import org.apache.rocketmq.mqtt.common.internal.UnwantedCopies;
+import org.apache.rocketmq.mqtt.common.internal.SessionField;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
@@ -101,11 +98,7 @@ public record PositionResource(ClientResource clients, PositionMoves moves, Host
                 .collect(Collectors.toSet());
         for (QueueName queue : found.state().positions().keySet()) {
             boolean isReplay = replays.contains(queue);
-            if (queue.equals(ServerSubscriptions.NEVER_CONNECTED)
-                    || RetainedPosition.isName(queue)
-                    || queue.equals(UnwantedCopies.NAME)
-                    || queue.equals(UnfinishedSends.NAME)
-                    || (isReplay && millis != TO_NOW)) {
+            if (SessionField.isField(queue) || (isReplay && millis != TO_NOW)) {
                 continue;
             }
             // now is the end of the log, for all queues

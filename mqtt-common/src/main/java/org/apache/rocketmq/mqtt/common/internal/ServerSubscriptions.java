@@ -4,7 +4,6 @@ package org.apache.rocketmq.mqtt.common.internal;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
-import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 
 /**
@@ -12,11 +11,6 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
  * Safe for any thread; no method blocks.
  */
 public interface ServerSubscriptions {
-    /**
-     * A session has a position in this queue until its client connects for the first time. Then it is told that no session
-     * is present: many clients subscribe only in that case.
-     */
-    QueueName NEVER_CONNECTED = new QueueName("$never-connected");
 
     /**
      * Completes when the client gets all new messages. Creates a stored session if the client has none. Fails with

@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.MemoryBudget.Use;
 import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
+import org.apache.rocketmq.mqtt.common.internal.SessionField;
 import org.apache.rocketmq.mqtt.common.internal.collect.SlimQueue;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -300,7 +301,7 @@ public final class RetainedSender extends MessageSource {
                 .collect(Collectors.groupingBy(query -> query.subscription, LinkedHashMap::new, Collectors.toList()));
         List<RetainedQuery> withoutRevision = new ArrayList<>(0);
         for (QueueSubscription subscription : subscriptions) {
-            QueueName name = RetainedPosition.nameFor(subscription.queue);
+            QueueName name = SessionField.retainedOf(subscription.queue).name();
             RetainedPosition from = positions.remove(name);
             if (from == null || !subscription.isResumed()) {
                 continue;

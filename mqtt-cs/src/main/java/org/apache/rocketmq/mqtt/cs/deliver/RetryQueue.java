@@ -12,12 +12,14 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.Receipts;
-import org.apache.rocketmq.mqtt.common.internal.UnwantedCopies;
+import org.apache.rocketmq.mqtt.common.internal.SessionField;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Omission;
+import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.port.RetryStore;
 import org.apache.rocketmq.mqtt.cs.deliver.AckTimeouts.Wait;
@@ -32,6 +34,8 @@ import org.slf4j.LoggerFactory;
  * only; ends with the session.
  */
 final class RetryQueue {
+    /** A session stores so many. A copy that was never stored stays until its message is moved again. */
+    private static final int MOST_UNWANTED = 1_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(RetryQueue.class);
 
@@ -305,19 +309,18 @@ final class RetryQueue {
     }
 
     /** For the next connection. The message of a copy that is still on its way is acknowledged, or stays in flight. */
-    UnwantedCopies unwanted() {
-        Map<String, Long> counts = new LinkedHashMap<>();
+    Stream<SessionChange> unwanted() {
+        List<SessionChange> counts = new ArrayList<>();
         copies.forEach((copy, its) -> {
-            if (its.moving + its.unwanted() > 0) {
-                counts.put(copy.text(), (long) its.moving + its.unwanted());
+            if (its.moving + its.unwanted() > 0 && counts.size() < MOST_UNWANTED) {
+                counts.add(SessionField.UNWANTED_COPIES.put(copy.text(), (long) its.moving + its.unwanted()));
             }
         });
-        return new UnwantedCopies(counts);
+        return counts.stream();
     }
 
-    void inherit(UnwantedCopies earlier) {
-        earlier.counts()
-                .forEach((copy, count) -> change(Fingerprint.parse(copy), its -> its.inherited += count.intValue()));
+    void inherit(Map<String, Long> earlier) {
+        earlier.forEach((copy, count) -> change(Fingerprint.parse(copy), its -> its.inherited += count.intValue()));
     }
 
     /** How long all copies wait because the client works through their originals after a pause. */

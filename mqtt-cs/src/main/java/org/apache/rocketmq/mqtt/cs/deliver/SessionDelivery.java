@@ -15,7 +15,7 @@ import org.apache.rocketmq.mqtt.common.internal.Offer;
 import org.apache.rocketmq.mqtt.common.internal.Receipts;
 import org.apache.rocketmq.mqtt.common.internal.ReplayPosition;
 import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
-import org.apache.rocketmq.mqtt.common.internal.UnwantedCopies;
+import org.apache.rocketmq.mqtt.common.internal.SessionField;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.MessagesExpired;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.KnownEntry;
@@ -114,10 +114,10 @@ public final class SessionDelivery {
     }
 
     /** Continues to read the client's retry queue. Messages from before it connected again have no delay. */
-    public void resumeRetries(StartPoint from, Absence absence, UnwantedCopies unwanted) {
-        if (!unwanted.counts().isEmpty()) {
+    public void resumeRetries(StartPoint from, Absence absence, Map<String, Long> unwanted) {
+        if (!unwanted.isEmpty()) {
             window.retries().inherit(unwanted);
-            context.writer.add(UnwantedCopies.REMOVAL);
+            context.writer.add(SessionField.UNWANTED_COPIES.removal());
         }
         readRetries(from, absence);
     }
@@ -125,8 +125,7 @@ public final class SessionDelivery {
     /** Adds to the last changes of a connection what {@link #resumeRetries} needs. */
     public List<SessionChange> withUnwantedCopies(List<SessionChange> unwritten) {
         return readsRetries && context.writer.isStored()
-                ? Stream.concat(unwritten.stream(), window.retries().unwanted().changes())
-                        .toList()
+                ? Stream.concat(unwritten.stream(), window.retries().unwanted()).toList()
                 : unwritten;
     }
 
@@ -260,12 +259,7 @@ public final class SessionDelivery {
 
     /** Sends the retained messages that earlier connections were not sent. To be called when all else is resumed. */
     public void resumeRetained(SessionState state, RetainedStore store) {
-        Map<QueueName, RetainedPosition> positions = new HashMap<>();
-        state.positions().forEach((name, stored) -> {
-            if (RetainedPosition.isName(name)) {
-                positions.put(name, RetainedPosition.ofStored(stored));
-            }
-        });
+        Map<QueueName, RetainedPosition> positions = RetainedPosition.allIn(state);
         if (!positions.isEmpty()) {
             retained().resume(subscriptions, positions, store, task -> afterKnownMessages(task, () -> true));
         }

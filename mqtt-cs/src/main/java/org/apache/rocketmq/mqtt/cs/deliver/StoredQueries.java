@@ -3,7 +3,7 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 
 import java.util.HashMap;
 import java.util.Map;
-import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
+import org.apache.rocketmq.mqtt.common.internal.SessionField;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 
 /**
@@ -25,7 +25,7 @@ final class StoredQueries {
         if (!context.writer.isStored() || query.subscription.isClosed() || !query.mayNeedAcknowledgements()) {
             return false;
         }
-        QueueName name = RetainedPosition.nameFor(query.subscription.queue);
+        QueueName name = SessionField.retainedOf(query.subscription.queue).name();
         context.writer.retainedProgressed(name, query.position(), !byQueue.containsKey(query.subscription.queue));
         follow(name, query);
         return true;

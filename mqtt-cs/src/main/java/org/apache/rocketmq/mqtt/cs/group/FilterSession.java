@@ -15,7 +15,6 @@ import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
-import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.deliver.Absence;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryMemory;
@@ -23,15 +22,11 @@ import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 import org.apache.rocketmq.mqtt.cs.deliver.OutgoingMessage;
 import org.apache.rocketmq.mqtt.cs.deliver.Receiver;
+import org.apache.rocketmq.mqtt.cs.group.GroupFields.Flag;
 import org.jspecify.annotations.Nullable;
 
 /** The session of a shared subscription: it reads one filter, and expires after its members. Event loop only. */
 final class FilterSession extends GroupSession {
-    /** The stored session has this subscription, which matches no topic, if the session of a member was ever stored. */
-    private static final TopicFilter OF_STORED_MEMBER = new TopicFilter("$stored-member");
-
-    /** The stored session has this subscription after the last connected member has left, if empty groups end. */
-    private static final TopicFilter WITHOUT_CONNECTED_MEMBER = new TopicFilter("$no-connected-member");
 
     private static final int LAST_PACKET_ID = 65_535;
 
@@ -75,14 +70,14 @@ final class FilterSession extends GroupSession {
         List<SessionChange> first = firstChanges(stored);
         SessionState state = stored.after(first);
         first.forEach(writer()::add);
-        GroupHandover left = GroupHandover.in(state);
+        GroupHandover left = GroupFields.handoverIn(state);
         if (left != null) {
-            writer().add(GroupHandover.REMOVAL);
+            writer().add(GroupFields.setHandover(null));
             wasHandedOver = left.secondsLeft(loop.host().millis()) > 0;
             handover = wasHandedOver ? left : null;
         }
-        order = OrderBy.of(state.subscriptions().keySet());
-        hadStoredMember = state.subscriptions().containsKey(OF_STORED_MEMBER);
+        order = GroupFields.orderIn(state);
+        hadStoredMember = Flag.HAD_STORED_MEMBER.isIn(state);
         call(() -> loop.ports().routes().add(name.filter()), added -> {
             if (!isReading()) {
                 loop.ports().routes().remove(name.filter());
@@ -107,12 +102,12 @@ final class FilterSession extends GroupSession {
      * with its subscription ends. The routes of this gateway are at least as new as the claim.
      */
     private List<SessionChange> firstChanges(SessionState stored) {
-        if (!stored.subscriptions().containsKey(WITHOUT_CONNECTED_MEMBER)) {
+        if (!Flag.WITHOUT_CONNECTED_MEMBER.isIn(stored)) {
             return List.of();
         }
         if (!loop.settings().protocol().endsEmptyGroups()
                 || name.hasStoredMember(loop.ports().routes())) {
-            return List.of(unsubscribed(WITHOUT_CONNECTED_MEMBER));
+            return List.of(fields().set(Flag.WITHOUT_CONNECTED_MEMBER, false));
         }
         return Stream.concat(
                         stored.subscriptions().keySet().stream().map(this::unsubscribed),
@@ -230,9 +225,9 @@ final class FilterSession extends GroupSession {
     void joined(GroupMember member, OrderBy wanted) {
         if (wanted.isKept() && isReading() && !wanted.equals(order)) {
             if (order.isKept()) {
-                writer().add(unsubscribed(order.stored()));
+                writer().add(fields().set(order, false));
             }
-            writer().add(mark(wanted.stored()));
+            writer().add(fields().set(wanted, true));
             order = wanted;
         }
         if (member.isStored()) {
@@ -249,7 +244,7 @@ final class FilterSession extends GroupSession {
 
     private void storedMemberJoined() {
         if (!hadStoredMember && isReading()) {
-            writer().add(mark(OF_STORED_MEMBER));
+            writer().add(fields().set(Flag.HAD_STORED_MEMBER, true));
         }
         hadStoredMember = true;
     }
@@ -268,7 +263,7 @@ final class FilterSession extends GroupSession {
             return mayEnd ? 0 : settings.sharedGroupExpiry().toSeconds();
         }
         if (mayEnd && isReading()) { // from now on the group exists only as long as a stored session subscribes to it
-            writer().add(mark(WITHOUT_CONNECTED_MEMBER));
+            writer().add(fields().set(Flag.WITHOUT_CONNECTED_MEMBER, true));
         }
         return settings.sessionExpiry().toSeconds();
     }
@@ -276,7 +271,7 @@ final class FilterSession extends GroupSession {
     @Override
     void stopReading() {
         if (handover != null) {
-            writer().add(handover.change());
+            writer().add(GroupFields.setHandover(handover));
         }
         if (routed) {
             loop.ports().events().subscriptionEnded(name.session(), true, name.filter());

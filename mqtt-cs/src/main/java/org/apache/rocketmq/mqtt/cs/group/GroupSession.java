@@ -18,7 +18,6 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
-import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
@@ -193,9 +192,8 @@ abstract class GroupSession implements Outlet, SessionOwner {
         PortCall.call(this, port, then, this::failed);
     }
 
-    /** A subscription that matches no topic, and tells the next gateway with the session something. */
-    SessionChange mark(TopicFilter filter) {
-        return new SessionChange.Subscribed(filter, Qos.AT_MOST_ONCE, queues.queueOf(filter), StartPoint.EARLIEST);
+    GroupFields fields() {
+        return new GroupFields(queues);
     }
 
     /** The messages behind the last one that was received. Only while the session {@linkplain #isReading reads}. */

@@ -1,13 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.group;
 
-import java.net.URLDecoder;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties.UserProperty;
-import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 
 /**
  * For which messages a group keeps the order.
@@ -25,9 +21,6 @@ public record OrderBy(String name) {
 
     /** The group's stored session contains the name, and so does each list of members. */
     public static final int MAX_LENGTH = 256;
-
-    /** The group's stored session has a subscription with this prefix, which remembers the order and matches no topic. */
-    private static final String STORED = "$order/";
 
     /** The order that a SUBSCRIBE packet asks for with the user property {@value #PROPERTY}. */
     public static OrderBy wantedBy(List<UserProperty> userProperties) {
@@ -56,19 +49,5 @@ public record OrderBy(String name) {
             }
         }
         return message.topic().value();
-    }
-
-    TopicFilter stored() {
-        return new TopicFilter(
-                STORED + URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20"));
-    }
-
-    static OrderBy of(Iterable<TopicFilter> stored) {
-        for (TopicFilter each : stored) {
-            if (each.value().startsWith(STORED)) {
-                return new OrderBy(URLDecoder.decode(each.value().substring(STORED.length()), StandardCharsets.UTF_8));
-            }
-        }
-        return NONE;
     }
 }

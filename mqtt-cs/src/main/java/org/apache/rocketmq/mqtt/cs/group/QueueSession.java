@@ -114,7 +114,7 @@ final class QueueSession extends GroupSession {
             resumed.complete(null);
             return;
         }
-        writer().add(mark(QueueDefinition.IN_USE));
+        writer().add(fields().mark(QueueDefinition.IN_USE, true));
         call(
                 () -> Stages.all(definition.filters().stream()
                                 .map(this::addRoute)
@@ -454,7 +454,7 @@ final class QueueSession extends GroupSession {
 
     private void add(TopicFilter filter, StartPoint from) {
         if (QueueDefinition.isMark(filter)) {
-            writer().add(mark(filter));
+            writer().add(fields().mark(filter, true));
         } else {
             writer().add(new SessionChange.Subscribed(filter, QOS, queues.queueOf(filter), from));
             read(filter, from);

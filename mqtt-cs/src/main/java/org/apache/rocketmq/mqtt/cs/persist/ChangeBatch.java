@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
+import org.apache.rocketmq.mqtt.common.internal.SessionField;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
@@ -116,7 +117,7 @@ final class ChangeBatch {
         if (before != null && before.isUnknownToStore) {
             retained.remove(name);
         } else {
-            putRetained(name, List.of(RetainedPosition.removal(name)), false);
+            putRetained(name, List.of(new SessionField(name).removal()), false);
         }
     }
 

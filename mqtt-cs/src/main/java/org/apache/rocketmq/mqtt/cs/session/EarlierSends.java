@@ -12,9 +12,9 @@ import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.Codec;
 import org.apache.rocketmq.mqtt.common.internal.PeerService;
 import org.apache.rocketmq.mqtt.common.internal.Retry;
+import org.apache.rocketmq.mqtt.common.internal.SessionField;
 import org.apache.rocketmq.mqtt.common.internal.Sessions;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
-import org.apache.rocketmq.mqtt.common.internal.UnfinishedSends;
 import org.apache.rocketmq.mqtt.common.internal.compat.PluginSessions;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
@@ -55,14 +55,19 @@ final class EarlierSends {
     List<SessionChange> addIfUnfinished(PublishPermit permit, List<SessionChange> last) {
         return permit.isSettled()
                 ? last
-                : Stream.concat(last.stream(), nodes.find(nodes.self()).map(UnfinishedSends::at).stream())
+                : Stream.concat(
+                                last.stream(),
+                                nodes
+                                        .find(nodes.self())
+                                        .map(run -> SessionField.UNFINISHED_SENDS.put(run.name(), run.incarnation()))
+                                        .stream())
                         .toList();
     }
 
     /** Completes when each of the gateways has finished, or has lost its lease. Fails if the permit ends before. */
-    CompletionStage<Void> await(UnfinishedSends earlier, Claim claim, PublishPermit permit, EventExecutor loop) {
+    CompletionStage<Void> await(Map<String, Long> incarnations, Claim claim, PublishPermit permit, EventExecutor loop) {
         Retry retry = Retry.on(loop, PAUSES).asLongAs(() -> !permit.hasEnded());
-        Map<String, Long> runs = new LinkedHashMap<>(earlier.incarnations());
+        Map<String, Long> runs = new LinkedHashMap<>(incarnations);
         runs.putIfAbsent(nodes.self(), 0L); // without a lease, it could not name itself
         return Stages.all(runs.entrySet().stream()
                 .map(run -> retry.run(failures -> isSending(run.getKey(), run.getValue(), claim)

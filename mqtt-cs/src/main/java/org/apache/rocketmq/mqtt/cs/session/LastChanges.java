@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.internal.Codec;
 import org.apache.rocketmq.mqtt.common.internal.HeldSends;
 import org.apache.rocketmq.mqtt.common.internal.PeerCodecs;
-import org.apache.rocketmq.mqtt.common.internal.UnfinishedSends;
+import org.apache.rocketmq.mqtt.common.internal.SessionField;
 import org.apache.rocketmq.mqtt.common.internal.Union;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -105,12 +105,14 @@ record LastChanges(long epoch, List<SessionChange> changes, long disconnected) {
 
     /**
      * The changes, if they belong to the claim with the given epoch. Otherwise only those that name {@link
-     * UnfinishedSends}: an outdated one costs a question, but a missing one stores a message twice [MQTT-4.3.3-2].
+     * SessionField#UNFINISHED_SENDS}: an outdated one costs a question, but a missing one stores a message twice [MQTT-4.3.3-2].
      */
     List<SessionChange> of(long fencedEpoch) {
         return epoch == fencedEpoch || epoch == Claimed.UNKNOWN
                 ? changes
-                : changes.stream().filter(UnfinishedSends::isAddedBy).toList();
+                : changes.stream()
+                        .filter(SessionField.UNFINISHED_SENDS::isPutBy)
+                        .toList();
     }
 
     Payload encode() {

@@ -5,6 +5,7 @@ import static org.apache.rocketmq.mqtt.cs.ProtocolOptions.MAX_UNRELEASED;
 
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -12,7 +13,7 @@ import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.DelayedTopic;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore.Retaining;
-import org.apache.rocketmq.mqtt.common.internal.UnfinishedSends;
+import org.apache.rocketmq.mqtt.common.internal.SessionField;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
@@ -66,7 +67,7 @@ final class PublishFlow {
     /** Whether a message was left for the client to send again. */
     private boolean hasDropped;
 
-    private UnfinishedSends unfinished = UnfinishedSends.NONE;
+    private Map<String, Long> unfinished = Map.of();
 
     /** Null until a persistent session publishes at QoS 2. */
     private @Nullable RecordQueue records;
@@ -105,7 +106,8 @@ final class PublishFlow {
 
     /** Continues the messages of QoS 2 that earlier connections received and the client has not released. */
     void resume(SessionState state) {
-        unfinished = UnfinishedSends.in(state);
+        unfinished =
+                SessionField.UNFINISHED_SENDS.isIn(state) ? SessionField.UNFINISHED_SENDS.valuesIn(state) : Map.of();
         if (state.received().isEmpty()) {
             forgetUnfinished();
         } else {
@@ -121,9 +123,9 @@ final class PublishFlow {
     }
 
     private void forgetUnfinished() {
-        if (!unfinished.equals(UnfinishedSends.NONE) && !connection.hasEnded()) {
-            unfinished = UnfinishedSends.NONE;
-            writer.add(UnfinishedSends.REMOVAL);
+        if (!unfinished.isEmpty() && !connection.hasEnded()) {
+            unfinished = Map.of();
+            writer.add(SessionField.UNFINISHED_SENDS.removal());
         }
     }
 

@@ -11,8 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.apache.rocketmq.mqtt.common.internal.ServerSubscriptions;
-import org.apache.rocketmq.mqtt.common.internal.UnwantedCopies;
+import org.apache.rocketmq.mqtt.common.internal.SessionField;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -234,10 +233,9 @@ final class Session {
 
     private void continueStored(SessionState state, StartPoint now, PacketProperties answer, StartListener listener) {
         LightQueues queues = node.ports().queues();
-        boolean isKnownToClient = !state.positions().containsKey(ServerSubscriptions.NEVER_CONNECTED);
+        boolean isKnownToClient = !SessionField.NEVER_CONNECTED.isIn(state);
         if (!isKnownToClient) {
-            QueueName mark = ServerSubscriptions.NEVER_CONNECTED;
-            writer.add(new SessionChange.Unsubscribed(new TopicFilter(mark.value()), mark));
+            writer.add(SessionField.NEVER_CONNECTED.removal());
         }
         Absence absence = new Absence(node.host(), queues, ownership.owner());
         SubscriptionResume resumption = new SubscriptionResume(steps);
@@ -410,7 +408,7 @@ final class Session {
         resumption.resume(state, now, absence, routed);
         StartPoint retries = state.positions().get(node.ports().queues().retryQueueOf(client().id()));
         if (retries != null) {
-            delivery.resumeRetries(retries, absence, UnwantedCopies.in(state));
+            delivery.resumeRetries(retries, absence, SessionField.UNWANTED_COPIES.valuesIn(state));
         }
         delivery.skipSent(state);
         delivery.countExpired(state, events::messagesExpired);

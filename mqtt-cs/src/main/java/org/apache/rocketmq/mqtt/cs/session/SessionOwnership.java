@@ -14,15 +14,13 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
-import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
 import org.apache.rocketmq.mqtt.common.internal.Retry;
+import org.apache.rocketmq.mqtt.common.internal.SessionField;
 import org.apache.rocketmq.mqtt.common.internal.Sessions;
 import org.apache.rocketmq.mqtt.common.internal.Sessions.Answer;
 import org.apache.rocketmq.mqtt.common.internal.Sessions.Granted;
 import org.apache.rocketmq.mqtt.common.internal.Sessions.Occupied;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
-import org.apache.rocketmq.mqtt.common.internal.UnfinishedSends;
-import org.apache.rocketmq.mqtt.common.internal.UnwantedCopies;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -382,11 +380,7 @@ public final class SessionOwnership {
         state.subscriptions()
                 .keySet()
                 .forEach(filter -> changes.add(new SessionChange.Unsubscribed(filter, queues.queueOf(filter))));
-        state.positions().keySet().stream()
-                .filter(name -> RetainedPosition.isName(name)
-                        || name.equals(UnwantedCopies.NAME)
-                        || name.equals(UnfinishedSends.NAME))
-                .forEach(name -> changes.add(RetainedPosition.removal(name)));
+        SessionField.allIn(state).forEach(field -> changes.add(field.removal()));
         state.inflight().forEach(sent -> changes.add(new SessionChange.Completed(sent.packetId())));
         state.received().keySet().forEach(packetId -> changes.add(new SessionChange.Forgotten(packetId)));
         for (QueueName queue : state.after(changes).positions().keySet()) { // the direct queue and the retry queue

@@ -12,6 +12,7 @@ import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
 import org.apache.rocketmq.mqtt.common.internal.ServerSubscriptions;
+import org.apache.rocketmq.mqtt.common.internal.SessionField;
 import org.apache.rocketmq.mqtt.common.internal.SessionRoutes;
 import org.apache.rocketmq.mqtt.common.internal.SpecialTopics;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -78,10 +79,11 @@ public record SubscriptionEditor(NodeServices node, EventExecutor loop) implemen
                     filter, qos, SubscriptionState.queueOf(filter, queues()), from, state.optionsOf(filter));
             List<SessionChange> changes = new ArrayList<>(List.of(subscribed));
             if (!state.subscriptions().containsKey(filter) && SubscriptionState.keepsRetained(filter, qos)) {
-                changes.addAll(RetainedPosition.UNREAD.changes(RetainedPosition.nameFor(queues().queueOf(filter))));
+                changes.addAll(RetainedPosition.UNREAD.changes(
+                        SessionField.retainedOf(queues().queueOf(filter)).name()));
             }
             if (isNew) {
-                changes.add(new SessionChange.Moved(ServerSubscriptions.NEVER_CONNECTED, "", 0));
+                changes.add(SessionField.NEVER_CONNECTED.flag());
             }
             return changes;
         });

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
+import org.apache.rocketmq.mqtt.common.internal.SessionField;
 import org.apache.rocketmq.mqtt.common.internal.collect.SlimMaps;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -245,7 +246,8 @@ final class Subscriptions {
             if (subscription.lacksRetained()) {
                 context.writer()
                         .retainedProgressed(
-                                RetainedPosition.nameFor(context.queues().queueOf(subscription.filter)),
+                                SessionField.retainedOf(context.queues().queueOf(subscription.filter))
+                                        .name(),
                                 RetainedPosition.UNREAD,
                                 false);
             }

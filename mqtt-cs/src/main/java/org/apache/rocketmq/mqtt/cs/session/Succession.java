@@ -17,7 +17,7 @@ import org.apache.rocketmq.mqtt.common.internal.Codec;
 import org.apache.rocketmq.mqtt.common.internal.LoginCheck.Standing;
 import org.apache.rocketmq.mqtt.common.internal.PeerCodecs;
 import org.apache.rocketmq.mqtt.common.internal.PeerService;
-import org.apache.rocketmq.mqtt.common.internal.ServerSubscriptions;
+import org.apache.rocketmq.mqtt.common.internal.SessionField;
 import org.apache.rocketmq.mqtt.common.internal.Sessions.Occupied;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -109,7 +109,7 @@ final class Succession {
     CompletionStage<Outcome> decide(Person next, Occupied session, SessionOwner asking) {
         Person holder = session.holder();
         if (holder == null) {
-            return session.state().positions().containsKey(ServerSubscriptions.NEVER_CONNECTED)
+            return SessionField.NEVER_CONNECTED.isIn(session.state())
                     ? completedStage(Outcome.GRANTED)
                     : withoutHolder(next, session.state().subscriptions(), asking);
         }

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
+import org.apache.rocketmq.mqtt.common.internal.SessionField;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -87,7 +87,7 @@ final class RetainedAfterReconnectTest {
         there.pass(Duration.ofSeconds(16));
         takeUpTo(Integer.MAX_VALUE);
         client.drop();
-        assertThat(fakes.metadata.state(C).positions().keySet()).noneMatch(RetainedPosition::isName);
+        assertThat(fakes.metadata.state(C).positions().keySet()).noneMatch(SessionField::isRetained);
     }
 
     @ParameterizedTest

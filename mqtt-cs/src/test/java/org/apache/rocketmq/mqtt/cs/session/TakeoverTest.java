@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.rocketmq.mqtt.common.internal.UnfinishedSends;
+import org.apache.rocketmq.mqtt.common.internal.SessionField;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -549,7 +549,7 @@ final class TakeoverTest {
         assertThat(young.received()).containsExactly("PUBREC 1");
         assertThat(stored()).containsExactly("m");
         young.drop();
-        assertThat(fakes.metadata.state(C).positions()).doesNotContainKey(UnfinishedSends.NAME);
+        assertThat(fakes.metadata.state(C).positions()).doesNotContainKey(SessionField.UNFINISHED_SENDS.name());
         second.close();
     }
 

@@ -4,7 +4,7 @@ package org.apache.rocketmq.mqtt.meta.client;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
+import org.apache.rocketmq.mqtt.common.internal.SessionField;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.meta.command.SessionParts;
 
@@ -52,7 +52,7 @@ final class ChangeSteps {
             }
             // follows the removal of the position that it replaces
             boolean isSecondHalf =
-                    change instanceof SessionChange.Moved moved && RetainedPosition.isName(moved.queue());
+                    change instanceof SessionChange.Moved moved && SessionField.isRetained(moved.queue());
             if (bytes >= BYTES_PER_STEP && !isSecondHalf) {
                 step = new ArrayList<>();
                 steps.add(step);
