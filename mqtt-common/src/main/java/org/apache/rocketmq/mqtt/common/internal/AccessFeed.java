@@ -10,7 +10,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,9 +35,7 @@ public final class AccessFeed {
     private volatile long revision = -1;
     private volatile boolean isClosed;
 
-    // guarded by this
-    private boolean isReading;
-    private @Nullable CompletableFuture<Void> nextRound;
+    private final SharedRequest<Void> rounds = new SharedRequest<>(this::read);
 
     /** Keeps something that depends on the rows of one kind. Calls do not overlap, and a failed one is repeated. */
     public interface Follower {
@@ -111,47 +108,20 @@ public final class AccessFeed {
 
     /** Completes when the followers have all writes that were acknowledged before this call. */
     public CompletionStage<Void> catchUp() {
-        CompletableFuture<Void> round;
-        synchronized (this) {
-            round = nextRound == null ? new CompletableFuture<>() : nextRound;
-            if (isReading) {
-                nextRound = round;
-                return round;
-            }
-            isReading = true;
-        }
-        run(round);
-        return round;
+        return rounds.send();
     }
 
-    private void run(CompletableFuture<Void> round) {
+    private CompletionStage<Void> read() {
         long began = nanos.getAsLong();
-        CompletionStage<Void> unused = CompletableFuture.completedStage(Long.MAX_VALUE)
+        return CompletableFuture.completedStage(Long.MAX_VALUE)
                 .thenCompose(this::readUpTo)
                 .whenComplete((done, fault) -> {
                     if (fault == null) {
                         confirmedUntil = began + CONFIRMED_FOR.toNanos();
-                        round.complete(null);
-                    } else {
-                        if (!isClosed && failures.isDue()) {
-                            LOG.warn("changes of users, rules and tokens cannot be read: {}", fault.toString());
-                        }
-                        round.completeExceptionally(fault);
+                    } else if (!isClosed && failures.isDue()) {
+                        LOG.warn("changes of users, rules and tokens cannot be read: {}", fault.toString());
                     }
-                    runNext();
                 });
-    }
-
-    private void runNext() {
-        CompletableFuture<Void> round;
-        synchronized (this) {
-            round = nextRound;
-            nextRound = null;
-            isReading = round != null;
-        }
-        if (round != null) {
-            run(round);
-        }
     }
 
     /** The first answer sets the goal, so that a round ends although the writes continue. */

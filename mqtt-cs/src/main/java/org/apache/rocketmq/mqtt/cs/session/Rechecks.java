@@ -19,6 +19,7 @@ import org.apache.rocketmq.mqtt.common.internal.AccessChanges;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.LoginCheck.Standing;
 import org.apache.rocketmq.mqtt.common.internal.Retry;
+import org.apache.rocketmq.mqtt.common.internal.SharedRequest;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.internal.TenantEntry;
 import org.apache.rocketmq.mqtt.common.internal.Tenants;
@@ -181,7 +182,7 @@ public final class Rechecks implements AccessChanges {
 
         private final Function<Stream<Surveyed>, CompletionStage<?>> visit;
         private final List<Predicate<String>> waiting = new ArrayList<>();
-        private boolean isRunning;
+        private final SharedRequest<Void> visits = new SharedRequest<>(this::next);
 
         Sweep(Function<Stream<Surveyed>, CompletionStage<?>> visit) {
             this.visit = visit;
@@ -193,25 +194,22 @@ public final class Rechecks implements AccessChanges {
             } else {
                 waiting.set(0, user -> true);
             }
-            if (!isRunning) {
-                next();
-            }
+            CompletionStage<Void> unused = visits.send();
         }
 
-        private synchronized void next() {
-            isRunning = !waiting.isEmpty();
-            if (!isRunning) {
-                return;
+        private synchronized CompletionStage<Void> next() {
+            if (waiting.isEmpty()) { // the last visit has taken them
+                return CompletableFuture.completedStage(null);
             }
             Predicate<String> names = waiting.stream().reduce(Predicate::or).orElseThrow();
             waiting.clear();
-            CompletionStage<?> unused = CompletableFuture.completedStage(names)
+            return CompletableFuture.completedStage(names)
                     .thenComposeAsync(wanted -> visit.apply(sessionsOf(wanted)), survey.threads)
-                    .whenComplete((done, fault) -> {
+                    .handle((done, fault) -> {
                         if (fault != null) {
                             LOG.warn("a change of users or rules has not reached all connections", fault);
                         }
-                        next();
+                        return null;
                     });
         }
 

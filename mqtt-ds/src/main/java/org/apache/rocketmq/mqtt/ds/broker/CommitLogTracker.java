@@ -15,6 +15,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.SharedRequest;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -25,7 +26,6 @@ import org.apache.rocketmq.mqtt.ds.broker.health.Failure;
 import org.apache.rocketmq.mqtt.ds.broker.health.PacedProbe;
 import org.apache.rocketmq.mqtt.ds.broker.health.PacedProbe.Outcome;
 import org.apache.rocketmq.mqtt.ds.broker.log.LogEndRequest;
-import org.apache.rocketmq.mqtt.ds.broker.log.SharedRequest;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;
 import org.apache.rocketmq.mqtt.ds.broker.topology.NameServerCalls;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +54,7 @@ public final class CommitLogTracker {
     private final UnavailableBrokers unavailable;
     private final Supplier<BrokerListener> listener;
     private final Map<Broker, Master> masters = new ConcurrentHashMap<>();
-    private final Map<Broker, SharedRequest> adoptions = new HashMap<>(); // of the owner
+    private final Map<Broker, SharedRequest<Void>> adoptions = new HashMap<>(); // of the owner
     private final Executor owner;
     private volatile boolean closed;
 
@@ -269,7 +269,7 @@ public final class CommitLogTracker {
     public CompletionStage<Void> adopt(Broker broker) {
         return Stages.start(
                 () -> adoptions
-                        .computeIfAbsent(broker, each -> new SharedRequest(() -> adopt(List.of(each))))
+                        .computeIfAbsent(broker, each -> new SharedRequest<>(() -> adopt(List.of(each))))
                         .send(),
                 owner);
     }
@@ -279,7 +279,7 @@ public final class CommitLogTracker {
         if (some.isEmpty() || closed) {
             return CompletableFuture.completedStage(null);
         }
-        return read(some)
+        return Stages.start(() -> read(some), Runnable::run)
                 .exceptionallyAsync(
                         fault -> {
                             LOG.warn("the state of {} in the metadata cannot be read: {}", some, fault.toString());

@@ -11,11 +11,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.Retry;
+import org.apache.rocketmq.mqtt.common.internal.SharedRequest;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.SendResult.IsStored;
-import org.apache.rocketmq.mqtt.ds.broker.log.SharedRequest;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.EncodedMessages;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.RequestHeaders;
@@ -135,20 +135,19 @@ public final class Markers {
     private final class OfBroker {
 
         private final Broker broker;
-        private final SharedRequest request = new SharedRequest(this::run);
-        private CompletionStage<Long> last = new CompletableFuture<>();
+        private final SharedRequest<Long> request = new SharedRequest<>(this::run);
 
         OfBroker(Broker broker) {
             this.broker = broker;
         }
 
         CompletionStage<Long> next() {
-            return request.send().thenCompose(done -> last);
+            return request.send();
         }
 
-        private CompletionStage<Void> run() {
-            last = Stages.start(() -> storeAndReadAt(broker.address()), Runnable::run);
-            return last.handleAsync((offset, fault) -> null, connections.owner);
+        private CompletionStage<Long> run() {
+            return Stages.start(() -> storeAndReadAt(broker.address()), Runnable::run)
+                    .whenCompleteAsync((offset, fault) -> {}, connections.owner);
         }
     }
 }

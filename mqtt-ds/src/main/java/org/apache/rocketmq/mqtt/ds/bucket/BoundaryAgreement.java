@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.Retry;
 import org.apache.rocketmq.mqtt.common.internal.RouteCopy;
+import org.apache.rocketmq.mqtt.common.internal.SharedRequest;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -25,7 +26,6 @@ import org.apache.rocketmq.mqtt.ds.broker.Markers;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogBookmarks;
 import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogState;
-import org.apache.rocketmq.mqtt.ds.broker.log.SharedRequest;
 import org.apache.rocketmq.mqtt.ds.broker.queue.Boundary;
 import org.apache.rocketmq.mqtt.ds.broker.queue.BoundaryState;
 import org.slf4j.Logger;
@@ -61,9 +61,8 @@ final class BoundaryAgreement {
     private final String bookmarkOfWithdrawals; // counts them, which tells announcements apart
     private final BucketReaders listed;
     private final AtomicBoolean isWorking = new AtomicBoolean();
-    private final Executor owner; // of the next two fields
-    private final SharedRequest checks = new SharedRequest(this::check);
-    private CompletionStage<Void> lastCheck = new CompletableFuture<>();
+    private final Executor owner; // runs the checks
+    private final SharedRequest<Void> checks = new SharedRequest<>(this::check);
     private volatile boolean hasLeft;
     private volatile long leftNanos;
 
@@ -277,18 +276,18 @@ final class BoundaryAgreement {
     CompletionStage<Void> confirm() {
         return listed.isListed() && !hasLeft
                 ? CompletableFuture.completedStage(null)
-                : Stages.start(() -> checks.send().thenCompose(done -> lastCheck), owner);
+                : Stages.start(checks::send, owner);
     }
 
     private CompletionStage<Void> check() {
-        lastCheck = Stages.start(this::lacksMarkers, Runnable::run)
+        return Stages.start(this::lacksMarkers, Runnable::run)
                 .thenCompose(isCertain -> isCertain ? CompletableFuture.<Void>completedStage(null) : awaitDecision())
                 .exceptionally(fault -> {
                     throw new GatewayException(
                             Category.RETRY,
                             broker + " may have a boundary of its light queues: " + GatewayException.plainText(fault));
-                });
-        return lastCheck.handleAsync((done, fault) -> null, owner);
+                })
+                .whenCompleteAsync((done, fault) -> {}, owner);
     }
 
     /** In a cluster without a budget, only a marker makes messages depend on the metadata. */

@@ -4,11 +4,12 @@ package org.apache.rocketmq.mqtt.meta.client;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.rocketmq.mqtt.common.internal.SharedRequest;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Result;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,10 +23,8 @@ final class GroupsInUse {
     private volatile int count = 1;
     private volatile boolean isSettled;
 
-    // guarded by this
-    private int wanted = 1;
-    private CompletableFuture<Long> last = CompletableFuture.completedFuture(0L);
-    private @Nullable CompletableFuture<Long> waiting;
+    private final AtomicInteger wanted = new AtomicInteger(1);
+    private final SharedRequest<Long> rounds = new SharedRequest<>(() -> round(Math.max(wanted.get(), count), false));
 
     GroupsInUse(Groups groups) {
         this.groups = groups;
@@ -51,32 +50,8 @@ final class GroupsInUse {
      * find a round running share the next.
      */
     CompletionStage<Long> level(int atLeast) {
-        CompletableFuture<Long> next = new CompletableFuture<>();
-        CompletableFuture<Long> before;
-        synchronized (this) {
-            wanted = Math.max(wanted, atLeast);
-            if (waiting != null) {
-                return waiting;
-            }
-            before = last;
-            last = next;
-            waiting = next;
-        }
-        CompletionStage<?> unused = before.handle((epoch, fault) -> takeWanted())
-                .thenCompose(number -> round(number, false))
-                .whenComplete((epoch, fault) -> {
-                    if (fault == null) {
-                        next.complete(epoch);
-                    } else {
-                        next.completeExceptionally(fault);
-                    }
-                });
-        return next;
-    }
-
-    private synchronized int takeWanted() {
-        waiting = null;
-        return Math.max(wanted, count);
+        wanted.accumulateAndGet(atLeast, Math::max);
+        return rounds.send();
     }
 
     /** Has no effect if the cluster has got further groups. */

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.client;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.rocketmq.mqtt.common.internal.SharedRequest;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -25,10 +25,8 @@ final class RouteBarrier {
     private final Counter late;
     private final Scheduler scheduler;
 
-    // guarded by this
-    private List<CompletableFuture<Void>> waiting = new ArrayList<>();
-    private long highest;
-    private boolean isSending;
+    private final AtomicLong highest = new AtomicLong();
+    private final SharedRequest<Void> requests = new SharedRequest<>(this::ask);
 
     RouteBarrier(Transport transport, long leaseMillis, Meters meters, Scheduler scheduler) {
         this.transport = transport;
@@ -39,56 +37,34 @@ final class RouteBarrier {
 
     /** Fails with category RETRY if the leader has not confirmed the barrier within about two leases. */
     CompletionStage<Void> passed(long revision) {
+        highest.accumulateAndGet(revision, Math::max);
+        return requests.send();
+    }
+
+    private CompletionStage<Void> ask() {
         CompletableFuture<Void> passed = new CompletableFuture<>();
-        boolean begins;
-        synchronized (this) {
-            waiting.add(passed);
-            highest = Math.max(highest, revision);
-            begins = !isSending;
-            isSending = true;
-        }
-        if (begins) {
-            next();
-        }
+        ask(passed, highest.get(), 1);
         return passed;
     }
 
-    private void next() {
-        List<CompletableFuture<Void>> group;
-        long revision;
-        synchronized (this) {
-            group = waiting;
-            revision = highest;
-            waiting = new ArrayList<>();
-            isSending = !group.isEmpty();
-            if (!isSending) {
-                return;
-            }
-        }
-        ask(group, revision, 1);
-    }
-
     /** Repeats the same revision, because a slow node might never reach one that keeps growing. */
-    private void ask(List<CompletableFuture<Void>> group, long revision, int number) {
+    private void ask(CompletableFuture<Void> passed, long revision, int number) {
         CompletionStage<Boolean> unused = transport
                 .barrier(revision, WAIT_MILLIS)
                 .whenComplete((reached, fault) -> {
                     if (fault == null && reached) {
-                        next();
-                        group.forEach(passed -> passed.complete(null));
+                        passed.complete(null);
                     } else if (number < mostRequests) {
                         if (number == 1) {
                             late.increment();
                         }
                         scheduler.after(
-                                fault == null ? 0 : RoutePoller.RETRY_MILLIS, () -> ask(group, revision, number + 1));
+                                fault == null ? 0 : RoutePoller.RETRY_MILLIS, () -> ask(passed, revision, number + 1));
                     } else {
-                        next();
-                        GatewayException failure = new GatewayException(
+                        passed.completeExceptionally(new GatewayException(
                                 Category.RETRY,
                                 "not all gateways have confirmed the route"
-                                        + (fault == null ? "" : ": " + GatewayException.plainText(fault)));
-                        group.forEach(passed -> passed.completeExceptionally(failure));
+                                        + (fault == null ? "" : ": " + GatewayException.plainText(fault))));
                     }
                 });
     }

@@ -1,18 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.client;
 
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.Precedence;
 import org.apache.rocketmq.mqtt.common.internal.RetainedOrder;
-import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.internal.SharedRequest;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
@@ -21,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets clients that ask for the same retained messages share a read, as a fleet does for its firmware. A read must include
- * all that was put before the call, so callers that find one running share the next. Guarded by this.
+ * all that was put before the call, so callers that find one running share the next. Safe for any thread.
  */
 final class SharedRetainedReads implements RetainedStore, RetainedOrder.Owner, RetainedOrder.Store {
     /** Each read copies its page several times, so callers gather for a moment after a large one. */
@@ -32,8 +28,8 @@ final class SharedRetainedReads implements RetainedStore, RetainedOrder.Owner, R
     private final RetainedStore store;
     private final BiConsumer<Long, Runnable> timer;
 
-    /** For each running read, the callers of the next one. */
-    private final Map<Query, List<CompletableFuture<Page>>> running = new HashMap<>();
+    /** The reads that are running. */
+    private final Map<Query, SharedRequest<Page>> running = new ConcurrentHashMap<>();
 
     private @Nullable RetainedOrder order;
 
@@ -76,46 +72,23 @@ final class SharedRetainedReads implements RetainedStore, RetainedOrder.Owner, R
     public CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes, long asOf) {
         Query query = new Query(
                 filter, after, filter.hasWildcard() ? maxBytes : LARGE_BYTES, asOf); // a topic has one message
-        CompletableFuture<Page> page = new CompletableFuture<>();
-        synchronized (this) {
-            List<CompletableFuture<Page>> next = running.putIfAbsent(query, new ArrayList<>(0));
-            if (next != null) {
-                next.add(page);
-                return page;
-            }
-        }
-        read(query, List.of(page));
-        return page;
+        return running.computeIfAbsent(query, this::newRead).send();
     }
 
-    private void read(Query query, List<CompletableFuture<Page>> callers) {
-        CompletionStage<?> unused = Stages.start(
-                        () -> store.find(query.filter, query.after, query.maxBytes, query.asOf), Runnable::run)
-                .whenComplete((page, fault) -> {
-                    if (fault == null
+    private SharedRequest<Page> newRead(Query query) {
+        return new SharedRequest<>(
+                () -> store.find(query.filter, query.after, query.maxBytes, query.asOf), (page, next) -> {
+                    Runnable nextOrEnd = () -> {
+                        next.run();
+                        running.computeIfPresent(query, (same, read) -> read.isIdle() ? null : read);
+                    };
+                    if (page != null
                             && page.messages().stream()
                                     .anyMatch(each -> each.payload().size() >= LARGE_BYTES)) {
-                        timer.accept(GATHER_MILLIS, () -> readNext(query));
+                        timer.accept(GATHER_MILLIS, nextOrEnd);
                     } else {
-                        readNext(query);
+                        nextOrEnd.run();
                     }
-                    callers.forEach(
-                            fault == null ? each -> each.complete(page) : each -> each.completeExceptionally(fault));
                 });
-    }
-
-    private void readNext(Query query) {
-        List<CompletableFuture<Page>> next = takeNext(query);
-        if (!next.isEmpty()) {
-            read(query, next);
-        }
-    }
-
-    private synchronized List<CompletableFuture<Page>> takeNext(Query query) {
-        List<CompletableFuture<Page>> next = Objects.requireNonNull(running.remove(query));
-        if (!next.isEmpty()) {
-            running.put(query, new ArrayList<>(0));
-        }
-        return next;
     }
 }

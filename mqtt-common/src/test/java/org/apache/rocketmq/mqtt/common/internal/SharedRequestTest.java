@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.ds.broker.log;
+package org.apache.rocketmq.mqtt.common.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 final class SharedRequestTest {
 
     private final List<CompletableFuture<Void>> sent = new ArrayList<>();
-    private final SharedRequest request = new SharedRequest(() -> {
+    private final SharedRequest<Void> request = new SharedRequest<>(() -> {
         CompletableFuture<Void> answer = new CompletableFuture<>();
         sent.add(answer);
         return answer;
@@ -36,13 +36,25 @@ final class SharedRequestTest {
     }
 
     @Test
-    void completesAfterAFailedRequest() {
+    void aFailureReachesItsCallersAndNotTheNextOnes() {
         CompletableFuture<Void> caller = request.send().toCompletableFuture();
 
         sent.get(0).completeExceptionally(new IllegalStateException("no answer"));
 
-        assertThat(caller).isCompleted();
-        request.send();
+        assertThat(caller).isCompletedExceptionally();
+        assertThat(request.send().toCompletableFuture()).isNotDone();
         assertThat(sent).hasSize(2);
+    }
+
+    @Test
+    void callersGetTheResultInTheOrderOfTheirCalls() {
+        List<Integer> order = new ArrayList<>();
+        List.of(1, 2, 3, 4).forEach(number -> request.send().thenRun(() -> order.add(number)));
+
+        sent.get(0).complete(null);
+        sent.get(1).complete(null);
+
+        assertThat(order).containsExactly(1, 2, 3, 4);
+        assertThat(request.isIdle()).isTrue();
     }
 }
