@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.forward;
 
-import io.netty.util.concurrent.EventExecutor;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,16 +23,14 @@ import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
-import org.apache.rocketmq.mqtt.common.port.LightQueues;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
-import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.PortCall;
-import org.apache.rocketmq.mqtt.cs.SessionOwner;
 import org.apache.rocketmq.mqtt.cs.deliver.Absence;
 import org.apache.rocketmq.mqtt.cs.deliver.Receiver;
 import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
-import org.apache.rocketmq.mqtt.cs.group.GroupClaim;
+import org.apache.rocketmq.mqtt.cs.group.ClientlessSession;
 import org.apache.rocketmq.mqtt.cs.group.GroupClaim.End;
 import org.apache.rocketmq.mqtt.cs.group.GroupServices;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
@@ -46,19 +42,17 @@ import org.slf4j.LoggerFactory;
  * One connection of a forward to its stored session. It subscribes at QoS 0 and stores only what the receiver
  * has had, so messages of each QoS are forwarded at least once. Event loop only.
  */
-final class ForwardSession implements SessionOwner {
+final class ForwardSession extends ClientlessSession {
     private static final Logger LOG = LoggerFactory.getLogger(ForwardSession.class);
 
     final Forward forward;
-    private final GroupServices loop;
+
     private final ForwardTarget target;
     private final Consumer<Boolean> onEnd;
     private final ClientId id;
-    private final LightQueues queues;
-    private final GroupClaim claim;
-    private final List<TopicFilter> routed = new ArrayList<>();
+
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
-    private @Nullable SessionWriter writer;
+
     private @Nullable SessionDelivery delivery;
     private @Nullable ForwardOutlet outlet;
     private @Nullable Future<?> commits;
@@ -66,76 +60,48 @@ final class ForwardSession implements SessionOwner {
 
     /** @param onEnd called once: whether the session has failed */
     ForwardSession(Forward forward, ForwardTarget target, GroupServices loop, Consumer<Boolean> onEnd) {
+        super(loop, Forward.sessionOf(forward.name()), ClaimRequest.LONGEST);
         this.forward = forward;
         this.target = target;
-        this.loop = loop;
+
         this.onEnd = onEnd;
         this.id = Forward.sessionOf(forward.name());
-        this.queues = loop.ports().queues();
-        this.claim = loop.claims().create(this, id, ClaimRequest.LONGEST);
     }
 
-    void start() {
-        claim.acquire(
-                owned -> {
-                    if (owned == null) {
-                        close(End.TAKEN_OVER);
-                    } else {
-                        begin(owned);
-                    }
-                },
-                this::failed);
-    }
-
-    private void begin(GroupClaim.Acquired owned) {
-        SessionWriter opened = loop.commits().open(owned.claimed().claim(), this, owned.unwritten(), this::failed);
-        writer = opened;
-        SessionState state = owned.claimed().state().after(owned.unwritten());
+    @Override
+    protected void begin(Claim claim, SessionState state) {
         target.start(
-                owned.claimed().claim(),
+                claim,
                 millis -> CompletableFuture.supplyAsync(
-                        () -> outlet != null && !ended.isDone() && outlet.isDoneUpTo(millis), executor()),
+                        () -> outlet != null && isOpen() && outlet.isDoneUpTo(millis), executor()),
                 !state.subscriptions().isEmpty());
-        subscribe(0, state, opened);
+        subscribe(0, state);
     }
 
     /** Takes the filters one after the other, from an index on. */
-    private void subscribe(int index, SessionState state, SessionWriter opened) {
+    private void subscribe(int index, SessionState state) {
         if (index == forward.filters().size()) {
             state.subscriptions().keySet().stream()
                     .filter(filter -> !forward.filters().contains(filter))
-                    .forEach(filter -> opened.add(new SessionChange.Unsubscribed(filter, queues.queueOf(filter))));
-            opened.flush(() -> deliver(state));
+                    .forEach(filter -> writer().add(unsubscribed(filter)));
+            writer().flush(() -> deliver(state));
             return;
         }
         TopicFilter filter = forward.filters().get(index);
-        PortCall.call(
-                this,
-                () -> loop.ports().routes().add(filter),
-                added -> {
-                    if (ended.isDone()) {
-                        loop.ports().routes().remove(filter);
-                        return;
-                    }
-                    routed.add(filter);
-                    if (state.subscriptions().containsKey(filter)) {
-                        subscribe(index + 1, state, opened);
-                        return;
-                    }
-                    PortCall.call(
-                            this,
-                            () -> queues.startPoint(filter),
-                            from -> {
-                                if (!ended.isDone()) {
-                                    SessionChange change = new SessionChange.Subscribed(
-                                            filter, Qos.AT_LEAST_ONCE, queues.queueOf(filter), from);
-                                    opened.add(change);
-                                    subscribe(index + 1, state.after(List.of(change)), opened);
-                                }
-                            },
-                            this::failed);
-                },
-                this::failed);
+        addRoute(filter, () -> {
+            if (state.subscriptions().containsKey(filter)) {
+                subscribe(index + 1, state);
+                return;
+            }
+            call(() -> queues.startPoint(filter), from -> {
+                if (isOpen()) {
+                    SessionChange change =
+                            new SessionChange.Subscribed(filter, Qos.AT_LEAST_ONCE, queues.queueOf(filter), from);
+                    writer().add(change);
+                    subscribe(index + 1, state.after(List.of(change)));
+                }
+            });
+        });
     }
 
     private void deliver(SessionState state) {
@@ -162,10 +128,10 @@ final class ForwardSession implements SessionOwner {
     }
 
     private void commit() {
-        SessionWriter opened = writer;
-        if (outlet == null || opened == null) {
+        if (outlet == null) {
             return;
         }
+        SessionWriter opened = writer();
         Map<QueueName, QueuePosition> done = outlet.done();
         done.forEach((queue, position) -> {
             if (!position.equals(committed.get(queue))) {
@@ -182,7 +148,7 @@ final class ForwardSession implements SessionOwner {
 
     /** Empty until all new messages are kept for the forward. */
     Optional<Forwarding.Status> status() {
-        return outlet == null || ended.isDone() ? Optional.empty() : Optional.of(outlet.status());
+        return outlet == null || hasEnded() ? Optional.empty() : Optional.of(outlet.status());
     }
 
     /** Waits for the present requests, so that the next session does not repeat them. */
@@ -190,29 +156,21 @@ final class ForwardSession implements SessionOwner {
         if (outlet == null) {
             close(End.LEFT);
         } else {
-            outlet.stop(() -> PortCall.call(this, target::stop, stopped -> close(End.LEFT), this::failed));
+            outlet.stop(() -> call(target::stop, stopped -> close(End.LEFT)));
         }
         return ended;
     }
 
     void abort() {
-        if (!ended.isDone()) {
+        if (!hasEnded()) {
             target.delete();
         }
         close(End.LEFT);
     }
 
     @Override
-    public EventExecutor executor() {
-        return loop.executor();
-    }
-
-    @Override
-    public void end(EndRequest request) {
-        if (request == EndRequest.TAKEN_OVER || request == EndRequest.LEASE_LOST) {
-            PortCall.execute(
-                    executor(), () -> close(request == EndRequest.TAKEN_OVER ? End.TAKEN_OVER : End.LEASE_LOST));
-        }
+    protected void lost(End reason) {
+        PortCall.execute(executor(), () -> close(reason));
     }
 
     @Override
@@ -221,15 +179,16 @@ final class ForwardSession implements SessionOwner {
         PortCall.execute(executor(), () -> close(End.INTERNAL_ERROR));
     }
 
-    private void failed(Throwable fault) {
-        if (!ended.isDone()) {
+    @Override
+    protected void failed(Throwable fault) {
+        if (!hasEnded()) {
             LOG.warn("{} starts again: {}", forward, GatewayException.plainText(fault));
         }
         close(End.UNAVAILABLE);
     }
 
     private void close(End reason) {
-        if (ended.isDone()) {
+        if (hasEnded()) {
             return;
         }
         commit();
@@ -241,12 +200,8 @@ final class ForwardSession implements SessionOwner {
             delivery.close();
         }
         target.close();
-        if (writer == null) {
-            claim.cancel();
-        } else {
-            claim.end(writer.close(), reason, null);
-        }
-        routed.forEach(loop.ports().routes()::remove);
+        release(() -> writer().close(), reason, null);
+        removeRoutes();
         onEnd.accept(reason != End.LEFT);
         ended.complete(null);
     }

@@ -82,7 +82,7 @@ final class DyingMessages {
                                 .read(dying.source)
                                 .thenApply(found -> found.map(StoredMessage::message)),
                         reason,
-                        () -> session.isReading() && dying.equals(all.get(packetId)),
+                        () -> session.isOpen() && dying.equals(all.get(packetId)),
                         () -> end(packetId));
     }
 

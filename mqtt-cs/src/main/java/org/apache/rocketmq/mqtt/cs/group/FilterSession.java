@@ -39,7 +39,6 @@ final class FilterSession extends GroupSession {
     /** Whether the group belongs to clients that may be away. */
     private boolean hadStoredMember;
 
-    private boolean routed;
     private boolean isReady;
     private boolean wasHandedOver;
     private DeliveryMemory.AbsenceEnd absenceEnd = DeliveryMemory.AbsenceEnd.NONE;
@@ -78,12 +77,7 @@ final class FilterSession extends GroupSession {
         }
         order = GroupFields.orderIn(state);
         hadStoredMember = Flag.HAD_STORED_MEMBER.isIn(state);
-        call(() -> loop.ports().routes().add(name.filter()), added -> {
-            if (!isReading()) {
-                loop.ports().routes().remove(name.filter());
-                return;
-            }
-            routed = true;
+        addRoute(name.filter(), () -> {
             if (handover != null) {
                 Absence absence = new Absence(loop.host(), queues, this, handover.absenceEnd());
                 writer().flush(() -> resume(state, absence));
@@ -116,7 +110,7 @@ final class FilterSession extends GroupSession {
     }
 
     private void subscribe(StartPoint from) {
-        if (isReading()) {
+        if (isOpen()) {
             loop.ports().events().subscriptionStarted(name.session(), true, name.filter(), from);
             writer().add(new SessionChange.Subscribed(name.filter(), Qos.EXACTLY_ONCE, queue, from));
             writer().flush(() -> {
@@ -184,7 +178,7 @@ final class FilterSession extends GroupSession {
 
     @Override
     void handOver(Map<Long, Long> moves, List<PendingMessage> unfinished) {
-        if (!isReady || !isReading()) {
+        if (!isReady || !isOpen()) {
             return;
         }
         Iterator<Integer> freeIds = IntStream.rangeClosed(1, LAST_PACKET_ID)
@@ -223,7 +217,7 @@ final class FilterSession extends GroupSession {
 
     @Override
     void joined(GroupMember member, OrderBy wanted) {
-        if (wanted.isKept() && isReading() && !wanted.equals(order)) {
+        if (wanted.isKept() && isOpen() && !wanted.equals(order)) {
             if (order.isKept()) {
                 writer().add(fields().set(order, false));
             }
@@ -243,7 +237,7 @@ final class FilterSession extends GroupSession {
     }
 
     private void storedMemberJoined() {
-        if (!hadStoredMember && isReading()) {
+        if (!hadStoredMember && isOpen()) {
             writer().add(fields().set(Flag.HAD_STORED_MEMBER, true));
         }
         hadStoredMember = true;
@@ -262,7 +256,7 @@ final class FilterSession extends GroupSession {
         if (!hadStoredMember) {
             return mayEnd ? 0 : settings.sharedGroupExpiry().toSeconds();
         }
-        if (mayEnd && isReading()) { // from now on the group exists only as long as a stored session subscribes to it
+        if (mayEnd && isOpen()) { // from now on the group exists only as long as a stored session subscribes to it
             writer().add(fields().set(Flag.WITHOUT_CONNECTED_MEMBER, true));
         }
         return settings.sessionExpiry().toSeconds();
@@ -273,9 +267,8 @@ final class FilterSession extends GroupSession {
         if (handover != null) {
             writer().add(GroupFields.setHandover(handover));
         }
-        if (routed) {
+        if (hasRoute(name.filter())) {
             loop.ports().events().subscriptionEnded(name.session(), true, name.filter());
-            loop.ports().routes().remove(name.filter());
         }
     }
 }

@@ -149,7 +149,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
     }
 
     private boolean isReady() {
-        return joining == null && session.isReading();
+        return joining == null && session.isOpen();
     }
 
     /** The group at this moment; empty until its session is ready. A named queue tells what its consumers have. */

@@ -1,15 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.group;
 
-import io.netty.util.concurrent.EventExecutor;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.internal.MemoryBudget.Use;
 import org.apache.rocketmq.mqtt.common.internal.Unread;
@@ -19,14 +16,10 @@ import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
-import org.apache.rocketmq.mqtt.common.model.TopicFilter;
-import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
-import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.PortCall;
-import org.apache.rocketmq.mqtt.cs.SessionOwner;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryReport;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
@@ -35,17 +28,15 @@ import org.apache.rocketmq.mqtt.cs.deliver.Outlet;
 import org.apache.rocketmq.mqtt.cs.deliver.Receiver;
 import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
 import org.apache.rocketmq.mqtt.cs.group.GroupClaim.End;
-import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection of a group to its stored session. Works like the session of a client: claims it, which ends the connection
- * of any other gateway, continues at the stored position, and stores which messages are in flight. A subclass
- * chooses the light queues that are read. Event loop only.
+ * One connection of a group to its stored session. It continues at the stored position, and stores which messages are
+ * in flight. A subclass chooses the light queues that are read. Event loop only.
  */
-abstract class GroupSession implements Outlet, SessionOwner {
+abstract class GroupSession extends ClientlessSession implements Outlet {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupSession.class);
 
@@ -53,18 +44,14 @@ abstract class GroupSession implements Outlet, SessionOwner {
     static final int MAX_IN_FLIGHT = 4_096;
 
     final GroupName name;
-    final GroupServices loop;
+
     private final Listener listener;
-    private final GroupClaim ownership;
-    final LightQueues queues;
+
     private @Nullable Claim claim;
-    private @Nullable SessionWriter writer;
+
     private @Nullable SessionDelivery delivery;
 
     private boolean writable = true;
-    private boolean isStarted;
-
-    private boolean ended;
 
     /** Called on the event loop. */
     interface Listener {
@@ -82,37 +69,17 @@ abstract class GroupSession implements Outlet, SessionOwner {
         void lost(GroupSession session, End reason);
     }
 
-    /** @param expirySeconds how long the store keeps the session if this gateway fails */
     GroupSession(GroupName name, GroupServices loop, Listener listener, long expirySeconds) {
+        super(loop, name.session(), expirySeconds);
         this.name = name;
-        this.loop = loop;
         this.listener = listener;
-        this.queues = loop.ports().queues();
-
-        this.ownership = loop.claims().create(this, name.session(), expirySeconds);
     }
 
-    void start() {
-        if (ended) {
-            return;
-        }
-        isStarted = true;
-        ownership.acquire(
-                owned -> {
-                    if (owned == null) {
-                        end(End.TAKEN_OVER, "another gateway has the group");
-                    } else {
-                        begin(owned);
-                    }
-                },
-                this::failed);
-    }
-
-    private void begin(GroupClaim.Acquired owned) {
-        claim = owned.claimed().claim();
-        writer = loop.commits().open(claim, this, owned.unwritten(), this::failed);
-        delivery = new SessionDelivery(loop.delivery(), this, this, receiver(), writer);
-        startReading(owned.claimed().state().after(owned.unwritten()));
+    @Override
+    protected void begin(Claim owned, SessionState stored) {
+        claim = owned;
+        delivery = new SessionDelivery(loop.delivery(), this, this, receiver(), writer());
+        startReading(stored);
     }
 
     abstract Receiver receiver();
@@ -150,15 +117,6 @@ abstract class GroupSession implements Outlet, SessionOwner {
     /** Leaves a {@link GroupHandover}. To be called just before the session is closed. */
     void handOver(Map<Long, Long> moves, List<PendingMessage> unfinished) {}
 
-    /** From {@link #startReading} to the end. */
-    boolean isReading() {
-        return writer != null && !ended;
-    }
-
-    SessionWriter writer() {
-        return Objects.requireNonNull(writer);
-    }
-
     SessionDelivery delivery() {
         return Objects.requireNonNull(delivery);
     }
@@ -184,26 +142,18 @@ abstract class GroupSession implements Outlet, SessionOwner {
                 returns));
     }
 
-    SessionChange unsubscribed(TopicFilter filter) {
-        return new SessionChange.Unsubscribed(filter, queues.queueOf(filter));
-    }
-
-    <T> void call(Supplier<CompletionStage<T>> port, Consumer<? super T> then) {
-        PortCall.call(this, port, then, this::failed);
-    }
-
     GroupFields fields() {
         return new GroupFields(queues);
     }
 
-    /** The messages behind the last one that was received. Only while the session {@linkplain #isReading reads}. */
+    /** The messages behind the last one that was received. Only while the session {@linkplain #isOpen is open}. */
     Unread unread() {
         return DeliveryReport.unread(delivery());
     }
 
     /** See {@link SessionDelivery#backlog}. */
     long backlog() {
-        return delivery == null || ended ? 0 : delivery.backlog();
+        return isOpen() ? delivery().backlog() : 0;
     }
 
     @Override
@@ -227,7 +177,7 @@ abstract class GroupSession implements Outlet, SessionOwner {
 
     @Override
     public boolean isWritable() {
-        return writable && !ended && ownership.isCurrent();
+        return writable && isCurrent();
     }
 
     /** The group has no buffer, but the limit also applies to messages of QoS 2 that wait until they are recorded. */
@@ -248,8 +198,8 @@ abstract class GroupSession implements Outlet, SessionOwner {
 
     /** A member has finished a message. */
     void finished(GroupMessage message) {
-        if (delivery != null && !ended && message.packetId() != 0 && isOfThisSession(message)) {
-            delivery.pubComp(message.packetId());
+        if (isOpen() && message.packetId() != 0 && isOfThisSession(message)) {
+            delivery().pubComp(message.packetId());
         }
     }
 
@@ -270,26 +220,17 @@ abstract class GroupSession implements Outlet, SessionOwner {
 
     /** Stores changes. Completes on the event loop; fails if the session ends before. */
     CompletionStage<Void> write(List<SessionChange> changes) {
-        if (writer == null || ended) {
+        if (!isOpen()) {
             return CompletableFuture.failedStage(
                     new GatewayException(Category.REFUSED, "the group's session has ended"));
         }
-        changes.forEach(writer::add);
-        return writer.flush();
+        changes.forEach(writer()::add);
+        return writer().flush();
     }
 
     @Override
-    public EventExecutor executor() {
-        return loop.executor();
-    }
-
-    @Override
-    public void end(EndRequest request) {
-        if (request == EndRequest.TAKEN_OVER) {
-            endOnLoop(End.TAKEN_OVER, "another gateway has the group");
-        } else if (request == EndRequest.LEASE_LOST) {
-            endOnLoop(End.LEASE_LOST, "another gateway may have the group");
-        }
+    protected void lost(End reason) {
+        endOnLoop(reason, "another gateway may have the group");
     }
 
     @Override
@@ -306,8 +247,10 @@ abstract class GroupSession implements Outlet, SessionOwner {
         }
     }
 
-    void failed(Throwable fault) {
-        if (!ended && GatewayException.of(fault).category() != Category.REFUSED) { // refused: another gateway has it
+    @Override
+    protected void failed(Throwable fault) {
+        if (!hasEnded()
+                && GatewayException.of(fault).category() != Category.REFUSED) { // refused: another gateway has it
             loop.delays()
                     .accept(name, "the group's session fails, and starts again: " + GatewayException.plainText(fault));
         }
@@ -315,34 +258,26 @@ abstract class GroupSession implements Outlet, SessionOwner {
     }
 
     private void end(End reason, String detail) {
-        if (!ended) {
+        if (!hasEnded()) {
             LOG.debug("group={} session ended: {} {}", name, reason, detail);
             close(reason, null);
             listener.lost(this, reason);
         }
     }
 
-    /**
-     * Leaves the session to the next gateway, or to expire.
-     *
-     * @param expirySeconds how long the store keeps it now; null: as long as when it began
-     */
+    /** See {@link #release}. */
     void close(End reason, @Nullable Long expirySeconds) {
-        if (ended) {
-            return;
-        }
-        ended = true;
-        if (!isStarted) {
-            return;
-        }
-        if (writer == null || delivery == null) {
-            ownership.cancel();
-        } else {
-            stopReading();
-            List<SessionChange> unwritten = delivery.withOffsets(writer.close());
-            delivery.close();
+        release(this::stop, reason, expirySeconds);
+    }
 
-            ownership.end(unwritten, reason, expirySeconds);
+    private List<SessionChange> stop() {
+        if (delivery == null) {
+            return writer().close();
         }
+        stopReading();
+        removeRoutes();
+        List<SessionChange> unwritten = delivery.withOffsets(writer().close());
+        delivery.close();
+        return unwritten;
     }
 }

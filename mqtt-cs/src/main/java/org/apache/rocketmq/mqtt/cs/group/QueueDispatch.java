@@ -88,7 +88,7 @@ final class QueueDispatch implements DispatchRules {
         if (waiting.earliestExpiry() != Long.MAX_VALUE) {
             waiting.expired(session.loop.host().millis()).forEach(each -> dispatcher.giveUp(each, Death.EXPIRED));
         }
-        if (policy.limitsLength() && session.isReading()) {
+        if (policy.limitsLength() && session.isOpen()) {
             trim(policy, session.length());
         }
         awaitExpiry();
@@ -112,7 +112,7 @@ final class QueueDispatch implements DispatchRules {
 
     private void awaitExpiry() {
         long next = waiting.earliestExpiry();
-        if (next < timerAtMillis && session.isReading()) {
+        if (next < timerAtMillis && session.isOpen()) {
             close();
             timerAtMillis = next;
             timer = session.executor()

@@ -32,7 +32,6 @@ import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
-import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -62,7 +61,6 @@ final class QueueSession extends GroupSession {
     final CompletableFuture<Void> resumed = new CompletableFuture<>();
 
     private final Map<TopicFilter, QueueSubscription> subscriptions = new HashMap<>();
-    private final Set<TopicFilter> routed = new HashSet<>();
 
     private final QueueName directQueue;
     private @Nullable QueueSubscription direct;
@@ -137,15 +135,7 @@ final class QueueSession extends GroupSession {
     }
 
     private CompletionStage<Void> addRoute(TopicFilter filter) {
-        RouteTable routes = loop.ports().routes();
-        return routes.add(filter)
-                .thenRunAsync(
-                        () -> {
-                            if (!isReading() || !routed.add(filter)) {
-                                routes.remove(filter);
-                            }
-                        },
-                        executor());
+        return loop.ports().routes().add(filter).thenRunAsync(() -> keepRoute(filter), executor());
     }
 
     private void resume(SessionState stored, QueueDefinition definition) {
@@ -165,7 +155,7 @@ final class QueueSession extends GroupSession {
 
     @Override
     boolean makeDeadLetter(GroupMessage message, Death death) {
-        if (!isReading() || !isOfThisSession(message)) {
+        if (!isOpen() || !isOfThisSession(message)) {
             return true; // it is deleted, or the next holder has it
         }
         QueuePolicy.Target target = policy().deadLetters();
@@ -204,7 +194,7 @@ final class QueueSession extends GroupSession {
 
     @Override
     void finished(GroupMessage message) {
-        if (isReading() && isOfThisSession(message)) {
+        if (isOpen() && isOfThisSession(message)) {
             notes().remove(message.packetId());
             delivery().pubComp(message.packetId());
         }
@@ -212,14 +202,14 @@ final class QueueSession extends GroupSession {
 
     /** Stores how often consumers have returned a message. */
     void returned(GroupMessage message) {
-        if (isReading() && isOfThisSession(message)) {
+        if (isOpen() && isOfThisSession(message)) {
             notes().returned(message);
         }
     }
 
     /** Tells the next holder that a message in flight was only read ahead. */
     void leaveUnseen(GroupMessage message) {
-        if (isReading() && policy().readsAhead() && isOfThisSession(message)) {
+        if (isOpen() && policy().readsAhead() && isOfThisSession(message)) {
             notes().unseen(message);
         }
     }
@@ -243,7 +233,7 @@ final class QueueSession extends GroupSession {
     @Override
     void setWritable(boolean now) {
         super.setWritable(now);
-        if (now && holdsBrokerBack && isReading()) {
+        if (now && holdsBrokerBack && isOpen()) {
             holdsBrokerBack = false;
             delivery().brokersChanged();
         }
@@ -337,7 +327,7 @@ final class QueueSession extends GroupSession {
 
     /** No event tells that the lease is sure again. */
     void checkLease() {
-        if (isReading()) {
+        if (isOpen()) {
             delivery().writabilityChanged();
         }
     }
@@ -359,7 +349,7 @@ final class QueueSession extends GroupSession {
 
     /** A lower bound of the messages that the session has not taken yet, without reading them. */
     long unreadAtLeast() {
-        if (policy().limitsLength() && isReading()) {
+        if (policy().limitsLength() && isOpen()) {
             return length().messages();
         }
         return loop.nanoTime() - countedAtNanos < COUNT_NANOS ? Math.max(0, countedUpTo - taken) : 0;
@@ -417,7 +407,7 @@ final class QueueSession extends GroupSession {
     private <T> CompletionStage<T> whileReading(CompletionStage<T> stage) {
         return stage.thenApplyAsync(
                 result -> {
-                    if (!isReading()) {
+                    if (!isOpen()) {
                         throw new GatewayException(Category.RETRY, "the queue's session has ended");
                     }
                     return result;
@@ -463,9 +453,7 @@ final class QueueSession extends GroupSession {
 
     private void remove(TopicFilter filter) {
         unsubscribe(filter);
-        if (routed.remove(filter)) {
-            loop.ports().routes().removeForGood(filter); // publishers take a route for a queue
-        }
+        removeRouteForGood(filter); // publishers take a route for a queue
     }
 
     private void unsubscribe(TopicFilter filter) {
@@ -551,7 +539,5 @@ final class QueueSession extends GroupSession {
         if (content != null && (repeats == null || hasPassed(repeats.ends()))) {
             writer().add(unsubscribed(QueueDefinition.IN_USE));
         }
-        routed.forEach(loop.ports().routes()::remove);
-        routed.clear();
     }
 }
