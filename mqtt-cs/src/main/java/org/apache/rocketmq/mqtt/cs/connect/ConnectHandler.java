@@ -76,7 +76,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
     private final ConnAckProperties properties;
     private final TenantCheck tenants;
     private final ConnectQueue.Ticket ticket;
-    private State state = State.AWAITING_CONNECT;
+    private Phase phase = Phase.AWAITING_CONNECT;
     private Dialect dialect = Dialect.V3_1_1;
     private String clientId = "";
     /** Largest CONNACK that an MQTT 5.0 client accepts; 0 for other clients, and before the CONNECT. */
@@ -93,11 +93,14 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
     /** Continues an authentication in several steps. */
     private Consumer<Packet> onAuth = packet -> {};
 
-    private enum State {
+    private enum Phase {
         AWAITING_CONNECT,
         /** The client must continue its authentication. */
         AWAITING_AUTH,
-        CONNECTING,
+        /** The gateway decides whether the client may connect. */
+        CHECKING,
+        /** The gateway acquires the session. */
+        CLAIMING,
         DONE
     }
 
@@ -146,13 +149,13 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         if (message instanceof Fault fault) {
             reject(fault);
-        } else if (state == State.AWAITING_AUTH) {
+        } else if (phase == Phase.AWAITING_AUTH) {
             if (message instanceof Packet.Disconnect) { // only AUTH and DISCONNECT are allowed [MQTT5-3.1.2-30]
                 end(Result.CONNECTION_LOST, "", null);
             } else {
                 onAuth.accept((Packet) message);
             }
-        } else if (state != State.AWAITING_CONNECT) {
+        } else if (phase != Phase.AWAITING_CONNECT) {
             return; // the connection is closing
         } else if (message instanceof Connect connect) {
             connect(connect);
@@ -164,7 +167,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void reject(Fault fault) {
-        if (state != State.DONE) {
+        if (phase != Phase.DONE) {
             node.meters().violated(fault, clientId, address());
             String detail = fault.kind().tag() + ": " + fault.detail();
             report(RefusedConnects.reasonOf(fault), fault.detail());
@@ -177,7 +180,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void connect(Connect connect) {
-        state = State.CONNECTING;
+        phase = Phase.CHECKING;
         dialect = connect.dialect();
         maxAnswerSize = dialect.isMqtt5() ? connect.properties().maxPacketSize() : 0;
         connectedAt = now();
@@ -265,11 +268,11 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         authentication.next(
                 data,
                 question -> {
-                    if (state == State.CONNECTING && !isTooLarge(question.size())) {
-                        state = State.AWAITING_AUTH;
+                    if (phase == Phase.CHECKING && !isTooLarge(question.size())) {
+                        phase = Phase.AWAITING_AUTH;
                         onAuth = packet -> {
                             if (authentication.isContinuedBy(packet)) {
-                                state = State.CONNECTING;
+                                phase = Phase.CHECKING;
                                 inbound.hold(HoldReason.CONNECTING);
                                 authenticate(authentication, connect, id, ((Packet.Auth) packet).data());
                             } else {
@@ -311,7 +314,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         if (!(verdict instanceof Accepted)) {
             countAuthFailure(id); // even if the client has hung up: it may be guessing passwords
         }
-        if (state != State.CONNECTING) {
+        if (phase != Phase.CHECKING) {
             return;
         }
         if (verdict instanceof Accepted accepted) {
@@ -411,7 +414,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
                 exists -> {
                     if (exists) {
                         end(Result.OVERTAKEN, "the client has connected again");
-                    } else if (state == State.CONNECTING) {
+                    } else if (phase == Phase.CHECKING) {
                         acquire.run();
                     }
                 },
@@ -439,6 +442,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
                 properties.expirySeconds(connect),
                 will);
         ownership = requested;
+        phase = Phase.CLAIMING;
         requested.admitBy(ticket, node.host().nanos() - age().toNanos());
         requested.acquire(
                 person,
@@ -447,7 +451,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
                 session -> {
                     if (session == null) {
                         end(Result.OVERTAKEN, "the client has connected again");
-                    } else if (state == State.CONNECTING) {
+                    } else if (phase == Phase.CLAIMING) {
                         ConnectedClient client = new ConnectedClient(
                                 person,
                                 connect.dialect(),
@@ -517,16 +521,16 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
     private void timedOut() {
         // The wait for its turn is no reason to refuse a client, which would only join the queue again.
         long left = nanosLeft() + (node.expectsMetadata() ? ticket.waitedForClaimNanos() : 0);
-        if (left > 0 && state != State.DONE) {
-            setTimeout(ticket.isWaiting() && ownership != null ? Math.max(left, TimeUnit.SECONDS.toNanos(1)) : left);
+        if (left > 0 && phase != Phase.DONE) {
+            setTimeout(
+                    ticket.isWaiting() && phase == Phase.CLAIMING ? Math.max(left, TimeUnit.SECONDS.toNanos(1)) : left);
             return;
         }
-        switch (state) {
-            case AWAITING_CONNECT, AWAITING_AUTH -> end(Result.TIMED_OUT, "no " + state + " in time", null);
-            case CONNECTING -> {
-                if (ownership != null) {
-                    node.connectionLimiter().forgive(new ClientId(clientId));
-                }
+        switch (phase) {
+            case AWAITING_CONNECT, AWAITING_AUTH -> end(Result.TIMED_OUT, "no " + phase + " in time", null);
+            case CHECKING -> end(Result.TIMED_OUT, "no answer in time");
+            case CLAIMING -> {
+                node.connectionLimiter().forgive(new ClientId(clientId));
                 end(Result.TIMED_OUT, "no answer in time");
             }
             case DONE -> channel.close(); // the client does not read the answer
@@ -570,10 +574,10 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
     /** @return false if the CONNECT was finished before */
     private boolean finish(Result result) {
         assert loop.executor().inEventLoop();
-        if (state == State.DONE) {
+        if (phase == Phase.DONE) {
             return false;
         }
-        state = State.DONE;
+        phase = Phase.DONE;
         meters.of(result).increment();
         if (result == Result.CONNECTION_LOST) {
             ticket.clientLeft();
@@ -610,8 +614,8 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
     private void move(MoveRequest request, FrontConnection front) {
         if (request == MoveRequest.IF_EASY) {
             front.stays();
-        } else if (state == State.AWAITING_CONNECT) { // it begins anew
-            state = State.DONE;
+        } else if (phase == Phase.AWAITING_CONNECT) { // it begins anew
+            phase = Phase.DONE;
             front.handOver(
                     new FrontConnection.Handover(Payload.EMPTY, node.settings().connectTimeout()),
                     inbound.takeUnread());

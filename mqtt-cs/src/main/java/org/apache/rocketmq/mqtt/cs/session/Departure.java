@@ -255,7 +255,7 @@ final class Departure extends ChannelInboundHandlerAdapter {
     private void park() {
         handler.releaseAnswers();
         step = Step.PARKS;
-        session.isParking = true;
+        session.park();
         List<SubscriptionState> unstored = ownership.isStored() ? List.of() : List.copyOf(session.subscriptions.all());
         List<SessionChange> changes = new ArrayList<>();
         unstored.forEach(each -> changes.add(each.parked(node.ports().queues())));
@@ -300,8 +300,9 @@ final class Departure extends ChannelInboundHandlerAdapter {
     }
 
     private void parked(FrontConnection.Handover handover, Payload seal) {
-        if (handler.endReason != null) {
-            ownership.endParked(seal, handler.endReason);
+        DisconnectReason endReason = handler.endReason();
+        if (endReason != null) {
+            ownership.endParked(seal, endReason);
             return;
         }
         confirmArrival();

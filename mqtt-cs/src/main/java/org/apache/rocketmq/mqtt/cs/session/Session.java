@@ -70,17 +70,22 @@ final class Session {
     /** Null unless the CONNACK waits for the metadata. */
     private @Nullable Future<?> startTimeout;
 
-    private boolean accepted;
+    private Phase phase = Phase.STARTING;
     private boolean isResuming;
-
-    /** Whether the state is final, because a {@link Departure} parks it. */
-    boolean isParking;
 
     /** Null unless the session ends with subscriptions that have no start point. */
     private @Nullable Set<TopicFilter> unstarted;
 
     /** They fail if the session ends before its answer. */
     private List<CompletableFuture<Void>> operatorRequests = List.of();
+
+    private enum Phase {
+        STARTING,
+        /** The client was sent a CONNACK that accepts it. */
+        ACCEPTED,
+        /** The state is final, because a {@link Departure} parks it. */
+        PARKING
+    }
 
     /** Is told that the CONNACK is sent and the session is ready for the client's packets. */
     interface StartListener {
@@ -173,9 +178,16 @@ final class Session {
         return unsubscribes != null && unsubscribes.isUnsubscribing();
     }
 
-    /** Whether the client was sent a CONNACK that accepts it. */
     boolean isAccepted() {
-        return accepted;
+        return phase != Phase.STARTING;
+    }
+
+    boolean isParking() {
+        return phase == Phase.PARKING;
+    }
+
+    void park() {
+        phase = Phase.PARKING;
     }
 
     /**
@@ -317,7 +329,7 @@ final class Session {
 
     /** See {@link SubscriptionEditor}. An existing subscription keeps its options. */
     CompletionStage<Void> subscribeForOperator(TopicFilter filter, Qos qos) {
-        if (isParking) {
+        if (isParking()) {
             return CompletableFuture.failedStage(notConnected(client().id()));
         }
         SubscriptionState existing = subscriptions.find(filter);
@@ -352,7 +364,7 @@ final class Session {
 
     /** @return whether the client had the subscription */
     CompletionStage<Boolean> unsubscribeForOperator(TopicFilter filter) {
-        if (isParking) {
+        if (isParking()) {
             return CompletableFuture.failedStage(notConnected(client().id()));
         }
         boolean existed = subscriptions.unsubscribe(List.of(filter)).contains(ReasonCode.SUCCESS);
@@ -372,7 +384,7 @@ final class Session {
     /** Continues a session that has moved here with its connection, instead of {@link #start}. */
     void arrive(SessionState state, Ticket ticket, Set<TopicFilter> routed) {
         LightQueues queues = node.ports().queues();
-        accepted = true;
+        phase = Phase.ACCEPTED;
         events.arrived(ticket.events());
         new DeliveryMove(delivery).rejoinGroups(ticket.delivery());
         resume(
@@ -415,7 +427,7 @@ final class Session {
     }
 
     private void accept(boolean sessionPresent, PacketProperties answer) {
-        accepted = true;
+        phase = Phase.ACCEPTED;
         cancelStartTimeout();
         connection.send(new ConnAck(ReturnCode.ACCEPTED, sessionPresent, answer)); // the first packet [MQTT-3.2.0-1]
     }
@@ -434,7 +446,7 @@ final class Session {
     }
 
     private void writeRefused(Throwable fault) {
-        if (isParking) {
+        if (isParking()) {
             return; // parking has fenced the claim, or is refused too
         }
         if (GatewayException.of(fault).category() == Category.REFUSED) {
@@ -506,10 +518,10 @@ final class Session {
             node.connectionLimiter().forgive(client().id()); // a program may connect for each message
         }
         try {
-            if (accepted && reason.discardsWill()) {
+            if (isAccepted() && reason.discardsWill()) {
                 ownership.discardWill();
             }
-            if (accepted) {
+            if (isAccepted()) {
                 events.disconnected(reason, detail, subscriptions.all());
             }
         } finally { // plug-ins may throw anything
@@ -545,7 +557,8 @@ final class Session {
         } finally { // [MQTT-3.1.2-8] [MQTT-3.14.4-3]
             withPlaces(
                     unwritten,
-                    placed -> withStartPoints(placed, last -> ownership.end(last, reason, accepted, newExpirySeconds)));
+                    placed -> withStartPoints(
+                            placed, last -> ownership.end(last, reason, isAccepted(), newExpirySeconds)));
         }
     }
 

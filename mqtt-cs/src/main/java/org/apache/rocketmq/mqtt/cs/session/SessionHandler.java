@@ -118,8 +118,11 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
 
     /** Memory of the answers since the channel was writable. A large message must not stop the reading of pings. */
     private long unreadAnswers;
-    /** Why the session ends when all requests are answered; null while the gateway reads further packets. */
-    private @Nullable DisconnectReason closing;
+
+    private Phase phase = Phase.READING;
+
+    /** Why the connection is closing, or has ended. */
+    private DisconnectReason endReason = DisconnectReason.CONNECTION_LOST;
 
     /** What the client's DISCONNECT says, from when it is read; it may still wait behind other packets. */
     private @Nullable DisconnectReason leaving;
@@ -127,12 +130,21 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
     /** Whether the client has sent too much, and probably sends more. */
     private boolean isFlooding;
 
-    private boolean inputEnded;
-    private boolean ended;
+    /** A connection can skip phases, but never returns to one. */
+    private enum Phase {
+        READING,
+        /** No further request is read. The end of the input may wait behind earlier packets. */
+        INPUT_ENDED,
+        /** The connection ends when all requests are answered. */
+        CLOSING,
+        ENDED,
+        /** The connection goes on at another gateway. */
+        MOVED;
 
-    /** Null unless the connection has ended. One that has moved goes on. */
-    @Nullable
-    DisconnectReason endReason;
+        boolean isBefore(Phase other) {
+            return compareTo(other) < 0;
+        }
+    }
 
     public SessionHandler(
             ConnectedClient client,
@@ -242,7 +254,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         if (isResumed) {
             order.resumed();
         }
-        if (keepAlive != null && !ended) {
+        if (keepAlive != null && !hasEnded()) {
             keepAlive.start();
         }
         closeAt(client.until());
@@ -264,7 +276,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
     private void rulesChanged() {
         mustRecheck = !session.isAccepted();
         if (!mustRecheck) {
-            session.subscriptions.withdrawForbidden(() -> session.isParking);
+            session.subscriptions.withdrawForbidden(session::isParking);
         }
     }
 
@@ -282,7 +294,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
     private void closeAt(@Nullable Instant until) {
 
         cancelCredentialsTimer();
-        if (until != null && !ended) {
+        if (until != null && !hasEnded()) {
             Instant now = node.host().instant();
             Duration left = until.isBefore(now) ? Duration.ZERO : Duration.between(now, until);
             credentialsTimer = schedule(
@@ -335,7 +347,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
-        if (ended || (lastAcks != null && !lastAcks.admits(message, hasRoom() || onlyAwaitsTurn()))) {
+        if (hasEnded() || (lastAcks != null && !lastAcks.admits(message, hasRoom() || onlyAwaitsTurn()))) {
             return;
         }
         noticed(LinkActivity.PACKET);
@@ -446,7 +458,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         } else {
             endInput(reason);
         }
-        if (reason.discardsWill() && !ended) { // the gateway may fail while the DISCONNECT waits [MQTT-3.14.4-3]
+        if (reason.discardsWill() && !hasEnded()) { // the gateway may fail while the DISCONNECT waits [MQTT-3.14.4-3]
             ownership.discardWill();
         }
     }
@@ -463,7 +475,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
 
     /** Reads no further packets. The end is a {@link Fault} or a {@link DisconnectReason}. */
     private void endInput(Object end) {
-        if (!inputEnded) {
+        if (phase == Phase.READING) {
             stopReading();
             session.subscriptions.stopShared();
             session.retainAhead(order.waitingPublishes());
@@ -473,7 +485,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
 
     @Override
     public void reject(Fault fault) {
-        if (!ended) {
+        if (!hasEnded()) {
             node.meters().violated(fault, client.id().value(), client.person().address());
             String detail = fault.kind().tag() + ": " + fault.detail();
             if (session.isAccepted()) {
@@ -494,7 +506,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
 
     @SuppressWarnings("FutureReturnValueIgnored") // the void promise reports to exceptionCaught
     private void write(OutgoingPacket packet) {
-        if (ended) {
+        if (hasEnded()) {
             return;
         }
         ByteBuf bytes = packet.encode(channel.alloc(), client.dialect());
@@ -524,12 +536,18 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
 
     @Override
     public boolean hasEnded() {
-        return ended;
+        return !phase.isBefore(Phase.ENDED);
+    }
+
+    /** Null unless the connection has ended. One that has moved goes on. */
+    @Nullable
+    DisconnectReason endReason() {
+        return phase == Phase.ENDED ? endReason : null;
     }
 
     @Override
     public boolean hasInputEnded() {
-        return inputEnded;
+        return phase != Phase.READING;
     }
 
     @Override
@@ -567,8 +585,9 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
 
     /** Takes no further requests, and closes when all requests are answered: the client may not send them again. */
     private void closeWhenIdle(DisconnectReason reason) {
-        if (closing == null && !ended) {
-            closing = reason;
+        if (phase.isBefore(Phase.CLOSING)) {
+            phase = Phase.CLOSING;
+            endReason = reason;
             if (lastAcks != null && hasRoom()) {
                 lastAcks.ignoreOthers();
                 stopRequests(); // the client may ping until it has its answers
@@ -583,13 +602,13 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
     @Override
     public void closeAfterAcks(DisconnectReason reason, String detail) {
         if (reason == DisconnectReason.SHUTDOWN
-                && !inputEnded
+                && phase == Phase.READING
                 && ownership.awaitsWillDelay(() -> closeAfterAcks(reason, detail))) {
             return;
         }
         Runnable close =
                 reason == DisconnectReason.SHUTDOWN ? () -> closeWhenIdle(reason) : () -> close(reason, detail);
-        if (!session.isAccepted() || inputEnded || session.isParking) {
+        if (!session.isAccepted() || hasInputEnded() || session.isParking()) {
             close.run();
         } else if (lastAcks == null || (lastAcks.reason == DisconnectReason.SHUTDOWN && reason != lastAcks.reason)) {
             LastAcks acks = new LastAcks(reason, session.delivery, session.writer, close, lastAcks);
@@ -624,7 +643,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
     }
 
     private void stopRequests() {
-        inputEnded = true;
+        phase = phase == Phase.READING ? Phase.INPUT_ENDED : phase;
         if (keepAlive != null) {
             keepAlive.stop();
         }
@@ -634,8 +653,8 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         if (departure != null) {
             departure.requestsFinished();
         }
-        if (closing != null && requests.isEmpty()) {
-            close(closing, "");
+        if (phase == Phase.CLOSING && requests.isEmpty()) {
+            close(endReason, "");
         }
     }
 
@@ -675,7 +694,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        close(closing == null ? DisconnectReason.CONNECTION_LOST : closing, "");
+        close(endReason, "");
     }
 
     @Override
@@ -698,10 +717,10 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         assert loop.executor().inEventLoop();
         DisconnectReason cause = lastAcks == null ? why : lastAcks.closing(why);
         List<Object> waiting = order.stop();
-        if (!ended && cause.keepsEarlierPackets()) {
+        if (!hasEnded() && cause.keepsEarlierPackets()) {
             session.applyAtEnd(waiting, cause, leaving != null);
         }
-        if (!ended) { // one of those packets may have ended it
+        if (!hasEnded()) { // one of those packets may have ended it
             end(cause, leaving != null && cause.keepsEarlierPackets() ? leaving : cause, detail);
         }
     }
@@ -715,7 +734,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         LOG.debug(
                 "client={} remote={} reason={} {}", client.id(), client.person().address(), reason.tag(), detail);
         node.meters().ended(reason).increment();
-        stop();
+        stop(Phase.ENDED);
         try {
             session.end(cause, reason, detail, disconnects.newExpirySeconds);
         } finally {
@@ -725,14 +744,14 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
 
     /** The session is parked, and its connection goes on at another gateway. */
     void leave() {
-        stop();
+        stop(Phase.MOVED);
         session.leave();
         channel.flush();
     }
 
-    private void stop() {
+    private void stop(Phase last) {
         releaseAnswers();
-        ended = true;
+        phase = last;
         node.meters().connections.down();
         stopReading();
         cancelCredentialsTimer();
