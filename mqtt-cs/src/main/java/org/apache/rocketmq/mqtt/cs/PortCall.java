@@ -4,11 +4,11 @@ package org.apache.rocketmq.mqtt.cs;
 import io.netty.channel.Channel;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,7 +37,7 @@ public final class PortCall {
                 if (fault == null) {
                     onSuccess.accept(value);
                 } else {
-                    onFailure.accept(causeOf(fault));
+                    onFailure.accept(Stages.causeOf(fault));
                 }
             };
             if (loop.inEventLoop()) {
@@ -64,11 +64,6 @@ public final class PortCall {
         } catch (RuntimeException e) {
             return CompletableFuture.failedStage(e);
         }
-    }
-
-    /** Returns the exception inside a {@link CompletionException}, or the exception itself. */
-    public static Throwable causeOf(Throwable fault) {
-        return fault instanceof CompletionException && fault.getCause() != null ? fault.getCause() : fault;
     }
 
     /** Runs a task for one session. An exception, a bug in the gateway, ends this session alone. */

@@ -216,11 +216,6 @@ public record QueueDefinition(
         return periods.stream().map(BindingPeriod::binding).allMatch(each -> each.isOfQueue() && each.isExact());
     }
 
-    /** Whether the queue may leave out messages of a filter that are in none of its gaps. */
-    public boolean isConditional(TopicFilter filter) {
-        return DottedFilters.isOne(filter) || !isPlain();
-    }
-
     public QueueDefinition bound(TopicFilter filter, StartPoint from) {
         return periods.isEmpty()
                 ? reading(plus(bindings(), filter), periods, from)

@@ -17,13 +17,13 @@ import org.apache.rocketmq.mqtt.common.internal.LoginAttempt;
 import org.apache.rocketmq.mqtt.common.internal.LoginCheck;
 import org.apache.rocketmq.mqtt.common.internal.QueuingAuthenticator;
 import org.apache.rocketmq.mqtt.common.internal.RefusalReason;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
-import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -108,12 +108,12 @@ public final class AuthenticatorChain implements Authenticator, QueuingAuthentic
         private void count(@Nullable Verdict verdict, @Nullable Throwable fault) {
             if (authenticator instanceof QueuingAuthenticator
                     && fault != null
-                    && PortCall.causeOf(fault) instanceof CancellationException) {
+                    && Stages.causeOf(fault) instanceof CancellationException) {
                 return; // the client has left the queue
             }
             Objects.requireNonNull(counters.get(resultOf(verdict))).increment();
             // the authenticators of the gateway log their GatewayExceptions themselves
-            if (fault != null && !(PortCall.causeOf(fault) instanceof GatewayException) && throttle.isDue()) {
+            if (fault != null && !(Stages.causeOf(fault) instanceof GatewayException) && throttle.isDue()) {
                 LOG.error("authenticator={} failed: clients are refused", name, fault);
             }
         }

@@ -23,8 +23,8 @@ import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLHandshakeException;
 import org.apache.rocketmq.mqtt.common.http.HttpEndpoint;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.runtime.HostProcess;
-import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,7 +94,7 @@ final class BoundedHttpClient implements AutoCloseable {
     }
 
     private static boolean isUnanswered(Throwable fault) {
-        Throwable cause = PortCall.causeOf(fault);
+        Throwable cause = Stages.causeOf(fault);
         return cause instanceof IOException
                 && !(cause instanceof ConnectException)
                 && !(cause instanceof HttpTimeoutException)

@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.auth;
 
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +15,8 @@ import org.apache.rocketmq.mqtt.common.internal.AccessFeed;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore.Row;
 import org.apache.rocketmq.mqtt.common.internal.MemoryAccessStore;
+import org.apache.rocketmq.mqtt.common.internal.SharedLookups;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.internal.StoredUser;
 import org.apache.rocketmq.mqtt.common.internal.Tenants;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
@@ -41,9 +40,8 @@ public final class StoredUsers implements AccessFeed.Follower {
     private volatile boolean hasRows = true;
     private volatile List<PasswordHash> sample = List.of();
 
-    // guarded by this
-    private final Map<String, CompletableFuture<Optional<String>>> waiting = new LinkedHashMap<>();
-    private boolean isAsking;
+    private final SharedLookups<Optional<String>> lookups =
+            new SharedLookups<>(new SharedLookups.Limits(1, AccessStore.MAX_NAMES, QUERY_CHARACTERS), this::query);
 
     private StoredUsers(AccessFeed feed, Tenants tenants, Consumer<Predicate<String>> onChange) {
         this.feed = feed;
@@ -87,65 +85,24 @@ public final class StoredUsers implements AccessFeed.Follower {
         if (name.length() > AccessStore.MAX_NAME_LENGTH) {
             return CompletableFuture.completedStage(Optional.empty());
         }
-        CompletableFuture<Optional<String>> found;
-        synchronized (this) {
-            if (waiting.size() >= MAX_WAITING) {
-                return CompletableFuture.failedStage(
+        return lookups.waitingKeys() < MAX_WAITING
+                ? lookups.find(name)
+                : CompletableFuture.failedStage(
                         new GatewayException(Category.RETRY, MAX_WAITING + " users wait for the metadata"));
-            }
-            found = waiting.computeIfAbsent(name, unused -> new CompletableFuture<>());
-            if (isAsking) {
-                return found;
-            }
-            isAsking = true;
-        }
-        askNext();
-        return found;
     }
 
-    private void askNext() {
-        Map<String, CompletableFuture<Optional<String>>> asked = take();
-        if (asked.isEmpty()) {
-            return;
-        }
-        CompletionStage<List<Row>> unused = CompletableFuture.completedStage(List.copyOf(asked.keySet()))
-                .thenCompose(names -> feed.store().find(AccessStore.USERS, names))
-                .whenComplete((rows, fault) -> {
-                    if (fault == null) {
-                        Map<String, String> values = new HashMap<>();
-                        rows.forEach(row -> values.put(row.name(), row.value()));
-                        asked.forEach((name, found) -> found.complete(Optional.ofNullable(values.get(name))));
-                        askNext();
-                    } else {
-                        failAll(asked.values(), fault);
+    private CompletionStage<List<Optional<String>>> query(List<String> names) {
+        return Stages.start(() -> feed.store().find(AccessStore.USERS, names), Runnable::run)
+                .handle((rows, fault) -> {
+                    if (fault != null) {
+                        throw new GatewayException(Category.RETRY, "users cannot be read: " + fault, fault);
                     }
+                    Map<String, String> values = new HashMap<>();
+                    rows.forEach(row -> values.put(row.name(), row.value()));
+                    return names.stream()
+                            .map(name -> Optional.ofNullable(values.get(name)))
+                            .toList();
                 });
-    }
-
-    private synchronized Map<String, CompletableFuture<Optional<String>>> take() {
-        Map<String, CompletableFuture<Optional<String>>> taken = new HashMap<>();
-        var next = waiting.entrySet().iterator();
-        int size = 0;
-        while (next.hasNext() && taken.size() < AccessStore.MAX_NAMES && size < QUERY_CHARACTERS) {
-            var each = next.next();
-            taken.put(each.getKey(), each.getValue());
-            size += each.getKey().length();
-            next.remove();
-        }
-        isAsking = !taken.isEmpty();
-        return taken;
-    }
-
-    /** The waiting names fail too, or each further query would add its time-out to their wait. */
-    private void failAll(Collection<CompletableFuture<Optional<String>>> asked, Throwable fault) {
-        List<CompletableFuture<Optional<String>>> all = new ArrayList<>(asked);
-        synchronized (this) {
-            all.addAll(waiting.values());
-            waiting.clear();
-            isAsking = false;
-        }
-        GatewayException failure = new GatewayException(Category.RETRY, "users cannot be read: " + fault, fault);
-        all.forEach(found -> found.completeExceptionally(failure));
     }
 
     @Override
