@@ -20,7 +20,8 @@ import org.apache.rocketmq.mqtt.common.runtime.Sha256;
  */
 public record SessionField(QueueName name) {
     /**
-     * The gateways that were still sending messages of QoS 2 when a connection ended: their incarnations, by their names.
+     * The gateways that were still sending messages of QoS 2 when a connection ended: their incarnations, by their
+     * names.
      */
     public static final SessionField UNFINISHED_SENDS = named("$unfinished-sends");
 

@@ -17,7 +17,9 @@ import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.jspecify.annotations.Nullable;
 
-/** All that a gateway asks of its store of sessions. The store of a plug-in has an adapter. Any thread; never blocks. */
+/**
+ * All that a gateway asks of its store of sessions. The store of a plug-in has an adapter. Any thread; never blocks.
+ */
 public interface Sessions extends SessionStore {
     /** Replaces no claim of another user. */
     long NO_EPOCH = 0;
@@ -34,8 +36,8 @@ public interface Sessions extends SessionStore {
     CompletionStage<Answer> claim(ClaimRequest request, Person holder, long approvedEpoch, BooleanSupplier isWanted);
 
     /**
-     * Claims a client, but makes a will of {@link #delayWill} due instead of cancelling it. Fails with RETRY, and has no
-     * effect, while the connection of the client moves.
+     * Claims a client, but makes a will of {@link #delayWill} due instead of cancelling it. Fails with RETRY, and has
+     * no effect, while the connection of the client moves.
      */
     CompletionStage<Claimed> claimForOperator(ClaimRequest request);
 
@@ -69,14 +71,16 @@ public interface Sessions extends SessionStore {
      */
     CompletionStage<Void> delayWill(Claim claim, Duration delay);
 
-    /** Whether the store keeps a session, also a clean one, while its connection moves between gateways. A claim of a
+    /**
+     * Whether the store keeps a session, also a clean one, while its connection moves between gateways. A claim of a
      * parked client waits a moment for {@link #unpark}, because the moving connection may hold a DISCONNECT or
-     * acknowledgements. Then it takes the session over as if the client were connected. */
+     * acknowledgements. Then it takes the session over as if the client were connected.
+     */
     boolean canPark();
 
     /**
-     * Ends a claim, but keeps its session, its routes and its will. May be repeated after a failure with category RETRY.
-     * Fails with REFUSED, and has no effect, if the claim is fenced.
+     * Ends a claim, but keeps its session, its routes and its will. May be repeated after a failure with category
+     * RETRY. Fails with REFUSED, and has no effect, if the claim is fenced.
      *
      * @param last changes to apply first; those of a clean claim apply to an empty state
      * @param seal the digest of the ticket that may continue the session
@@ -89,8 +93,8 @@ public interface Sessions extends SessionStore {
      * has the state of a clean session too, which is then deleted: the caller must have asked for the routes of its
      * filters. It need not wait for them.
      *
-     * <p>Fails with REFUSED unless the claim is parked with this seal, so it succeeds once. After a failure with RETRY the
-     * claim is still parked, or it ends like that of a broken connection.
+     * <p>Fails with REFUSED unless the claim is parked with this seal, so it succeeds once. After a failure with RETRY
+     * the claim is still parked, or it ends like that of a broken connection.
      */
     CompletionStage<Claimed> unpark(Claim parked, Payload seal);
 

@@ -12,9 +12,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Like a {@link SharedRequest}, for callers that ask for different keys: the keys that arrive while queries run share the
- * next. After a failure the waiting keys fail too, so that they do not pile up, and each further query does not add its
- * time-out to their wait. Safe for any thread.
+ * Like a {@link SharedRequest}, for callers that ask for different keys: the keys that arrive while queries run share
+ * the next. After a failure the waiting keys fail too, so that they do not pile up, and each further query does not add
+ * its time-out to their wait. Safe for any thread.
  */
 public final class SharedLookups<V> {
     private final Limits limits;

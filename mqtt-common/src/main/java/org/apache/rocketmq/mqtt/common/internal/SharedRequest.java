@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets callers share a request that begins after their calls. One request runs at a time, and the callers that arrive
- * meanwhile share the next. They get its result in the order of their calls, on the thread that completes it. Safe for any
- * thread.
+ * meanwhile share the next. They get its result in the order of their calls, on the thread that completes it. Safe for
+ * any thread.
  */
 public final class SharedRequest<T> {
     private final Supplier<CompletionStage<T>> request;

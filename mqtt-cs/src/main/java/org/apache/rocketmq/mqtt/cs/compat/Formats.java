@@ -9,8 +9,8 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.Ports;
 
 /**
- * What sessions and groups may use, given the oldest release that can run in the cluster. No other class of the protocols
- * knows a {@link Feature}. An answer can only turn to the present format. Safe for any thread; cheap.
+ * What sessions and groups may use, given the oldest release that can run in the cluster. No other class of the
+ * protocols knows a {@link Feature}. An answer can only turn to the present format. Safe for any thread; cheap.
  */
 public record Formats(Nodes nodes) {
     /** Why something is refused. */

@@ -47,8 +47,8 @@ public final class WillFence {
     }
 
     /**
-     * The client has sent DISCONNECT, but its next connection may reach the metadata before the end of this one. The will
-     * then becomes due, and must not be published [MQTT-3.14.4-3].
+     * The client has sent DISCONNECT, but its next connection may reach the metadata before the end of this one. The
+     * will then becomes due, and must not be published [MQTT-3.14.4-3].
      *
      * @param ended completes, on any thread, when the claim has ended in the metadata
      */
@@ -67,7 +67,10 @@ public final class WillFence {
                 });
     }
 
-    /** Without fencing, a {@link #discard} leaves a will that was due already. The client's next gateway may not reach this one. */
+    /**
+     * Without fencing, a {@link #discard} leaves a will that was due already. The client's next gateway may not reach
+     * this one.
+     */
     public void claimEnded(Claim claim, EventExecutor loop) {
         if (isDiscarded(claim) && !store.isFencing()) {
             CompletionStage<Void> unused = Retry.on(loop, pauses).run(failures -> store.discardDue(claim));
@@ -83,7 +86,10 @@ public final class WillFence {
         return discardedEpoch(claim.client()) == claim.epoch();
     }
 
-    /** For a claim that one of this node has ended. Without fencing, a discarded will is due until it is reported as stored. */
+    /**
+     * For a claim that one of this node has ended. Without fencing, a discarded will is due until it is reported as
+     * stored.
+     */
     public CompletionStage<Boolean> isDueAfterTakeover(Claim ended) {
         if (isDiscarded(ended)) {
             return CompletableFuture.completedStage(!store.isFencing());
@@ -105,7 +111,10 @@ public final class WillFence {
         return () -> nodes.isLeaseSure() && leaseLosses.get() == losses;
     }
 
-    /** The permit for an attempt that begins now. Without fencing, one that begins in doubt lasts until the lease is lost. */
+    /**
+     * The permit for an attempt that begins now. Without fencing, one that begins in doubt lasts until the lease is
+     * lost.
+     */
     public BooleanSupplier permit() {
         int losses = leaseLosses.get();
         return store.isFencing() || nodes.isLeaseSure() ? presentLease() : () -> leaseLosses.get() == losses;

@@ -21,8 +21,8 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Completes the store of sessions of a plug-in. It knows no users, tells no node of a claim, and stores each session as a
- * whole. Its connections cannot move, and its wills are not delayed by a drain.
+ * Completes the store of sessions of a plug-in. It knows no users, tells no node of a claim, and stores each session as
+ * a whole. Its connections cannot move, and its wills are not delayed by a drain.
  */
 public class PluginSessions implements Sessions {
     private final SessionStore store;

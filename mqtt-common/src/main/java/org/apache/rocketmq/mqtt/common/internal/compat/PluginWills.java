@@ -9,7 +9,9 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
 import org.apache.rocketmq.mqtt.common.port.WillStore;
 
-/** Completes the store of wills of a plug-in. It cannot withdraw a will, so each one stays due to the node that got it. */
+/**
+ * Completes the store of wills of a plug-in. It cannot withdraw a will, so each one stays due to the node that got it.
+ */
 public record PluginWills(WillStore store) implements Wills {
 
     public static Wills complete(WillStore store) {
