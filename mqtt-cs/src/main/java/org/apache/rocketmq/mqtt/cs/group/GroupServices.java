@@ -4,9 +4,10 @@ package org.apache.rocketmq.mqtt.cs.group;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.function.BiConsumer;
 import org.apache.rocketmq.mqtt.common.internal.Host;
-import org.apache.rocketmq.mqtt.common.internal.SessionParking;
+import org.apache.rocketmq.mqtt.common.internal.compat.PluginSessions;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.Ports;
+import org.apache.rocketmq.mqtt.cs.compat.Formats;
 import org.apache.rocketmq.mqtt.cs.deliver.EventLoopDelivery;
 import org.apache.rocketmq.mqtt.cs.persist.CommitTimer;
 
@@ -29,12 +30,16 @@ public record GroupServices(
         return delivery.host();
     }
 
+    Formats formats() {
+        return Formats.of(ports);
+    }
+
     long nanoTime() {
         return executor.ticker().nanoTime();
     }
 
     /** Whether all gateways know moves and a {@link GroupHandover}. */
     boolean canHandOver() {
-        return ports.sessions() instanceof SessionParking parking && parking.canPark();
+        return PluginSessions.complete(ports.sessions()).canPark();
     }
 }

@@ -9,12 +9,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.apache.rocketmq.mqtt.common.internal.ClaimBarrier;
-import org.apache.rocketmq.mqtt.common.internal.LargeSessions;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
@@ -24,6 +21,7 @@ import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.Slices;
 import org.apache.rocketmq.mqtt.cs.codec.InboundFlow.HoldReason;
 import org.apache.rocketmq.mqtt.cs.codec.PacketDecoder;
+import org.apache.rocketmq.mqtt.cs.compat.Formats;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryMove;
 import org.jspecify.annotations.Nullable;
 
@@ -128,8 +126,8 @@ final class Departure extends ChannelInboundHandlerAdapter {
         if (step != Step.NONE) {
             return;
         }
-        if (!node.canMoveSessions()) {
-            giveUp(Feature.NOT_YET);
+        if (!node.sessions().canPark()) {
+            giveUp(Formats.NOT_YET);
         } else if (!isRequired
                 && (awaitsClient() || isLarge() || !node.ports().nodes().isLeaseSure())) {
             stay();
@@ -137,10 +135,9 @@ final class Departure extends ChannelInboundHandlerAdapter {
             step = Step.AWAITS_CLIENT;
             node.meters().leaving.up();
             begunAt = now();
-            if (!isRequired
-                    && !node.settings().restarts().movesAfterEachPacket()
-                    && node.ports().sessions() instanceof ClaimBarrier store) {
-                clusterAnswers = store.claimsKnownToAll()
+            if (!isRequired && !node.settings().restarts().movesAfterEachPacket()) {
+                clusterAnswers = node.sessions()
+                        .claimsKnownToAll()
                         .handle((done, fault) -> fault == null)
                         .toCompletableFuture();
             }
@@ -258,7 +255,7 @@ final class Departure extends ChannelInboundHandlerAdapter {
     private void park() {
         handler.releaseAnswers();
         step = Step.PARKS;
-        session.isParking = true;
+        session.park();
         List<SubscriptionState> unstored = ownership.isStored() ? List.of() : List.copyOf(session.subscriptions.all());
         List<SessionChange> changes = new ArrayList<>();
         unstored.forEach(each -> changes.add(each.parked(node.ports().queues())));
@@ -299,14 +296,13 @@ final class Departure extends ChannelInboundHandlerAdapter {
                 .filter(each -> each.delivery != null)
                 .map(each -> each.filter)
                 .toList();
-        return node.ports().sessions() instanceof LargeSessions store && store.keepsRoutes(filters)
-                ? List.of()
-                : filters;
+        return node.sessions().keepsRoutes(filters) ? List.of() : filters;
     }
 
     private void parked(FrontConnection.Handover handover, Payload seal) {
-        if (handler.endReason != null) {
-            ownership.endParked(seal, handler.endReason);
+        DisconnectReason endReason = handler.endReason();
+        if (endReason != null) {
+            ownership.endParked(seal, endReason);
             return;
         }
         confirmArrival();

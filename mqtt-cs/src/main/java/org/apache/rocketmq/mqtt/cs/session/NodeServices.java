@@ -5,14 +5,15 @@ import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 import org.apache.rocketmq.mqtt.common.internal.RetainedOrder;
-import org.apache.rocketmq.mqtt.common.internal.SessionParking;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+import org.apache.rocketmq.mqtt.common.internal.Sessions;
+import org.apache.rocketmq.mqtt.common.internal.compat.PluginSessions;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.Observation;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.access.AutoSubscriptions;
 import org.apache.rocketmq.mqtt.cs.access.LateChecks;
 import org.apache.rocketmq.mqtt.cs.access.Permissions;
+import org.apache.rocketmq.mqtt.cs.compat.Formats;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryMeters;
 import org.apache.rocketmq.mqtt.cs.group.SharedGroups;
 import org.apache.rocketmq.mqtt.cs.guard.ConnectionLimiter;
@@ -95,7 +96,7 @@ public record NodeServices(
         SubscribeChecks subscribeChecks = new SubscribeChecks(
                 permissions,
                 settings.maxSubscriptionsPerClient(),
-                ports.sessions(),
+                PluginSessions.complete(ports.sessions()),
                 new SubscriptionMemory(Runtime.getRuntime().maxMemory() / 2));
         return new NodeServices(
                 host,
@@ -111,7 +112,7 @@ public record NodeServices(
                         ports.queues(),
                         devices.replays(),
                         ports.retained(),
-                        () -> ports.nodes().allSupport(Feature.FLEETS),
+                        Formats.of(ports)::hasRetainedReferences,
                         ports.meters()),
                 registry,
                 new SharedGroups(ports.peers(), ports.nodes(), ports.meters()),
@@ -130,9 +131,12 @@ public record NodeServices(
                 new TenantRates(host, devices.quotas(), devices.tenants()));
     }
 
-    /** Whether connections can leave this gateway and arrive at it. */
-    boolean canMoveSessions() {
-        return ports.sessions() instanceof SessionParking parking && parking.canPark();
+    Formats formats() {
+        return Formats.of(ports);
+    }
+
+    Sessions sessions() {
+        return PluginSessions.complete(ports.sessions());
     }
 
     /** Whether large sessions are being parked, and the metadata can take them. */

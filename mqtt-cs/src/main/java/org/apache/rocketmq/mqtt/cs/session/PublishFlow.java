@@ -5,6 +5,7 @@ import static org.apache.rocketmq.mqtt.cs.ProtocolOptions.MAX_UNRELEASED;
 
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -12,7 +13,7 @@ import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.DelayedTopic;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore.Retaining;
-import org.apache.rocketmq.mqtt.common.internal.UnfinishedSends;
+import org.apache.rocketmq.mqtt.common.internal.SessionField;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
@@ -22,7 +23,6 @@ import org.apache.rocketmq.mqtt.common.model.TraceStep.Kind;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.PublishHistory;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
@@ -67,7 +67,7 @@ final class PublishFlow {
     /** Whether a message was left for the client to send again. */
     private boolean hasDropped;
 
-    private UnfinishedSends unfinished = UnfinishedSends.NONE;
+    private Map<String, Long> unfinished = Map.of();
 
     /** Null until a persistent session publishes at QoS 2. */
     private @Nullable RecordQueue records;
@@ -106,7 +106,8 @@ final class PublishFlow {
 
     /** Continues the messages of QoS 2 that earlier connections received and the client has not released. */
     void resume(SessionState state) {
-        unfinished = UnfinishedSends.in(state);
+        unfinished =
+                SessionField.UNFINISHED_SENDS.isIn(state) ? SessionField.UNFINISHED_SENDS.valuesIn(state) : Map.of();
         if (state.received().isEmpty()) {
             forgetUnfinished();
         } else {
@@ -122,9 +123,9 @@ final class PublishFlow {
     }
 
     private void forgetUnfinished() {
-        if (!unfinished.equals(UnfinishedSends.NONE) && !connection.hasEnded()) {
-            unfinished = UnfinishedSends.NONE;
-            writer.add(UnfinishedSends.REMOVAL);
+        if (!unfinished.isEmpty() && !connection.hasEnded()) {
+            unfinished = Map.of();
+            writer.add(SessionField.UNFINISHED_SENDS.removal());
         }
     }
 
@@ -141,7 +142,7 @@ final class PublishFlow {
     private ReceivedPacketIds received() {
         if (received == null) {
             received = new ReceivedPacketIds(
-                    connection, node.ports().nodes(), writer, slot.claim().epoch());
+                    connection, node.formats(), writer, slot.claim().epoch());
         }
         return received;
     }
@@ -314,14 +315,13 @@ final class PublishFlow {
 
     /**
      * A message that is stored while this connection has its lease and its client is the first copy, which readers deliver
-     * too. Otherwise the next connection may have stored it before. Earlier releases forget in a crash that they have sent
-     * it from memory. Any thread.
+     * too. Otherwise the next connection may have stored it before. Any thread.
      */
     private boolean allowsQos2FromMemory() {
         return node.ports().nodes().isLeaseSure() // first, because only this can become true again
                 && !slot.hasLostLease()
                 && !permit.hasEnded()
-                && node.ports().nodes().allSupport(Feature.FLEETS)
+                && node.formats().sendsQos2FromMemory()
                 && node.ports().sessions().storesSentAhead();
     }
 
