@@ -24,6 +24,13 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
+      <!-- mqtt-common needs it, and has no list of dependencies when it is installed from the archive. -->
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+      <version>2.0.20</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
       <version>1.0.1</version>
