@@ -331,6 +331,7 @@
                     <ant antfile="src/main/ant/libraries.xml" dir="${project.basedir}" target="libraries"/>
                     <ant antfile="src/main/ant/pages.xml" dir="${project.basedir}" target="pages"/>
                     <ant antfile="src/main/ant/debian.xml" dir="${project.basedir}" target="units"/>
+                    <ant antfile="src/main/ant/debian.xml" dir="${project.basedir}" target="man"/>
                   </target>
                 </configuration>
               </execution>
@@ -481,6 +482,16 @@
                       <mapper><type>perm</type><prefix>/usr/share/doc/rocketmq-mqtt</prefix></mapper>
                     </data>
                     <data>
+                      <type>file</type>
+                      <src>${project.build.directory}/debian/rocketmq-mqtt.1.gz</src>
+                      <mapper><type>perm</type><prefix>/usr/share/man/man1</prefix></mapper>
+                    </data>
+                    <data>
+                      <type>file</type>
+                      <src>${project.basedir}/debian/lintian-overrides</src>
+                      <dst>/usr/share/lintian/overrides/rocketmq-mqtt</dst>
+                    </data>
+                    <data>
                       <type>directory</type>
                       <src>${project.build.directory}/debian/units</src>
                       <mapper><type>perm</type><prefix>/usr/lib/systemd/system</prefix></mapper>
@@ -516,6 +527,10 @@
                     <data><type>link</type><linkName>/usr/bin/rocketmq-mqtt-meta</linkName><linkTarget>../share/rocketmq-mqtt/command</linkTarget></data>
                     <data><type>link</type><linkName>/usr/bin/rocketmq-mqtt-front</linkName><linkTarget>../share/rocketmq-mqtt/command</linkTarget></data>
                     <data><type>link</type><linkName>/usr/bin/rocketmq-mqtt-mqadmin</linkName><linkTarget>../share/rocketmq-mqtt/command</linkTarget></data>
+                    <data><type>link</type><linkName>/usr/share/man/man1/mqttctl.1.gz</linkName><linkTarget>rocketmq-mqtt.1.gz</linkTarget></data>
+                    <data><type>link</type><linkName>/usr/share/man/man1/rocketmq-mqtt-meta.1.gz</linkName><linkTarget>rocketmq-mqtt.1.gz</linkTarget></data>
+                    <data><type>link</type><linkName>/usr/share/man/man1/rocketmq-mqtt-front.1.gz</linkName><linkTarget>rocketmq-mqtt.1.gz</linkTarget></data>
+                    <data><type>link</type><linkName>/usr/share/man/man1/rocketmq-mqtt-mqadmin.1.gz</linkName><linkTarget>rocketmq-mqtt.1.gz</linkTarget></data>
                   </dataSet>
                 </configuration>
               </execution>

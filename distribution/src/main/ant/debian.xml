@@ -1,7 +1,8 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- SPDX-License-Identifier: Apache-2.0 -->
-<!-- Writes the units of the Debian package: those of the archive, with its folders. -->
+<!-- Writes files of the Debian package. -->
 <project name="debian">
+  <!-- The units of the archive, with the folders of the package. -->
   <target name="units">
     <copy todir="target/debian/units" encoding="UTF-8" overwrite="true">
       <fileset dir="systemd"/>
@@ -11,5 +12,10 @@
         <replacestring from="ProtectSystem=full" to="ProtectSystem=full&#10;ReadWritePaths=/etc/rocketmq-mqtt"/>
       </filterchain>
     </copy>
+  </target>
+
+  <target name="man">
+    <mkdir dir="target/debian"/>
+    <gzip src="debian/rocketmq-mqtt.1" destfile="target/debian/rocketmq-mqtt.1.gz"/>
   </target>
 </project>

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
 import org.apache.rocketmq.mqtt.launcher.Outcome;
 import org.apache.rocketmq.mqtt.launcher.release.Build;
 import org.junit.jupiter.api.BeforeAll;
@@ -93,6 +94,18 @@ final class DebianPackageTest {
                 .doesNotContain("/opt/");
         assertThat(root.resolve(PROGRAM + "/bin/" + script)).isExecutable();
         assertThat(root.resolve("usr/bin/" + name)).isExecutable();
+    }
+
+    @Test
+    void eachCommandHasAManPage() throws IOException {
+        assertThat(names(root.resolve("usr/bin"))).isNotEmpty().allSatisfy(command -> {
+            Path page = root.resolve("usr/share/man/man1/" + command + ".1.gz");
+            try (InputStream text = new GZIPInputStream(Files.newInputStream(page))) {
+                assertThat(new String(text.readAllBytes(), StandardCharsets.UTF_8).replace("\\-", "-"))
+                        .contains("\n.B " + command + "\n", "--help", "/" + PROGRAM + "/docs/README.md");
+            }
+        });
+        assertThat(root.resolve(PROGRAM + "/docs/README.md")).isRegularFile();
     }
 
     @ParameterizedTest
