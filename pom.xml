@@ -840,9 +840,11 @@
       <modules>
         <module>mqtt-embedded/rocketmq-4.9</module>
         <module>mqtt-embedded/proxy</module>
+        <module>mqtt-embedded/kafka</module>
         <module>mqtt-example/grpc</module>
         <module>mqtt-example/spring</module>
         <module>mqtt-example/rabbit</module>
+        <module>mqtt-example/flink</module>
       </modules>
     </profile>
     <profile>
@@ -861,6 +863,7 @@
         <module>mqtt-example/grpc</module>
         <module>mqtt-example/spring</module>
         <module>mqtt-example/rabbit</module>
+        <module>mqtt-example/flink</module>
       </modules>
       <build>
         <defaultGoal>spotless:check test-compile</defaultGoal>
