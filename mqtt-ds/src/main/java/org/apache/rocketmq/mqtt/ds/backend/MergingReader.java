@@ -21,7 +21,7 @@ import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
-import org.apache.rocketmq.mqtt.ds.backend.MergedQueues.Pulled;
+import org.apache.rocketmq.mqtt.ds.backend.TopicPuller.Pulled;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
@@ -64,7 +64,7 @@ final class MergingReader {
     private boolean isWaitingForHandler;
 
     private @Nullable Progress progress; // null until the offsets are found
-    private @Nullable MergedQueues merged;
+    private @Nullable TopicPuller puller;
     private boolean isBusy; // finds the offsets, or prepares messages
     private @Nullable Batch open; // takes further messages
     private boolean isFinishing; // a batch has ended, and is not done
@@ -159,7 +159,7 @@ final class MergingReader {
                 .toList();
         change = null;
         progress = null;
-        merged = null;
+        puller = null;
         next.done.complete(null);
     }
 
@@ -242,8 +242,8 @@ final class MergingReader {
             return;
         }
 
-        MergedQueues reading = merged == null ? open(at) : merged;
-        merged = reading;
+        TopicPuller reading = puller == null ? open(at) : puller;
+        puller = reading;
         List<Pulled> batch = reading.take();
         if (batch.isEmpty()) {
             at.taken = reading.offsets();
@@ -258,7 +258,7 @@ final class MergingReader {
         }
         for (CompletionStage<Runnable> request : reading.request()) {
             request.whenComplete((answer, fault) -> inTurn(() -> {
-                if (reading.equals(merged) && !isOutdated(at)) {
+                if (reading.equals(puller) && !isOutdated(at)) {
                     throwIfFailed(fault);
                     answer.run();
                 }
@@ -293,10 +293,10 @@ final class MergingReader {
         }
     }
 
-    private MergedQueues open(Progress at) {
+    private TopicPuller open(Progress at) {
         List<Job> all = jobs;
         BackendMessageHandler widest = all.get(all.size() - 1).handler();
-        return new MergedQueues(
+        return new TopicPuller(
                 indexes()
                         .mapToObj(i -> new PulledQueue(
                                 queues.get(i),
@@ -332,7 +332,7 @@ final class MergingReader {
 
     private void findOffsets() {
         progress = null;
-        merged = null;
+        puller = null;
         long base = broker.counted(0);
         List<Job> asked = jobs;
         List<List<CompletableFuture<Found>>> found = asked.stream()
@@ -554,10 +554,10 @@ final class MergingReader {
 
     /** The messages that wait are pulled again. */
     private @Nullable Void pauseAfter(Throwable fault) {
-        if ((merged != null && merged.hasLostMessages()) || isDeleted(fault)) {
+        if ((puller != null && puller.hasLostMessages()) || isDeleted(fault)) {
             progress = null;
         }
-        merged = null;
+        puller = null;
         if (isPaused) {
             return null;
         }

@@ -13,6 +13,7 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.pull.ConsumeQueue;
+import org.apache.rocketmq.mqtt.ds.broker.pull.LogMerge;
 import org.apache.rocketmq.mqtt.ds.format.InnerBatches;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.jspecify.annotations.Nullable;
@@ -22,9 +23,9 @@ import org.slf4j.LoggerFactory;
 /**
  * The messages that were pulled from one consume queue and wait for their turn, and how far the queue is known. It has a
  * pull that the broker may hold, and beside it one that the broker answers at once. So it keeps the messages of at most two
- * pulls, and a few more. Owned by {@link MergedQueues}.
+ * pulls, and a few more. Owned by {@link TopicPuller}.
  */
-final class PulledQueue {
+final class PulledQueue implements LogMerge.Queue {
 
     /** After so many messages in a row that it does not need, the reader {@linkplain PullPauses pauses} between its pulls. */
     static final int SKIPPED_BEFORE_PAUSES = 64;
@@ -75,9 +76,9 @@ final class PulledQueue {
         this.pauses = pauses;
     }
 
-    /** The commit-log offset of the first waiting message; the highest number if there is none. */
-    long first() {
-        return waiting.isEmpty() ? Long.MAX_VALUE : waiting.getFirst().getCommitLogOffset();
+    @Override
+    public long first() {
+        return waiting.isEmpty() ? LogMerge.EMPTY : waiting.getFirst().getCommitLogOffset();
     }
 
     MessageExt removeFirst() {
@@ -101,9 +102,9 @@ final class PulledQueue {
         return hasLostMessages;
     }
 
-    /** Whether a message at a commit-log offset must wait, because this queue may have an earlier one at the broker. */
-    boolean holdsBack(long logOffset) {
-        return logOffset != Long.MAX_VALUE && waiting.isEmpty() && completeTo < logOffset;
+    @Override
+    public long completeBefore() {
+        return completeTo + 1;
     }
 
     /** Whether only the broker can tell if there is anything to pull. */

@@ -77,7 +77,7 @@ public final class BucketIndex {
                                     new Found(offset, end.get(), page.positionBehindEarlier(offset)));
                 });
         return found.thenApply(result -> {
-            if (result.end() - result.offset() >= MergedQueue.BACKLOG) {
+            if (result.end() - result.offset() >= QueueWithBucket.BACKLOG) {
                 backlogEnds.put(bucket, result.end());
             }
             return result;

@@ -62,7 +62,7 @@ public final class LightQueue {
     }
 
     /** What a merged queue remembers holds only for one log. */
-    private record View(ReadSource source, MergedQueue merged) {}
+    private record View(ReadSource source, QueueWithBucket merged) {}
 
     private record Joined(ReadSource source, JoinedQueue queue) {}
 
@@ -208,7 +208,7 @@ public final class LightQueue {
     private CompletionStage<Found> locateInBucket(long position) {
         Stored bucket = new Stored(bucket());
         Supplier<CompletionStage<Found>> search = () -> bucket.end()
-                .thenCompose(end -> end < MergedQueue.BACKLOG
+                .thenCompose(end -> end < QueueWithBucket.BACKLOG
                         ? new TailSearch(calls, bucket.queue, position, listener, ofOthers -> {}, null).runFrom(0, end)
                         : bucket.locateBefore(position, end));
         return index == null ? search.get() : index.locate(bucket.queue, position, search);
@@ -381,7 +381,7 @@ public final class LightQueue {
     private <T> CompletionStage<T> ask(
             Supplier<CompletionStage<T>> ofOwn,
             ToLongFunction<T> endIn,
-            Function<MergedQueue, CompletionStage<T>> ofBoth) {
+            Function<QueueWithBucket, CompletionStage<T>> ofBoth) {
         if (!buckets.isUnused()) {
             return askBoth(ofBoth);
         }
@@ -394,9 +394,9 @@ public final class LightQueue {
         });
     }
 
-    private <T> CompletionStage<T> askBoth(Function<MergedQueue, CompletionStage<T>> request) {
+    private <T> CompletionStage<T> askBoth(Function<QueueWithBucket, CompletionStage<T>> request) {
         ReadSource source = broker().readSource();
-        MergedQueue merged = viewOf(source);
+        QueueWithBucket merged = viewOf(source);
         long alone = endAlone;
         if (alone != 0 && source.serverId() == MixAll.MASTER_ID) { // a slave may lack entries
             endAlone = 0;
@@ -413,11 +413,11 @@ public final class LightQueue {
         });
     }
 
-    private MergedQueue viewOf(ReadSource source) {
+    private QueueWithBucket viewOf(ReadSource source) {
         View known = view;
         if (known == null || !known.source.equals(source)) {
             QueueAddress bucket = bucket();
-            known = new View(source, new MergedQueue(new Stored(own), new Stored(bucket), this::has));
+            known = new View(source, new QueueWithBucket(new Stored(own), new Stored(bucket), this::has));
             known.merged.expectBucketEnd(index == null ? 0 : index.backlogEnd(bucket));
             view = known;
         }

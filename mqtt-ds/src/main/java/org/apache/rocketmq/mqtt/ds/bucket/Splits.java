@@ -8,7 +8,7 @@ import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers for recently read offsets of a {@link MergedQueue} where they are in its two parts, which saves the search.
+ * Remembers for recently read offsets of a {@link QueueWithBucket} where they are in its two parts, which saves the search.
  * For other offsets, the ends of the parts show whether one was deleted since. Guarded by this.
  */
 final class Splits {

@@ -40,7 +40,7 @@ final class BrokerReplay {
     private long position;
 
     /** Null while all messages come from the tail. */
-    private @Nullable MergedScan scan;
+    private @Nullable TopicScan scan;
 
     /** How far the log was known when the scan came near its end; -1 before. */
     private long nearEnd = -1;
@@ -90,7 +90,7 @@ final class BrokerReplay {
         next = null;
         nearEnd = -1;
         ReplayPosition since = ReplayPosition.since(sinceMillis);
-        scan = new MergedScan(
+        scan = new TopicScan(
                 context, history, broker, position < 0 ? since : since.with(broker.name(), position), isWanted);
     }
 
@@ -155,7 +155,7 @@ final class BrokerReplay {
         }
     }
 
-    private @Nullable LogEntry fromScan(MergedScan source) {
+    private @Nullable LogEntry fromScan(TopicScan source) {
         if (source.isOutdated()) {
             startScan();
             return fromScan(Objects.requireNonNull(scan));
@@ -185,7 +185,7 @@ final class BrokerReplay {
         return null;
     }
 
-    private void read(MergedScan source) {
+    private void read(TopicScan source) {
         isReading = true;
         long before = source.reached();
         CompletionStage<Integer> unused = context.inTurn(
@@ -209,7 +209,7 @@ final class BrokerReplay {
                         context.thread);
     }
 
-    private CompletionStage<Integer> step(MergedScan source) {
+    private CompletionStage<Integer> step(TopicScan source) {
         long added = source.added();
         long skips = source.skips();
         return source.step(false).whenComplete((examined, fault) -> {

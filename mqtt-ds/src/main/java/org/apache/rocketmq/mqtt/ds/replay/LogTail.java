@@ -33,7 +33,7 @@ final class LogTail {
     private final FilterIndex filters = new FilterIndex();
     private final Map<TopicFilter, List<BrokerReplay>> readers = new HashMap<>();
     private final Set<QueueScan> held = new HashSet<>();
-    private MergedScan scan;
+    private TopicScan scan;
 
     /** Messages before it are not passed on. */
     private long start;
@@ -52,9 +52,9 @@ final class LogTail {
         this.scan = newScan();
     }
 
-    private MergedScan newScan() {
+    private TopicScan newScan() {
         start = reached;
-        return new MergedScan(
+        return new TopicScan(
                 context, history, broker, ReplayPosition.since(0).with(broker.name(), start), topic -> true);
     }
 

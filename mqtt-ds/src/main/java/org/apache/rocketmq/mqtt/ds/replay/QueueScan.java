@@ -16,11 +16,12 @@ import org.apache.rocketmq.mqtt.ds.broker.LogPositions;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.ReadSource;
+import org.apache.rocketmq.mqtt.ds.broker.pull.LogMerge;
 import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch;
 import org.jspecify.annotations.Nullable;
 
-/** Reads one consume queue forwards, for a {@link MergedScan}. One read at a time. */
-final class QueueScan {
+/** Reads one consume queue forwards, for a {@link TopicScan}. One read at a time. */
+final class QueueScan implements LogMerge.Queue {
     /** As many as a broker returns for a pull. */
     private static final int PER_PULL = 32;
 
@@ -86,9 +87,14 @@ final class QueueScan {
         this.isWanted = isWanted;
     }
 
-    @Nullable
-    LogEntry peek() {
-        return entries.peek();
+    @Override
+    public long first() {
+        return entries.isEmpty() ? LogMerge.EMPTY : entries.getFirst().position();
+    }
+
+    @Override
+    public long completeBefore() {
+        return completeTo;
     }
 
     LogEntry remove() {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-final class MergedQueueTest {
+final class QueueWithBucketTest {
 
     private static final long MESSAGE_BYTES = 100;
 
@@ -87,7 +87,7 @@ final class MergedQueueTest {
                 (random.nextDouble() < shareOfOwn ? own : bucket).store();
             }
         };
-        MergedQueue queue = merged();
+        QueueWithBucket queue = merged();
         List<MessageExt> read = new ArrayList<>();
         while (read.size() < 1_000) {
             PullResponse pulled = pull(queue, read.size(), 1 + random.nextInt(8));
@@ -124,7 +124,7 @@ final class MergedQueueTest {
             store("b");
             AtomicInteger left = new AtomicInteger(answers);
             beforeEachAnswer = () -> store(left.getAndDecrement() == 0 ? late : "");
-            MergedQueue queue = merged();
+            QueueWithBucket queue = merged();
 
             int offset = (int) locate(queue, 100 * MESSAGE_BYTES);
             beforeEachAnswer = () -> {};
@@ -137,7 +137,7 @@ final class MergedQueueTest {
     @Test
     void readsFromALocatedOffsetWithOnePullOfEachPart() {
         store("obbooobbbbobo");
-        MergedQueue queue = merged();
+        QueueWithBucket queue = merged();
 
         PullResponse pulled = pull(queue, locate(queue, 8 * MESSAGE_BYTES), 32);
 
@@ -164,7 +164,7 @@ final class MergedQueueTest {
     @Test
     void doesNotCreateTheOwnQueueByAPull() {
         store("bb");
-        MergedQueue queue = merged();
+        QueueWithBucket queue = merged();
         assertThat(readAll(queue, 0)).hasSize(2);
         assertThat(pull(queue, 2, 1).outcome()).isEqualTo(Outcome.NOTHING_NEW);
         assertThat(own.pulls).isZero();
@@ -173,7 +173,7 @@ final class MergedQueueTest {
     @Test
     void reportsThatOffsetsHaveChangedWhenTheOwnQueueWasDeleted() {
         store("oobb");
-        MergedQueue queue = merged();
+        QueueWithBucket queue = merged();
         assertThat(readAll(queue, 0)).hasSize(4);
         own.entries.clear();
         store("bbb");
@@ -187,7 +187,7 @@ final class MergedQueueTest {
     @ValueSource(strings = {"bb", "oo"})
     void reportsThatALocatedOffsetHasChangedWhenThePartWithoutNewEntriesWasDeleted(String later) {
         store("oobb");
-        MergedQueue queue = merged();
+        QueueWithBucket queue = merged();
         long offset = locate(queue, 4 * MESSAGE_BYTES);
         (later.equals("bb") ? own : bucket).entries.clear();
         store(later);
@@ -199,12 +199,12 @@ final class MergedQueueTest {
         assertThat(readAll(queue, locate(queue, 4 * MESSAGE_BYTES))).isEqualTo(log.subList(4, 6));
     }
 
-    private static long locate(MergedQueue queue, long position) {
+    private static long locate(QueueWithBucket queue, long position) {
         return queue.locate(position).toCompletableFuture().join().offset();
     }
 
-    private MergedQueue merged() {
-        return new MergedQueue(own, bucket, entry -> true);
+    private QueueWithBucket merged() {
+        return new QueueWithBucket(own, bucket, entry -> true);
     }
 
     /** @param parts {@code o} for a message in the own queue, {@code b} for one in the bucket */
@@ -212,7 +212,7 @@ final class MergedQueueTest {
         parts.chars().forEach(part -> (part == 'o' ? own : bucket).store());
     }
 
-    private static List<MessageExt> readAll(MergedQueue queue, long from) {
+    private static List<MessageExt> readAll(QueueWithBucket queue, long from) {
         List<MessageExt> read = new ArrayList<>();
         List<MessageExt> page;
         do {
@@ -221,7 +221,7 @@ final class MergedQueueTest {
         return read;
     }
 
-    private static PullResponse pull(MergedQueue queue, long offset, int max) {
+    private static PullResponse pull(QueueWithBucket queue, long offset, int max) {
         return queue.pull(offset, max).toCompletableFuture().join();
     }
 

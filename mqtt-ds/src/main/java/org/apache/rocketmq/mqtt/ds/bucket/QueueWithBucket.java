@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * before an entry of an earlier answer. The parts are therefore asked one after the other, and entries behind the last
  * one of the first answer are left for later. Both parts must be read from one server. Thread-safe.
  */
-final class MergedQueue implements OffsetQueue {
+final class QueueWithBucket implements OffsetQueue {
 
     /** The place in the log of an entry that has expired: before all others. */
     private static final long EXPIRED = -1;
@@ -126,7 +126,7 @@ final class MergedQueue implements OffsetQueue {
     }
 
     /** @param isWanted false for entries that are in the bucket for other queues */
-    MergedQueue(OffsetQueue own, OffsetQueue bucket, Predicate<MessageExt> isWanted) {
+    QueueWithBucket(OffsetQueue own, OffsetQueue bucket, Predicate<MessageExt> isWanted) {
         this.own = new Part(own);
         this.bucket = new Part(bucket);
         this.isWanted = isWanted;

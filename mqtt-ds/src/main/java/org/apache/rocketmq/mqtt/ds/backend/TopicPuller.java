@@ -8,18 +8,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.apache.rocketmq.mqtt.ds.broker.pull.LogMerge;
 
 /**
- * Merges consume queues of one topic and broker in the order of the commit log. A message waits until no other queue can
- * have an earlier one. A later message in that queue proves it. So does the queue's end, if it is requested after the
- * message was seen, because a broker fills its queues in the order of its log. One request tells the ends of all queues,
- * for all messages seen so far. A message that directly follows the last one in the log needs no such proof.
+ * Pulls the new messages of one topic and broker for a {@link LogMerge}. A queue is complete up to its last message. It is
+ * complete up to a message of another queue if its end is requested after that message was seen, because a broker fills
+ * its queues in the order of its log. One request tells the ends of all queues, for all messages seen so far. A message
+ * that directly follows the last one in the log needs no such proof.
  *
  * <p>Owned by a {@link MergingReader}, which drops it after a failure.
  */
-final class MergedQueues {
+final class TopicPuller {
 
     private final List<PulledQueue> queues;
+    private final LogMerge<PulledQueue> merge;
     private final ShardContext context;
     private boolean isAskingForEnds;
     private volatile long otherQueues; // with messages, as the broker has told last
@@ -28,33 +30,23 @@ final class MergedQueues {
     /** @param queue index of its queue */
     record Pulled(MessageExt message, int queue) {}
 
-    MergedQueues(List<PulledQueue> queues, ShardContext context) {
+    TopicPuller(List<PulledQueue> queues, ShardContext context) {
         this.queues = queues;
+        this.merge = new LogMerge<>(queues);
         this.context = context;
     }
 
     /** Removes the messages that no other can precede, in their order, up to the first that must wait. */
     List<Pulled> take() {
         List<Pulled> taken = new ArrayList<>(0);
-        for (int queue = earliest(); isDue(queues.get(queue).first()); queue = earliest()) {
-            MessageExt message = queues.get(queue).removeFirst();
+        for (PulledQueue queue = merge.earliest();
+                queue.first() == behindLast || merge.isDue(queue.first());
+                queue = merge.earliest()) {
+            MessageExt message = queue.removeFirst();
             behindLast = message.getCommitLogOffset() + message.getStoreSize();
-            taken.add(new Pulled(message, queue));
+            taken.add(new Pulled(message, queues.indexOf(queue)));
         }
         return taken;
-    }
-
-    private int earliest() {
-        int earliest = 0;
-        for (int i = 1; i < queues.size(); i++) {
-            earliest = queues.get(i).first() < queues.get(earliest).first() ? i : earliest;
-        }
-        return earliest;
-    }
-
-    private boolean isDue(long logOffset) {
-        return logOffset == behindLast
-                || (logOffset != Long.MAX_VALUE && queues.stream().noneMatch(queue -> queue.holdsBack(logOffset)));
     }
 
     /** For each queue, the offset behind the messages that were taken. */
@@ -64,7 +56,7 @@ final class MergedQueues {
 
     /** Whether each queue could be read, and no message waits. */
     boolean isIdle() {
-        return queues.stream().allMatch(queue -> queue.isAnswered() && queue.first() == Long.MAX_VALUE);
+        return queues.stream().allMatch(queue -> queue.isAnswered() && queue.first() == LogMerge.EMPTY);
     }
 
     boolean hasLostMessages() {
@@ -73,7 +65,7 @@ final class MergedQueues {
 
     /** Starts the requests that are due. Each completes with a change of this object, which its owner applies. */
     List<CompletionStage<Runnable>> request() {
-        long earliest = queues.get(earliest()).first();
+        long earliest = merge.earliest().first();
         long seen = queues.stream().mapToLong(PulledQueue::seenTo).max().orElseThrow();
         List<CompletionStage<Runnable>> started = new ArrayList<>(1);
         if (!isAskingForEnds && queues.stream().anyMatch(queue -> queue.holdsBack(earliest) && queue.seemsAtEnd())) {

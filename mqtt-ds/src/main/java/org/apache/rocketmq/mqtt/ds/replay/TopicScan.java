@@ -4,7 +4,6 @@ package org.apache.rocketmq.mqtt.ds.replay;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -16,15 +15,15 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Markers;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.ReadSource;
+import org.apache.rocketmq.mqtt.ds.broker.pull.LogMerge;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges the consume queues that a parent topic has at one broker, in the order of the commit log. So one log position
- * says how far a reader is. A message waits until no queue can have an earlier one: a broker fills its queues in the order
- * of the log, so a queue that is empty after a message was seen has nothing before it. That holds
- * only for one server, since a slave can be behind. One step at a time.
+ * Reads the consume queues that a parent topic has at one broker for a {@link LogMerge}, so one log position says how far a
+ * reader is. A broker fills its queues in the order of the log, so a queue that is empty after a message was seen has
+ * nothing before it. That holds only for one server, since a slave can be behind. One step at a time.
  */
-final class MergedScan {
+final class TopicScan {
     /** Messages in a queue that one step reads. */
     private static final int NEAR = 256;
 
@@ -38,6 +37,7 @@ final class MergedScan {
     private final Predicate<TopicName> isWanted;
     private final ReadSource source;
     private final List<QueueScan> queues = new ArrayList<>();
+    private final LogMerge<QueueScan> merge = new LogMerge<>(queues);
 
     /** The log position behind the latest message that was seen in a queue. */
     private long horizon;
@@ -53,7 +53,7 @@ final class MergedScan {
     private boolean isMarkerRefused;
 
     /** @param from the scan also returns a few messages before it */
-    MergedScan(
+    TopicScan(
             ReplayContext context,
             TopicHistory history,
             Broker broker,
@@ -137,32 +137,17 @@ final class MergedScan {
                         context.thread);
     }
 
-    private long completeTo() {
-        long position = Long.MAX_VALUE;
-        for (QueueScan queue : queues) {
-            position = Math.min(position, queue.completeTo);
-        }
-        return position;
-    }
-
     /** Removes and returns the next message; null if a step is needed, or there is none. */
     @Nullable
     LogEntry poll() {
-        QueueScan earliest = null;
-        long position = completeTo();
-        for (QueueScan queue : queues) {
-            LogEntry first = queue.peek();
-            if (first != null && first.position() < position) {
-                earliest = queue;
-                position = first.position();
-            }
-        }
-        return earliest == null ? null : earliest.remove();
+        return !queues.isEmpty() && merge.isDue(merge.earliest().first())
+                ? merge.earliest().remove()
+                : null;
     }
 
     /** All messages before this log position were returned. Only valid when {@link #poll} has returned null. */
     long reached() {
-        return completeTo();
+        return queues.stream().mapToLong(QueueScan::completeBefore).min().orElse(Long.MAX_VALUE);
     }
 
     boolean isNearEnd() {
@@ -207,10 +192,10 @@ final class MergedScan {
 
     private CompletionStage<Integer> readQueues(boolean looksForNews) {
         addNewQueues();
-        long needed = completeTo();
+        long needed = reached();
         long known = Math.min(settled, horizon);
         List<CompletableFuture<Integer>> reads = queues.stream()
-                .filter(queue -> queue.peek() == null)
+                .filter(queue -> queue.first() == LogMerge.EMPTY)
                 .filter(queue -> !queue.hasLargeMessages || queue.completeTo == needed)
                 .filter(queue -> looksForNews || queue.backlog() > 0 || queue.completeTo == needed)
                 .map(queue -> read(queue, known).toCompletableFuture())
@@ -224,9 +209,8 @@ final class MergedScan {
     /** The other queues remember where their next message is, and read it again when it is the earliest. */
     private void keepOneLargeRead() {
         queues.stream()
-                .filter(queue -> queue.hasLargeMessages && queue.peek() != null)
-                .sorted(Comparator.comparingLong(
-                        queue -> Objects.requireNonNull(queue.peek()).position()))
+                .filter(queue -> queue.hasLargeMessages && queue.first() != LogMerge.EMPTY)
+                .sorted(Comparator.comparingLong(QueueScan::first))
                 .skip(1)
                 .toList()
                 .forEach(QueueScan::rewind);
