@@ -13,11 +13,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
-import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.port.Meters;
@@ -25,13 +23,14 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
-import org.apache.rocketmq.mqtt.ds.fetch.RecentBursts;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Identity;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Once;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Stored;
+import org.apache.rocketmq.mqtt.ds.send.ReferenceWriter.Item;
+import org.apache.rocketmq.mqtt.ds.send.ReferenceWriter.Prepared;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,9 +44,8 @@ final class BurstWriter {
     private static final Logger LOG = LoggerFactory.getLogger(BurstWriter.class);
 
     private final Senders senders;
-    private final RecentBursts recent;
+    private final ReferenceWriter references;
     final StoredReferences storedReferences;
-    private final Meters.Counter references;
     private final Meters.Counter copies;
 
     /** A message that is in its parent topic, and not yet in its light queues. */
@@ -59,11 +57,8 @@ final class BurstWriter {
                     && (!stored.wasFound() || publication.original().outgoing().mayHaveCopy());
         }
 
-        /** The log of a new master can have other bytes at the message's offset. Then the light queues get a copy. */
-        boolean mayBeReferencedNow() {
-            return publication.original().outgoing().permit.getAsBoolean()
-                    && !stored.broker().mayHaveOtherLog()
-                    && !stored.isLost();
+        boolean isPermitted() {
+            return publication.original().outgoing().permit.getAsBoolean();
         }
 
         Identity identity() {
@@ -75,12 +70,11 @@ final class BurstWriter {
         }
     }
 
-    BurstWriter(Senders senders, RecentBursts recent, Meters meters) {
-        this.senders = senders;
-        this.recent = recent;
-        this.storedReferences = new StoredReferences(senders, meters);
+    BurstWriter(ReferenceWriter references, Meters meters) {
+        this.senders = references.senders();
+        this.references = references;
+        this.storedReferences = new StoredReferences(references, meters);
         senders.cluster().listen(storedReferences);
-        this.references = meters.counter("mqtt_store_references");
         this.copies = meters.counter("mqtt_store_reference_copies");
     }
 
@@ -182,41 +176,33 @@ final class BurstWriter {
 
     /** Finishes the publications, except those that need a copy because the reference failed. */
     private CompletionStage<Void> refer(String id, Broker broker, List<Unlisted> messages) {
-        List<Reference.Target> targets = new ArrayList<>(messages.size());
-        Map<String, Long> bits = new LinkedHashMap<>();
-
-        for (Unlisted each : messages) {
-            for (QueueName queue : each.publication().original().queues()) {
-                bits.merge(queue.value(), 1L << targets.size(), (one, other) -> one | other);
-            }
-            targets.add(targetOf(each));
-        }
-        List<Message> published =
-                messages.stream().map(each -> each.publication().message()).toList();
-
-        BooleanSupplier permit = () -> messages.stream().allMatch(Unlisted::mayBeReferencedNow);
-        Reference content = new Reference(id, targets, bits).withLifetimesOf(published);
-        recent.add(content.contentId(), broker, published);
-        Outgoing reference = senders.outgoing(content, broker, false, permit);
+        List<Item> items = messages.stream().map(this::itemOf).toList();
+        Reference content = ReferenceWriter.referenceTo(id, items);
+        references.keepInMemory(content, items, broker);
+        Prepared entry = references.prepare(
+                content, items, broker, () -> messages.stream().allMatch(Unlisted::isPermitted));
+        Outgoing reference = entry.outgoing();
         reference.ignorePauses();
         long mark = Math.max(0, broker.mark());
         reference.identify(identityOf(messages.stream().map(Unlisted::identity).toList(), content, broker));
-        return senders.submit(content, reference)
-                .thenCompose(this::requireEntries)
-                .handle((stored, fault) -> {
-                    if (fault == null) {
-                        List<Long> positions = messages.stream()
-                                .map(Unlisted::positionToRestore)
-                                .toList();
-                        storedReferences.add(content, positions, reference, stored);
-                        referred(content, reference, stored, messages);
-                    } else {
-                        LOG.debug("broker={} reference={} not stored: {}", broker, id, fault.toString());
-                        identifyCopies(messages, reference.identity(), StartPoint.EARLIEST.with(broker.name(), mark));
-                        notReferred(broker, reference, messages);
-                    }
-                    return null;
+        return references.store(ReferenceWriter.senderOf(content), entry).handle((stored, fault) -> {
+            if (fault == null) {
+                List<Long> positions =
+                        messages.stream().map(Unlisted::positionToRestore).toList();
+                storedReferences.add(content, positions, reference, stored);
+                references.announce(entry, stored, number -> {
+                    boolean isEarly = senders.isAvailableEarly(
+                            messages.get(number).publication(), reference.mayHaveCopy() ? null : stored);
+                    return queue -> isEarly;
                 });
+                messages.forEach(each -> each.publication().finish(null));
+            } else {
+                LOG.debug("broker={} reference={} not stored: {}", broker, id, fault.toString());
+                identifyCopies(messages, reference.identity(), StartPoint.EARLIEST.with(broker.name(), mark));
+                notReferred(broker, reference, messages);
+            }
+            return null;
+        });
     }
 
     /**
@@ -256,38 +242,13 @@ final class BurstWriter {
         }
     }
 
-    /** A reference that a search has found counts only if all its queues have it. */
-    private CompletionStage<Stored> requireEntries(Stored reference) {
-        return senders.dropped().queuesWithout(reference).thenApply(lacking -> {
-            if (!lacking.isEmpty()) {
-                throw new GatewayException(Category.RETRY, reference.broker() + " has dropped it from " + lacking);
-            }
-            return reference;
-        });
-    }
-
-    private Reference.Target targetOf(Unlisted message) {
-        Stored stored = message.stored();
-        QueueAddress queue = stored.queue();
-        String parent = message.publication().original().sender().parent();
-        return new Reference.Target(
-                queue == null ? senders.context().topics().storedIn(parent) : queue.topic(),
-                queue == null ? 0 : queue.queueId(),
-                stored.queueOffset(),
-                Broker.uncounted(stored.position()),
-                message.publication().message().weight());
-    }
-
-    private void referred(Reference content, Outgoing reference, Stored stored, List<Unlisted> messages) {
-        references.increment();
-        long first = stored.position();
-        if (first != ArrivalListener.UNKNOWN) {
-            stored.broker().acknowledgedAt(first + messages.size() - 1);
-        }
-        for (int number = 0; number < messages.size(); number++) {
-            senders.announcePart(messages.get(number).publication(), number, content, reference, stored);
-        }
-        messages.forEach(each -> each.publication().finish(null));
+    private Item itemOf(Unlisted message) {
+        Publication.Send send = message.publication().original();
+        QueueAddress queue = message.stored().queue();
+        String topic = queue == null
+                ? senders.context().topics().storedIn(send.sender().parent())
+                : queue.topic();
+        return Item.of(topic, message.stored(), message.publication().message(), send.queues());
     }
 
     /**

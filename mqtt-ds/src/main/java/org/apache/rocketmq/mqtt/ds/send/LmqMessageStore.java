@@ -136,12 +136,14 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
                 cluster,
                 arrivals,
                 new Offers(settings, arrivals, cluster, directories.nodes()));
-        BurstWriter bursts = new BurstWriter(senders, directories.bursts(), meters);
+        ReferenceWriter writer =
+                new ReferenceWriter(senders, directories.bursts(), meters.counter("mqtt_store_references"));
+        BurstWriter bursts = new BurstWriter(writer, meters);
         SharedBursts shared = new SharedBursts(senders, bursts, meters);
         this.sequences = new Owners<>((key, all) -> new PublisherSequence(key, senders, bursts, shared, all));
         this.wills = new WillBursts(senders, bursts);
         this.orphans = bookmarks -> new OrphanedBursts(senders, bursts.storedReferences, directories, bookmarks);
-        this.references = new ReferenceWriter(senders, directories.bursts(), tracer, meters);
+        this.references = new DispatchWriter(writer, tracer, meters);
         this.replies = new ReplySender(cluster, settings.sendTimeout().toMillis(), meters);
         this.routeCheck = new RouteCheck(queues.routes());
         this.routeRequests = new RouteRequestWriter(

@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.ds.send;
 
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -13,7 +12,6 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.Qos;
-import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.Duties;
@@ -152,13 +150,9 @@ public final class OrphanedBursts implements Duties.Duty {
                 .filter(each -> seen.add(each.uniqueKey()))
                 .limit(Reference.MOST)
                 .toList();
-        Map<String, Long> bits = new LinkedHashMap<>();
-        for (int number = 0; number < parts.size(); number++) {
-            for (QueueName queue :
-                    directories.queues().queuesFor(parts.get(number).topic())) {
-                bits.merge(queue.value(), 1L << number, (one, other) -> one | other);
-            }
-        }
+        Map<String, Long> bits = ReferenceWriter.bitsOf(parts.stream()
+                .map(each -> directories.queues().queuesFor(each.topic()))
+                .toList());
         Reference reference = new Reference(
                 parts.get(0).burst(),
                 parts.stream().map(LastBursts.Part::target).toList(),

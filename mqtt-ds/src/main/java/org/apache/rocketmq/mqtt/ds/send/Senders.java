@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
@@ -21,7 +20,6 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
-import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Source;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Once;
@@ -109,15 +107,6 @@ record Senders(
                 cluster.host());
     }
 
-    /** Only one broker may store a reference, and only once. */
-    Outgoing outgoing(Reference reference, Broker broker, boolean mayBeStored, BooleanSupplier permit) {
-        Outgoing outgoing =
-                outgoing(reference.encode(), new Once(Reference.keyOf(reference.id()), mayBeStored, permit));
-        outgoing.bindTo(broker);
-        return outgoing.in(
-                reference.queues().keySet().stream().map(QueueName::new).toList());
-    }
-
     /** Starts the search for a message that may be stored already, while it waits for others. */
     void searchEarly(Send send) {
         if (send.outgoing().needsSearch()) {
@@ -133,11 +122,6 @@ record Senders(
     /** Whether all gateways can read a reference in a light queue. */
     boolean allReadReferences() {
         return context.nodes().allSupport(Feature.REFERENCES);
-    }
-
-    CompletionStage<Stored> submit(Reference reference, Outgoing outgoing) {
-        TopicName key = new TopicName(Reference.keyOf(reference.id()));
-        return submit(new SenderKey(Reference.topicOf(reference.id()), key, null), outgoing);
     }
 
     /** Stores a message behind the earlier ones of its sender, without an announcement. */
@@ -263,26 +247,12 @@ record Senders(
                 : identity;
     }
 
-    /** Announces a message of a burst, which has its number in the reference that was stored. */
-    void announcePart(Publication publication, int number, Reference content, Outgoing reference, Stored stored) {
-        long position =
-                stored.position() == ArrivalListener.UNKNOWN ? ArrivalListener.UNKNOWN : stored.position() + number;
-        boolean isInMemory = isAvailableEarly(publication, reference.mayHaveCopy() ? null : stored);
-        offers.stored(publication.message(), stored.broker(), position, number);
-        for (QueueName queue : publication.queues()) {
-            Part part = new Part(
-                    number, content.countIn(queue.value()), content.targets().size());
-            Content early = isInMemory ? new Content(publication.message(), OWN_STREAM, part) : null;
-            arrivals.onStored(queue, stored.broker(), position, early, stored.recipients());
-        }
-    }
-
     /**
      * Whether subscribers can get the message before they could read it.
      *
      * @param stored null if storing failed, or if subscribers have to read the message in any case
      */
-    private boolean isAvailableEarly(Publication publication, @Nullable Stored stored) {
+    boolean isAvailableEarly(Publication publication, @Nullable Stored stored) {
         Message message = publication.message();
         PublishHistory history = publication.history();
         if (history == null || !settings.deliverFromMemory()) {

@@ -15,7 +15,6 @@ import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.Retry;
-import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -42,6 +41,7 @@ final class StoredReferences implements BrokerListener {
     static final Duration PATIENCE = Duration.ofMinutes(10);
 
     private final Senders senders;
+    private final ReferenceWriter writer;
     private final Meters.Counter givenUp;
     private final List<Latest> latest = new CopyOnWriteArrayList<>();
 
@@ -80,8 +80,9 @@ final class StoredReferences implements BrokerListener {
         }
     }
 
-    StoredReferences(Senders senders, Meters meters) {
-        this.senders = senders;
+    StoredReferences(ReferenceWriter writer, Meters meters) {
+        this.senders = writer.senders();
+        this.writer = writer;
         this.givenUp = meters.discard("reference_lost");
     }
 
@@ -178,13 +179,10 @@ final class StoredReferences implements BrokerListener {
         if (reference.queues().isEmpty()) {
             return CompletableFuture.completedStage(null);
         }
-        Outgoing outgoing = senders.outgoing(
-                reference,
-                broker,
-                mayBeStored.get(),
-                () -> broker.logGeneration() == generation && !broker.mayHaveOtherLog());
+        Outgoing outgoing =
+                writer.outgoing(reference, broker, mayBeStored.get(), () -> broker.logGeneration() == generation);
         outgoing.identify(lost.identity());
-        return senders.submit(reference, outgoing).handle((stored, fault) -> {
+        return senders.submit(ReferenceWriter.senderOf(reference), outgoing).handle((stored, fault) -> {
             if (fault != null) {
                 mayBeStored.set(outgoing.mayBeStored() || outgoing.isUnanswered());
                 throw new GatewayException(Category.RETRY, GatewayException.plainText(fault), fault);
@@ -193,9 +191,7 @@ final class StoredReferences implements BrokerListener {
                 LOG.info("broker={} reference={} was lost, and is stored again", broker, reference.id());
             }
             add(reference, lost.positions(), outgoing, stored);
-            List<QueueName> queues =
-                    reference.queues().keySet().stream().map(QueueName::new).toList();
-            senders.announce(queues, broker, ArrivalListener.UNKNOWN, null);
+            senders.announce(outgoing.queues(), broker, ArrivalListener.UNKNOWN, null);
             return null;
         });
     }
