@@ -59,8 +59,8 @@
   <subpackage name="ds">
     <allow pkg="org.apache.rocketmq.mqtt.common"/>
     <!-- Only DataServer knows what an upgrade needs, so that this can be deleted one day. -->
-    <allow pkg="org.apache.rocketmq.mqtt.ds.upgrade" local-only="true"/>
-    <disallow pkg="org.apache.rocketmq.mqtt.ds.upgrade"/>
+    <allow pkg="org.apache.rocketmq.mqtt.ds.compat" local-only="true"/>
+    <disallow pkg="org.apache.rocketmq.mqtt.ds.compat"/>
     <allow pkg="org.apache.rocketmq.mqtt.ds"/>
     <disallow pkg="org.apache.rocketmq.mqtt"/>
     <allow pkg="org.apache.rocketmq.common"/>

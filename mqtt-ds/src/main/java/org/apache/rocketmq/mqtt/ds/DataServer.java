@@ -46,7 +46,6 @@ import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.port.SingleNode;
 import org.apache.rocketmq.mqtt.common.port.StoredQueues;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
@@ -66,6 +65,8 @@ import org.apache.rocketmq.mqtt.ds.bucket.Boundaries;
 import org.apache.rocketmq.mqtt.ds.bucket.BucketUse;
 import org.apache.rocketmq.mqtt.ds.bucket.QueuePlacement;
 import org.apache.rocketmq.mqtt.ds.capability.Finding;
+import org.apache.rocketmq.mqtt.ds.compat.EarlierFormats;
+import org.apache.rocketmq.mqtt.ds.compat.EarlierGateways;
 import org.apache.rocketmq.mqtt.ds.directory.InterestedNodes;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
@@ -99,7 +100,6 @@ import org.apache.rocketmq.mqtt.ds.send.LmqMessageStore;
 import org.apache.rocketmq.mqtt.ds.send.LmqRetryStore;
 import org.apache.rocketmq.mqtt.ds.send.OrphanedBursts;
 import org.apache.rocketmq.mqtt.ds.send.SendSettings;
-import org.apache.rocketmq.mqtt.ds.upgrade.EarlierGateways;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the message store, the light queues and the reader of backend messages on one RocketMQ cluster. */
@@ -133,6 +133,7 @@ public final class DataServer implements AutoCloseable {
     private final InterestedNodes interestedNodes;
     private final ArrivalExchange arrivals;
     private final MissedMessageSweep sweep;
+    private final EarlierFormats formats;
     private final EarlierGateways earlierGateways;
     private volatile String startProblem = ""; // why the current step of the start is not done
     private @Nullable RepeatingTask refreshing;
@@ -213,6 +214,7 @@ public final class DataServer implements AutoCloseable {
         this.meters = meters;
         this.routes = metadata.routes();
         this.gateways = metadata.gateways();
+        this.formats = new EarlierFormats(gateways.nodes());
         this.bookmarks = metadata.bookmarks();
         cluster = new Cluster(
                 host,
@@ -243,7 +245,7 @@ public final class DataServer implements AutoCloseable {
                 bookmarks,
                 gateways.nodes().self(),
                 routes instanceof RouteCopy runs ? runs : null,
-                gateways.nodes()::allSupport,
+                formats,
                 scheduler,
                 host::nanos);
         boundaries = routes instanceof RouteCopy runs
@@ -286,7 +288,7 @@ public final class DataServer implements AutoCloseable {
         health = new BrokerHealth(cluster, topics, host::nanos, meters);
         cluster.listen(subscribedQueues);
         cluster.listen(health);
-        cluster.useFeatures(gateways.nodes()::allSupport);
+        cluster.saveFirstEntriesIf(formats::hasFirstEntries);
         SendSettings sending = settings.forSending();
         cluster.calls()
                 .sends()
@@ -310,7 +312,7 @@ public final class DataServer implements AutoCloseable {
         store = new LmqMessageStore(
                 sending,
                 cluster,
-                new LmqMessageStore.Directories(parents, topics, queues, placement, bursts, gateways.nodes()),
+                new LmqMessageStore.Directories(parents, topics, queues, placement, bursts, gateways.nodes(), formats),
                 scheduler,
                 pauses,
                 arrivals,
@@ -327,6 +329,7 @@ public final class DataServer implements AutoCloseable {
                         bookmarks,
                         RouteCopy.of(routes),
                         gateways.nodes(),
+                        formats,
                         gateways.peers()::isLinked,
                         store.barrier(),
                         arrivals::whenAllKnownToPeers,
@@ -354,7 +357,7 @@ public final class DataServer implements AutoCloseable {
                 cluster,
                 parents,
                 topics,
-                () -> gateways.nodes().allSupport(Feature.FLEETS),
+                formats::awaitsTopics,
                 queues,
                 metadata.bookmarks(),
                 metadata.retained(),
@@ -378,7 +381,7 @@ public final class DataServer implements AutoCloseable {
     /** Messages would wait for the lease of a gateway that has just died. */
     private boolean mayAnnounceBoundary() {
         Nodes nodes = gateways.nodes();
-        return nodes.allSupport(Feature.FLEETS)
+        return formats.hasAgreements()
                 && nodes.living().stream()
                         .allMatch(each -> each.name().equals(nodes.self())
                                 || gateways.peers().isLinked(each.name()));
@@ -571,7 +574,7 @@ public final class DataServer implements AutoCloseable {
                 cluster,
                 parents,
                 settings.hasPrivateP2p(),
-                () -> gateways.nodes().allSupport(Feature.TIMETABLES),
+                formats::hasReplays,
                 wanted,
                 subscribedQueues.memory(),
                 () -> store.appended() + subscribedQueues.arrivalsFromOthers(),

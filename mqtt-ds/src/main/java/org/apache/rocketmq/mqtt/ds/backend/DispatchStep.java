@@ -84,7 +84,7 @@ record DispatchStep(List<Dispatch> messages, Form form) {
                 && !InnerBatches.isPart(stored) // it has no log position of its own
                 && references.showsLogOffsets(broker, stored.getTopic())
                 && broker.host().millis() - stored.getStoreTimestamp() < OLDEST_MILLIS;
-        return canBeNamed ? Form.REFERENCE : references.canSpanQueues() ? Form.BURST : Form.COPY;
+        return canBeNamed ? Form.REFERENCE : references.formats().spansQueues() ? Form.BURST : Form.COPY;
     }
 
     /** Consecutive messages for one broker that one entry can add. */
@@ -103,7 +103,7 @@ record DispatchStep(List<Dispatch> messages, Form form) {
             Dispatch first = all.get(0);
             Set<QueueName> named = new HashSet<>(queues);
             // Without log offsets, the next reader may merge the consume queues differently.
-            boolean canSpanQueues = references.canSpanQueues()
+            boolean canSpanQueues = references.formats().spansQueues()
                     && references.showsLogOffsets(broker, next.stored().getTopic());
             return all.size() < Reference.MOST
                     && bytes + next.message().weight() <= MOST_BYTES

@@ -107,7 +107,7 @@ final class QueueDispatcher implements QueueHandler {
         for (BackendMessageHandler each : handlers) {
             finder = each.name().equals(DispatchKeys.ROUTED)
                     ? Dispatch.Finder.ROUTED
-                    : handlers.size() > 1 && store.references().canJoinHandlers()
+                    : handlers.size() > 1 && store.references().formats().joinsHandlers()
                             ? Dispatch.Finder.BOTH
                             : Dispatch.Finder.DIRECT;
             handled = handled.thenCombine(((Router) each).handle(stored, again, this), (one, other) -> null);

@@ -6,10 +6,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 
 /** The next offset of each queue of a shard. Owned by the scheduler's thread; readers only call {@link #move}. */
@@ -25,10 +25,10 @@ final class ShardCheckpoints {
     private final Map<String, Checkpoint> current = new LinkedHashMap<>();
     private final Map<String, Long> saved = new LinkedHashMap<>();
 
-    private final Predicate<Feature> allSupport;
+    private final BooleanSupplier savesFirstEntries;
 
-    ShardCheckpoints(Predicate<Feature> allSupport) {
-        this.allSupport = allSupport;
+    ShardCheckpoints(BooleanSupplier savesFirstEntries) {
+        this.savesFirstEntries = savesFirstEntries;
     }
 
     /** Takes over the checkpoints of the previous assignment: those among {@code found} of the shard's topics. */
@@ -132,7 +132,7 @@ final class ShardCheckpoints {
         saved.keySet().forEach(name -> changes.put(name, NONE));
         current.forEach((name, each) -> {
             changes.put(name, each.toSave());
-            changes.put(name + FIRST_ENTRY, allSupport.test(Feature.FORMAT_5) ? each.firstEntry : NONE);
+            changes.put(name + FIRST_ENTRY, savesFirstEntries.getAsBoolean() ? each.firstEntry : NONE);
         });
         changes.entrySet().removeIf(entry -> entry.getValue().equals(saved.getOrDefault(entry.getKey(), NONE)));
         return changes;

@@ -61,7 +61,7 @@ final class ShardReader implements ShardAssignment {
         this.subscribed = context.subscribed();
         this.inShard = inShard;
         this.sure = sure;
-        this.checkpoints = new ShardCheckpoints(context.cluster()::allSupport);
+        this.checkpoints = new ShardCheckpoints(context.cluster()::savesFirstEntries);
         this.saver = new CheckpointSaver(
                 checkpoints,
                 this,

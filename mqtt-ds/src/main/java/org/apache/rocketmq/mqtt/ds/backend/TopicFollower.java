@@ -111,7 +111,7 @@ public final class TopicFollower implements Duty {
     private final class Run implements ShardAssignment {
 
         private final BooleanSupplier sure;
-        private final ShardCheckpoints checkpoints = new ShardCheckpoints(cluster::allSupport);
+        private final ShardCheckpoints checkpoints = new ShardCheckpoints(cluster::savesFirstEntries);
         private final CheckpointSaver saver = new CheckpointSaver(
                 checkpoints, this, duty(), bookmarks, cluster::refreshSlaves, owner, pullTerms.warnings());
         private final TopicReaders readers;

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.function.Predicate;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
@@ -25,7 +25,6 @@ import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
@@ -65,7 +64,7 @@ public final class Cluster implements AutoCloseable {
     private final AsyncRemotingClient names;
     private final NameServerCalls nameServer;
     private final BrokerCalls calls;
-    private volatile Predicate<Feature> features = feature -> false;
+    private volatile BooleanSupplier savesFirstEntries = () -> false;
     private final UnavailableBrokers unavailable;
     private final CommitLogTracker commitLogs;
     private final CommitLogStateStore store;
@@ -382,12 +381,13 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** To be called before the start. */
-    public void useFeatures(Predicate<Feature> ofAllGateways) {
-        features = ofAllGateways;
+    public void saveFirstEntriesIf(BooleanSupplier isAllowed) {
+        savesFirstEntries = isAllowed;
     }
 
-    public boolean allSupport(Feature feature) {
-        return features.test(feature);
+    /** Whether the checkpoints of its readers name the first entry of each consume queue. */
+    public boolean savesFirstEntries() {
+        return savesFirstEntries.getAsBoolean();
     }
 
     /** See {@link SlaveProgress}. */

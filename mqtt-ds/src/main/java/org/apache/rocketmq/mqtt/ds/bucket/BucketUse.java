@@ -8,13 +8,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.internal.RouteCopy;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler.RepeatingTask;
+import org.apache.rocketmq.mqtt.ds.internal.Formats;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * <p>A sender sets a bookmark, and writes to buckets when each of the {@link BucketReaders} has seen it or lost its lease. A
  * reader in doubt reads the buckets too, which is always correct. The use never ends, because buckets keep their messages.
  *
- * <p>Release 9dc8cae3 and stores of plug-ins have no such list. With them, a sender also waits for longer than a reader
+ * <p>Earlier releases and stores of plug-ins have no such list. With them, a sender also waits for longer than a reader
  * trusts the absence of the bookmark. Thread-safe.
  */
 public final class BucketUse implements AutoCloseable {
@@ -44,7 +43,7 @@ public final class BucketUse implements AutoCloseable {
     private static final long KNOWN_TO_ALL = 2;
 
     private final Bookmarks bookmarks;
-    private final Predicate<Feature> allSupport;
+    private final Formats formats;
     private final @Nullable BucketReaders readers;
     private final Scheduler scheduler;
     private final LongSupplier nanoClock;
@@ -78,11 +77,11 @@ public final class BucketUse implements AutoCloseable {
             Bookmarks bookmarks,
             String node,
             @Nullable RouteCopy runs,
-            Predicate<Feature> allSupport,
+            Formats formats,
             Scheduler scheduler,
             LongSupplier nanoClock) {
         this.bookmarks = bookmarks;
-        this.allSupport = allSupport;
+        this.formats = formats;
         this.readers = runs == null ? null : new BucketReaders(bookmarks, BOOKMARK, node, runs);
         this.scheduler = scheduler;
         this.nanoClock = nanoClock;
@@ -138,7 +137,7 @@ public final class BucketUse implements AutoCloseable {
             begin();
         }
         long asked = nanoClock.getAsLong();
-        boolean needsTime = readers == null || !allSupport.test(Feature.FLEETS);
+        boolean needsTime = readers == null || !formats.hasAgreements();
         CompletionStage<Map<String, Long>> loading = Stages.start(() -> bookmarks.load(BOOKMARK), Runnable::run);
         CompletionStage<Boolean> followed =
                 other == null ? CompletableFuture.completedStage(false) : other.follow(loading);
@@ -183,7 +182,7 @@ public final class BucketUse implements AutoCloseable {
 
     /** Makes {@link #mayWrite} true after a few seconds. Returns false if a gateway cannot read buckets. */
     boolean begin() {
-        if (!allSupport.test(Feature.BUCKETS)) {
+        if (!formats.hasBuckets()) {
             return false;
         }
         if (!isAnnouncing.getAndSet(true)) {

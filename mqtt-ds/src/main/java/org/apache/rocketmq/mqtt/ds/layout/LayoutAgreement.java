@@ -23,10 +23,10 @@ import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
+import org.apache.rocketmq.mqtt.ds.internal.Formats;
 import org.apache.rocketmq.mqtt.ds.layout.StoredLayout.Member;
 import org.apache.rocketmq.mqtt.ds.layout.StoredLayout.Phase;
 import org.apache.rocketmq.mqtt.ds.layout.StoredLayout.Write;
@@ -121,6 +121,7 @@ public final class LayoutAgreement implements AutoCloseable {
             Bookmarks bookmarks,
             @Nullable RouteCopy runs,
             Nodes nodes,
+            Formats formats,
             Predicate<String> isLinked,
             LayoutSwitch sends,
             Supplier<CompletionStage<Void>> whenAnnounced,
@@ -204,7 +205,7 @@ public final class LayoutAgreement implements AutoCloseable {
         if (closed) {
             return;
         }
-        if (!nodes.allSupport(Feature.FLEETS) || isSettled()) {
+        if (!parts.formats.hasAgreements() || isSettled()) {
             started.complete(null);
             scheduler.after(IDLE_MILLIS, this::poll);
             return;

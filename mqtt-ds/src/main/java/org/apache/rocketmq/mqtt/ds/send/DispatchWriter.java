@@ -20,7 +20,6 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.TraceStep;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
@@ -33,6 +32,7 @@ import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.format.OnceKeys;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
+import org.apache.rocketmq.mqtt.ds.internal.Formats;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Awaited;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Once;
@@ -81,7 +81,7 @@ final class DispatchWriter implements ReferenceStore {
     public @Nullable Broker homeOf(Message message) {
         TopicQueues queues = senders.context().topics().known(topicFor(message.topic()));
         QueueAddress home = queues == null ? null : layout().home(queues, message.topic(), message.publisher(), 0);
-        return home != null && senders.allReadReferences() ? home.broker() : null;
+        return home != null && senders.formats().hasReferences() ? home.broker() : null;
     }
 
     @Override
@@ -95,13 +95,8 @@ final class DispatchWriter implements ReferenceStore {
     }
 
     @Override
-    public boolean canSpanQueues() {
-        return senders.context().nodes().allSupport(Feature.FLEETS);
-    }
-
-    @Override
-    public boolean canJoinHandlers() {
-        return senders.context().nodes().allSupport(Feature.FORMAT_5);
+    public Formats formats() {
+        return senders.formats();
     }
 
     @Override

@@ -50,6 +50,7 @@ import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
 import org.apache.rocketmq.mqtt.ds.fetch.RecentBursts;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.Namespaces;
+import org.apache.rocketmq.mqtt.ds.internal.Formats;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Once;
 import org.jspecify.annotations.Nullable;
@@ -135,7 +136,8 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
                 settings,
                 cluster,
                 arrivals,
-                new Offers(settings, arrivals, cluster, directories.nodes()));
+                new Offers(settings, arrivals, cluster, directories.nodes()),
+                directories.formats());
         ReferenceWriter writer =
                 new ReferenceWriter(senders, directories.bursts(), meters.counter("mqtt_store_references"));
         BurstWriter bursts = new BurstWriter(writer, meters);
@@ -161,7 +163,8 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
             QueueDirectory queues,
             QueuePlacement placement,
             RecentBursts bursts,
-            Nodes nodes) {
+            Nodes nodes,
+            Formats formats) {
 
         /** For a gateway without peers. */
         public Directories(
@@ -170,7 +173,7 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
                 QueueDirectory queues,
                 QueuePlacement placement,
                 RecentBursts bursts) {
-            this(parents, topics, queues, placement, bursts, new SingleNode("alone"));
+            this(parents, topics, queues, placement, bursts, new SingleNode("alone"), Formats.PRESENT);
         }
     }
 

@@ -15,7 +15,6 @@ import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.Duties;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.jspecify.annotations.Nullable;
@@ -79,7 +78,7 @@ public final class OrphanedBursts implements Duties.Duty {
             if (run != this) {
                 return;
             }
-            List<Broker> brokers = directories.nodes().allSupport(Feature.FORMAT_5)
+            List<Broker> brokers = senders.formats().restoresBursts()
                     ? List.copyOf(senders.cluster().masters())
                     : List.of();
             CompletionStage<Void> unused = Stages.inTurn(

@@ -231,7 +231,7 @@ final class PublisherSequence extends Owners.Owner<Publication> {
 
     /** The first messages, if they are many enough and would need several round trips; otherwise none. */
     private List<Publication> burst() {
-        if (waiting.size() < SMALLEST_BURST || !senders.allReadReferences()) {
+        if (waiting.size() < SMALLEST_BURST || !senders.formats().hasReferences()) {
             return List.of();
         }
         List<Publication> burst = new ArrayList<>();

@@ -13,6 +13,7 @@ import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
+import org.apache.rocketmq.mqtt.ds.internal.Formats;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Awaited;
 import org.jspecify.annotations.Nullable;
 
@@ -92,13 +93,7 @@ public interface ReferenceStore {
     /** That of {@link #homeOf}. */
     Layout layout();
 
-    /** Whether all gateways find a burst, and a reference that names messages of several consume queues. */
-    boolean canSpanQueues();
-
-    /** Whether all gateways find a reference that has messages both for clients and for filters. */
-    default boolean canJoinHandlers() {
-        return canSpanQueues();
-    }
+    Formats formats();
 
     /**
      * Completes when the other gateways know of the copies and references in some queues. If one does not answer, the next

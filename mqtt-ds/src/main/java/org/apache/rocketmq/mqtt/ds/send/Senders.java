@@ -13,13 +13,13 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Part;
 import org.apache.rocketmq.mqtt.common.port.PublishHistory;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
+import org.apache.rocketmq.mqtt.ds.internal.Formats;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Source;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Once;
@@ -36,7 +36,8 @@ record Senders(
         SendSettings settings,
         Cluster cluster,
         ArrivalListener arrivals,
-        Offers offers) {
+        Offers offers,
+        Formats formats) {
 
     private static final Logger LOG = LoggerFactory.getLogger(Senders.class);
 
@@ -66,29 +67,21 @@ record Senders(
 
     /** A copy of a message that only the given light queues contain. */
     Send prepareCopy(Message message, List<QueueName> queues, @Nullable Once deduplication) {
-        return prepare(
-                senderOfCopies(message),
-                encode(message),
-                queues,
-                deduplication == null
-                        ? null
-                        : deduplication.withKey(DispatchLists.keyOfCopy(deduplication.key(), queues)));
+        return prepareCopy(message, queues, queues, deduplication);
     }
 
     /**
      * The one copy that replaces the reference to a message. Its key does not name the queues, so that a search finds it
-     * after the subscriptions have changed [MQTT-4.3.3-2]. Earlier releases search only for a key that does.
+     * after the subscriptions have changed [MQTT-4.3.3-2].
      */
     Send prepareCopyOfBurst(Publication publication, @Nullable Once deduplication) {
-        Message message = publication.message();
         List<QueueName> queues = publication.original().queues();
-        return deduplication != null && context.nodes().allSupport(Feature.FLEETS)
-                ? prepare(
-                        senderOfCopies(message),
-                        encode(message),
-                        queues,
-                        deduplication.withKey(DispatchLists.keyOfCopy(deduplication.key(), List.of())))
-                : prepareCopy(message, queues, deduplication);
+        return prepareCopy(publication.message(), queues, formats.queuesInKeyOfCopy(queues), deduplication);
+    }
+
+    private Send prepareCopy(Message message, List<QueueName> queues, List<QueueName> inKey, @Nullable Once original) {
+        Once once = original == null ? null : original.withKey(DispatchLists.keyOfCopy(original.key(), inKey));
+        return prepare(senderOfCopies(message), encode(message), queues, once);
     }
 
     private SenderKey senderOfCopies(Message message) {
@@ -116,12 +109,7 @@ record Senders(
 
     /** Whether the broker takes only one such message at a time, but many in a burst. */
     boolean prefersBurst(Send send) {
-        return new SendAttempts(send.sender(), context).needsBatchForOrder(send.outgoing()) && allReadReferences();
-    }
-
-    /** Whether all gateways can read a reference in a light queue. */
-    boolean allReadReferences() {
-        return context.nodes().allSupport(Feature.REFERENCES);
+        return new SendAttempts(send.sender(), context).needsBatchForOrder(send.outgoing()) && formats.hasReferences();
     }
 
     /** Stores a message behind the earlier ones of its sender, without an announcement. */

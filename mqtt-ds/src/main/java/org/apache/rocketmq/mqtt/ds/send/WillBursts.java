@@ -48,7 +48,7 @@ final class WillBursts {
                 || !(once.permit() instanceof FirstWillAttempt)
                 || once.mayBeStored()
                 || publication.fitsNoBurst()
-                || !senders.allReadReferences()) {
+                || !senders.formats().hasReferences()) {
             return false;
         }
         String parent = publication.original().sender().parent();

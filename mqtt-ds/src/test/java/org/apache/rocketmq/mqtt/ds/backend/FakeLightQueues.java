@@ -26,6 +26,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Brokers;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
+import org.apache.rocketmq.mqtt.ds.internal.Formats;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Awaited;
 import org.apache.rocketmq.mqtt.ds.send.BrokerChoice;
 import org.apache.rocketmq.mqtt.ds.send.Layout;
@@ -213,8 +214,18 @@ final class FakeLightQueues implements LightQueueDispatcher.CopyStore, Reference
     }
 
     @Override
-    public boolean canSpanQueues() {
-        return canSpanQueues;
+    public Formats formats() {
+        return new Formats() {
+            @Override
+            public boolean spansQueues() {
+                return canSpanQueues;
+            }
+
+            @Override
+            public boolean joinsHandlers() {
+                return canSpanQueues;
+            }
+        };
     }
 
     @Override

@@ -655,7 +655,7 @@ final class QueueDispatcherTest {
                 at -> sources.get(at.queueId()),
                 (at, topic) -> CompletableFuture.completedStage(FakeConsumeQueue.endsOf(sources)),
                 () -> List.of(broker),
-                new ShardCheckpoints(feature -> true),
+                new ShardCheckpoints(() -> true),
                 assignment,
                 delayed,
                 Runnable::run,

@@ -106,7 +106,7 @@ final class ShardReaderTest {
             bookmarks.isAway = true;
             for (int shard = 0; shard < 5; shard++) {
                 clock.set(TimeUnit.SECONDS.toNanos(shard * 15L));
-                ShardCheckpoints checkpoints = new ShardCheckpoints(feature -> true);
+                ShardCheckpoints checkpoints = new ShardCheckpoints(() -> true);
                 Checkpoint read = new Checkpoint();
                 read.next = 7;
                 checkpoints.restore(Map.of(CHECKPOINT, read));

@@ -26,6 +26,7 @@ import org.apache.rocketmq.mqtt.ds.broker.trial.TrialCalls;
 import org.apache.rocketmq.mqtt.ds.bucket.BucketUse;
 import org.apache.rocketmq.mqtt.ds.bucket.LightQueue;
 import org.apache.rocketmq.mqtt.ds.capability.SendSupport;
+import org.apache.rocketmq.mqtt.ds.internal.Formats;
 import org.apache.rocketmq.mqtt.ds.internal.Network;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
@@ -217,7 +218,7 @@ final class LightQueueCallsTest {
 
     private LightQueue lightQueue() {
         BucketUse buckets = new BucketUse(
-                new InMemoryMetadata(new InMemoryRoutes()), "n", null, feature -> true, new DelayedTasks(), nanos::get);
+                new InMemoryMetadata(new InMemoryRoutes()), "n", null, Formats.PRESENT, new DelayedTasks(), nanos::get);
         buckets.poll();
         return new LightQueue(calls, buckets, broker, new QueueName(QUEUE), (queue, offset, response) -> {});
     }

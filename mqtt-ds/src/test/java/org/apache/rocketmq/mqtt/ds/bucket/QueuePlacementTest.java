@@ -20,6 +20,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Brokers;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
+import org.apache.rocketmq.mqtt.ds.internal.Formats;
 import org.apache.rocketmq.mqtt.ds.internal.LightQueueRoom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -180,7 +181,23 @@ final class QueuePlacementTest {
     }
 
     private BucketUse gateway() {
-        BucketUse use = new BucketUse(metadata, "n", null, feature -> allRead, delayed, () -> nanos);
+        BucketUse use = new BucketUse(
+                metadata,
+                "n",
+                null,
+                new Formats() {
+                    @Override
+                    public boolean hasBuckets() {
+                        return allRead;
+                    }
+
+                    @Override
+                    public boolean hasAgreements() {
+                        return allRead;
+                    }
+                },
+                delayed,
+                () -> nanos);
         use.poll();
         return use;
     }

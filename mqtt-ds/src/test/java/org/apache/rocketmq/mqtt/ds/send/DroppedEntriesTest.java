@@ -34,6 +34,7 @@ import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
+import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
@@ -44,6 +45,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
 import org.apache.rocketmq.mqtt.ds.broker.queue.Boundary;
 import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
+import org.apache.rocketmq.mqtt.ds.compat.EarlierFormats;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
@@ -80,6 +82,7 @@ final class DroppedEntriesTest {
     private final InMemoryCluster gateways = new InMemoryCluster();
     private final Cluster cluster =
             new Cluster(List.of(server.address()), TestSettings.OPEN, new InMemoryMetadata(routes), scheduler, meters);
+    private final Nodes nodes = gateways.join("here", EnumSet.complementOf(EnumSet.of(Feature.REFERENCES)));
     private final LmqMessageStore store = new LmqMessageStore(
             new TestSettings(server.address()).build().forSending(),
             cluster,
@@ -89,7 +92,8 @@ final class DroppedEntriesTest {
                     new QueueDirectory(routes),
                     Buckets.inOwnQueues(),
                     new RecentBursts(),
-                    gateways.join("here", EnumSet.complementOf(EnumSet.of(Feature.REFERENCES)))),
+                    nodes,
+                    new EarlierFormats(nodes)),
             scheduler,
             new PauseDetector(),
             (queue, at, position, content, source) -> {

@@ -29,6 +29,7 @@ import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
+import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -39,6 +40,7 @@ import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
 import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
+import org.apache.rocketmq.mqtt.ds.compat.EarlierFormats;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
@@ -83,6 +85,7 @@ final class MessagesInFlightTest {
     private LmqMessageStore store = store(ClientIdUse.NONE);
 
     private LmqMessageStore store(ClientIdUse use) {
+        Nodes nodes = new InMemoryCluster().join("here", EnumSet.complementOf(EnumSet.of(Feature.REFERENCES)));
         return new LmqMessageStore(
                 new TestSettings(names.address()).clientIdUse(use).build().forSending(),
                 cluster,
@@ -92,7 +95,8 @@ final class MessagesInFlightTest {
                         new QueueDirectory(routes),
                         Buckets.inOwnQueues(),
                         new RecentBursts(),
-                        new InMemoryCluster().join("here", EnumSet.complementOf(EnumSet.of(Feature.REFERENCES)))),
+                        nodes,
+                        new EarlierFormats(nodes)),
                 scheduler,
                 new PauseDetector(),
                 (queue, at, position, content, source) -> {},

@@ -31,6 +31,7 @@ import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
+import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -42,6 +43,7 @@ import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
 import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
+import org.apache.rocketmq.mqtt.ds.compat.EarlierFormats;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
@@ -301,6 +303,7 @@ final class SendAnswersTest {
     }
 
     private LmqMessageStore store(StoreSettings with) {
+        Nodes nodes = new InMemoryCluster().join("here", EnumSet.complementOf(EnumSet.of(Feature.REFERENCES)));
         return new LmqMessageStore(
                 with.forSending(),
                 cluster,
@@ -310,7 +313,8 @@ final class SendAnswersTest {
                         new QueueDirectory(routes),
                         Buckets.inOwnQueues(),
                         new RecentBursts(),
-                        new InMemoryCluster().join("here", EnumSet.complementOf(EnumSet.of(Feature.REFERENCES)))),
+                        nodes,
+                        new EarlierFormats(nodes)),
                 scheduler,
                 new PauseDetector(),
                 (queue, at, position, content, source) -> withContent.add(content != null),

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.ds.upgrade;
+package org.apache.rocketmq.mqtt.ds.compat;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
