@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -77,6 +78,10 @@ public final class CommitLogTracker {
         this.unavailable = calls.connections.unavailable;
         this.listener = listener;
     }
+
+    /** @deprecated has no effect: each new master starts a generation */
+    @Deprecated
+    public void shareWith(BooleanSupplier otherGateways) {}
 
     /**
      * Asks all brokers, after this call. Waits for slow ones. A broker that has failed keeps the last mark that it reported, which is not behind any new message, and later calls do not wait for it until it has answered.
