@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.apache.rocketmq.common.MixAll;
@@ -107,6 +108,11 @@ public final class BrokerCalls {
 
     public NamespaceOwners owners() {
         return owners;
+    }
+
+    /** Runs a task on the thread on which pulls complete; at once if that is the caller. */
+    public Executor pullLoop() {
+        return connections.owner;
     }
 
     public Markers markers() {

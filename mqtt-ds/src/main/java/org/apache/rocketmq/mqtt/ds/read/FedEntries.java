@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Takes the entries of one light queue from the gateway's {@link Feed}, as long as their offsets follow each other. With
- * buckets, they also have to be {@linkplain UnconfirmedEntries confirmed}. Owned by the thread that has the turn of the
- * {@link ReadDemand}.
+ * buckets, they also have to be {@linkplain UnconfirmedEntries confirmed}. The state belongs to the reader's
+ * {@link Owner}.
  */
 final class FedEntries {
 
@@ -33,7 +33,8 @@ final class FedEntries {
     private final QueueReader reader;
     private final Broker broker;
     private final QueueWindow window;
-    private final ReadDemand demand;
+    private final ReadProgress progress;
+    private final Owner owner;
     private final QueuePuller puller;
     private final QueueReaderContext context;
 
@@ -42,12 +43,13 @@ final class FedEntries {
 
     private long unconfirmedAtStep;
 
-    FedEntries(QueueView view, ReadDemand demand, QueuePuller puller, QueueReaderContext context) {
+    FedEntries(QueueView view, ReadProgress progress, Owner owner, QueuePuller puller, QueueReaderContext context) {
         this.view = view;
         this.reader = view.reader;
         this.broker = reader.queue().broker();
         this.window = view.window;
-        this.demand = demand;
+        this.progress = progress;
+        this.owner = owner;
         this.puller = puller;
         this.context = context;
     }
@@ -58,7 +60,7 @@ final class FedEntries {
             takeWithBucket(entries, offsetGeneration);
             return;
         }
-        demand.add(entries.get(entries.size() - 1).position());
+        puller.want(entries.get(entries.size() - 1).position());
         Start known = window.start() == null ? knownStart(entries.get(0), offsetGeneration) : null;
         if (known != null) {
             puller.begin(known);
@@ -118,14 +120,14 @@ final class FedEntries {
             if (each.sighting() == null || each.position() < view.earliest) {
                 pullTo(last);
                 return;
-            } else if (each.position() > demand.readTo()) {
+            } else if (each.position() > progress.readTo()) {
                 unread.add(each.at(shown.add(each.sighting())));
             }
         }
         if (unread.isEmpty()) {
             puller.endTurn(false);
         } else if (shown.lacksMessage() || !mayStayEarly(unread)) {
-            demand.add(last);
+            puller.want(last);
             confirm(shown, start, unread);
         } else {
             unconfirmed = shown;
@@ -181,11 +183,11 @@ final class FedEntries {
 
     /** @param last log position of the latest unconfirmed entry */
     private void confirmWhenQuiet(long last) {
-        context.scheduler().after(QUIET_MILLIS, () -> {
-            if (window.isClosed() || last <= demand.readTo() || last > window.unconfirmedTo()) {
+        owner.after(QUIET_MILLIS, () -> {
+            if (window.isClosed() || last <= progress.readTo() || last > window.unconfirmedTo()) {
                 return; // later entries have a timer of their own
             }
-            if (last < window.unconfirmedTo() || !demand.begin()) {
+            if (last < window.unconfirmedTo() || !puller.beginTurn()) {
                 confirmWhenQuiet(window.unconfirmedTo());
                 return;
             }
@@ -217,14 +219,18 @@ final class FedEntries {
             }
             appendFed(unread, start.offsetGeneration(), true);
         };
-        broker.queuePulls().run(entries::confirm).whenComplete((isConfirmed, fault) -> {
-            boolean isValid = fault == null
-                    && isConfirmed
-                    && !window.isClosed()
-                    && view.queue.allTakeEarlyMessages()
-                    && start.offsetGeneration() == reader.offsetGeneration();
-            puller.onStepDone(isValid ? ifConfirmed : puller::step, null);
-        });
+        broker.queuePulls()
+                .run(entries::confirm)
+                .whenCompleteAsync(
+                        (isConfirmed, fault) -> {
+                            boolean isValid = fault == null
+                                    && isConfirmed
+                                    && !window.isClosed()
+                                    && view.queue.allTakeEarlyMessages()
+                                    && start.offsetGeneration() == reader.offsetGeneration();
+                            puller.onStepDone(isValid ? ifConfirmed : puller::step, null);
+                        },
+                        owner);
     }
 
     /** Keeps the messages in the window, for subscribers that have yet to take them. */
@@ -246,13 +252,13 @@ final class FedEntries {
         int messages = window.passTo(offset, position);
         context.meters().messages.add(messages);
         context.meters().confirmed.add(messages);
-        long unused = demand.readTo(position, context.host().nanos());
+        long unused = progress.readTo(position, context.host().nanos());
         view.keepMessages();
         view.signal();
     }
 
     private void pullTo(long position) {
-        demand.add(position);
+        puller.want(position);
         puller.step();
     }
 

@@ -2,8 +2,6 @@
 package org.apache.rocketmq.mqtt.ds.read;
 
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -33,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * Follows this gateway's feed at one broker: the light queue that senders name in each message for its subscribers. See
  * ADR 012. It pauses between its pulls while subscribers get their messages from memory.
  *
- * <p>One thread at a time has the turn, and owns the offset. During a pause or a held pull, another one can take it.
+ * <p>Any thread may call it; the state belongs to its {@link Owner}.
  */
 final class Feed {
 
@@ -49,7 +47,6 @@ final class Feed {
     private static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final Backoff RETRIES = new Backoff(50, 1_000);
-    private static final long NO_TURN = -1;
 
     private final BrokerCalls calls;
     private final QueueAddress queue;
@@ -58,9 +55,13 @@ final class Feed {
     private final Listener listener;
     private final QueueReaderContext context;
 
-    // Guarded by this:
-    private State state = State.WORKING;
-    private long turn;
+    private final Owner owner;
+
+    private Phase phase = Phase.WORKING;
+    /** Counts the pauses and held pulls, so that the end of an earlier one has no effect. */
+    private long waits;
+
+    private boolean isClosed;
     /** All entries up to this log position were handed over. */
     private long readTo = -1;
     /** The broker has shown the message at this log position in another queue, so it has indexed all before. */
@@ -77,7 +78,6 @@ final class Feed {
 
     private boolean isWatched;
 
-    // Owned by the thread that has the turn:
     private long offset = -1;
     private long generation;
     private long lastEntry = -1;
@@ -85,11 +85,10 @@ final class Feed {
     /** Pulls for the next entries, while the feed is behind. */
     private final ArrayDeque<Pull> ahead = new ArrayDeque<>();
 
-    private enum State {
+    private enum Phase {
         WORKING,
         PAUSED,
-        HOLDING,
-        CLOSED
+        HOLDING
     }
 
     interface Listener {
@@ -113,11 +112,12 @@ final class Feed {
         this.start = start;
         this.listener = listener;
         this.context = context;
+        this.owner = context.newOwner();
     }
 
     /** To be called once. */
     void start() {
-        step(true);
+        owner.execute(() -> step(true));
     }
 
     /**
@@ -125,76 +125,68 @@ final class Feed {
      * then pulls what it lacks.
      */
     void await(long position, LongConsumer onEnd) {
-        boolean isPassed;
-        boolean needsWatch = false;
-        synchronized (this) {
-            isPassed = position <= readTo;
-            if (!isPassed) {
-                waiters.addLast(new Waiter(position, context.host().nanos(), onEnd));
-                needsWatch = !isWatched;
-                isWatched = true;
+        owner.execute(() -> {
+            if (position <= readTo) {
+                onEnd.accept(position);
+                return;
             }
-        }
-        if (isPassed) {
-            onEnd.accept(position);
-        } else if (needsWatch) {
-            context.scheduler().after(OVERDUE_MILLIS, this::watch);
-        }
+            waiters.addLast(new Waiter(position, context.host().nanos(), onEnd));
+            if (!isWatched) {
+                isWatched = true;
+                owner.after(OVERDUE_MILLIS, this::watch);
+            }
+        });
     }
 
     /** Completes when the feed has handed over all entries before a message that another light queue has shown. */
     CompletionStage<Void> reach(long position) {
-        CompletableFuture<Void> reached;
-        synchronized (this) {
-            if (position <= readTo) {
-                return CompletableFuture.completedStage(null);
-            }
-            indexedTo = Math.max(indexedTo, position);
-            reached = reaching.computeIfAbsent(position, first -> new CompletableFuture<>());
+        return CompletableFuture.completedFuture(position).thenComposeAsync(this::whenRead, owner);
+    }
+
+    private CompletionStage<Void> whenRead(long position) {
+        if (position <= readTo) {
+            return CompletableFuture.completedStage(null);
         }
+        indexedTo = Math.max(indexedTo, position);
+        CompletableFuture<Void> reached = reaching.computeIfAbsent(position, first -> new CompletableFuture<>());
         restart();
         return reached;
     }
 
     /** Subscribers wait for the entry at a log position. */
     void hurry(long position) {
-        synchronized (this) {
+        owner.execute(() -> {
             urgentTo = Math.max(urgentTo, position);
-            if (position <= readTo || !takeTurn(State.PAUSED)) {
-                return;
+            if (position > readTo && phase == Phase.PAUSED) {
+                step(true);
             }
-        }
-        step(true);
+        });
     }
 
     /** Asks the broker now, without waiting for the end of a pause or of a held pull. */
     void restart() {
-        if (takeTurn(State.PAUSED) || takeTurn(State.HOLDING)) {
-            step(false);
-        }
+        owner.execute(() -> {
+            if (phase != Phase.WORKING) {
+                step(false);
+            }
+        });
     }
 
-    private synchronized boolean takeTurn(State from) {
-        if (state != from) {
-            return false;
-        }
-        state = State.WORKING;
-        turn++;
-        return true;
-    }
-
-    /** Lets another thread take the turn. Returns its number for {@link #resume}. */
-    private synchronized long offerTurn(State waiting) {
-        state = state == State.CLOSED ? state : waiting;
-        return turn;
-    }
-
-    private synchronized boolean resume(long offered) {
-        return turn == offered && (takeTurn(State.PAUSED) || takeTurn(State.HOLDING));
+    /** Begins a wait. Returns the step that ends it, unless the feed has gone on before. */
+    private Runnable waitIn(Phase waiting, Runnable then) {
+        phase = waiting;
+        long own = ++waits;
+        return () -> {
+            if (waits == own && phase == waiting && !isClosed) {
+                phase = Phase.WORKING;
+                then.run();
+            }
+        };
     }
 
     private void step(boolean mayHold) {
-        if (isClosed()) {
+        phase = Phase.WORKING;
+        if (isClosed) {
             return;
         }
         if (start.getAsLong() < 0 || !broker.capabilities().hasLightQueues()) {
@@ -227,19 +219,12 @@ final class Feed {
             return;
         }
         ahead.clear();
-        long from = offset;
-        long indexed;
-        long offered;
-        synchronized (this) {
-            indexed = indexedTo;
-            offered = mayHold && indexed <= readTo ? offerTurn(State.HOLDING) : NO_TURN;
-        }
-        CompletionStage<PullResponse> pull = request(from, MOST_PER_PULL, offered != NO_TURN);
-        pull.whenComplete((response, fault) -> {
-            if (offered == NO_TURN || resume(offered)) {
-                handle(pull, pulled -> onPulled(pulled, indexed));
-            }
-        });
+        long indexed = indexedTo;
+        boolean isHeld = mayHold && indexed <= readTo;
+        CompletionStage<PullResponse> pull = request(offset, MOST_PER_PULL, isHeld);
+        Runnable take = () -> handle(pull, pulled -> onPulled(pulled, indexed));
+        Runnable onAnswer = isHeld ? waitIn(Phase.HOLDING, take) : take;
+        pull.whenComplete((response, fault) -> owner.execute(onAnswer));
     }
 
     /** A held pull joins the one that was given up at its offset, so that these do not pile up at the broker. */
@@ -258,17 +243,13 @@ final class Feed {
         if (!ahead.isEmpty() || end - offset <= perPull) {
             return;
         }
-        long indexed;
-        synchronized (this) {
-            indexed = indexedTo;
-        }
         for (long from = offset; from < end && ahead.size() < MOST_PULLS; from += perPull) {
-            ahead.addLast(new Pull(from, indexed, request(from, perPull, false)));
+            ahead.addLast(new Pull(from, indexedTo, request(from, perPull, false)));
         }
     }
 
     private <T> void handle(CompletionStage<T> request, Consumer<T> then) {
-        request.thenAccept(then).exceptionally(this::pauseAfter);
+        request.thenAcceptAsync(then, owner).exceptionallyAsync(this::pauseAfter, owner);
     }
 
     private void onPulled(PullResponse response, long indexed) {
@@ -325,27 +306,15 @@ final class Feed {
     private void onEnd(long indexed) {
         failures = 0;
         pass(Math.max(lastEntry, indexed));
-        long offered;
-        synchronized (this) {
-            offered = Math.max(urgentTo, indexedTo) > readTo ? NO_TURN : offerTurn(State.PAUSED);
-        }
-        if (offered == NO_TURN) {
+        if (Math.max(urgentTo, indexedTo) > readTo) {
             step(true);
         } else {
-            stepAfter(PAUSE_MILLIS, offered);
+            pause(PAUSE_MILLIS);
         }
     }
 
     private void pause(long millis) {
-        stepAfter(millis, offerTurn(State.PAUSED));
-    }
-
-    private void stepAfter(long millis, long offered) {
-        context.scheduler().after(millis, () -> {
-            if (resume(offered)) {
-                step(true);
-            }
-        });
+        owner.after(millis, waitIn(Phase.PAUSED, () -> step(true)));
     }
 
     /** @return null, as {@code exceptionally} needs a value */
@@ -357,60 +326,44 @@ final class Feed {
     }
 
     private void pass(long position) {
-        List<CompletableFuture<Void>> reached;
-        synchronized (this) {
-            if (position <= readTo) {
-                return;
-            }
-            readTo = position;
-            progressNanos = context.host().nanos();
-            Collection<CompletableFuture<Void>> passed =
-                    reaching.headMap(position, true).values();
-            reached = List.copyOf(passed);
-            passed.clear();
+        if (position <= readTo) {
+            return;
         }
-        reached.forEach(each -> each.complete(null));
+        readTo = position;
+        progressNanos = context.host().nanos();
+        while (!reaching.isEmpty() && reaching.firstKey() <= position) {
+            reaching.pollFirstEntry().getValue().complete(null);
+        }
         endWaits();
     }
 
     private void endWaits() {
-        List<Waiter> ended = new ArrayList<>();
-        synchronized (this) {
-            long now = context.host().nanos();
-            boolean isStuck = now - progressNanos > STUCK_NANOS;
-            while (!waiters.isEmpty()
-                    && (waiters.getFirst().position <= readTo
-                            || (isStuck && now - waiters.getFirst().sinceNanos > STUCK_NANOS))) {
-                ended.add(waiters.removeFirst());
-            }
+        long now = context.host().nanos();
+        boolean isStuck = now - progressNanos > STUCK_NANOS;
+        while (!waiters.isEmpty()
+                && (waiters.getFirst().position <= readTo
+                        || (isStuck && now - waiters.getFirst().sinceNanos > STUCK_NANOS))) {
+            Waiter ended = waiters.removeFirst();
+            ended.onEnd.accept(ended.position);
         }
-        ended.forEach(each -> each.onEnd.accept(each.position));
     }
 
     /** Runs while there are waiters. */
     private void watch() {
         endWaits();
-        boolean isOverdue;
-        synchronized (this) {
-            isWatched = !waiters.isEmpty() && state != State.CLOSED;
-            if (!isWatched) {
-                return;
-            }
-            long waited = context.host().nanos() - waiters.getFirst().sinceNanos;
-            isOverdue = waited >= TimeUnit.MILLISECONDS.toNanos(OVERDUE_MILLIS) && takeTurn(State.HOLDING);
+        isWatched = !waiters.isEmpty() && !isClosed;
+        if (!isWatched) {
+            return;
         }
-        context.scheduler().after(OVERDUE_MILLIS, this::watch);
-        if (isOverdue) {
+        owner.after(OVERDUE_MILLIS, this::watch);
+        long waited = context.host().nanos() - waiters.getFirst().sinceNanos;
+        if (waited >= TimeUnit.MILLISECONDS.toNanos(OVERDUE_MILLIS) && phase == Phase.HOLDING) {
             context.meters().pullsReplaced.increment();
             step(false);
         }
     }
 
-    private synchronized boolean isClosed() {
-        return state == State.CLOSED;
-    }
-
-    synchronized void close() {
-        state = State.CLOSED;
+    void close() {
+        owner.execute(() -> isClosed = true);
     }
 }

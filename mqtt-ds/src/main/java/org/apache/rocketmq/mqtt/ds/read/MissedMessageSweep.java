@@ -65,7 +65,8 @@ public final class MissedMessageSweep implements AutoCloseable {
     }
 
     public void start(Nodes nodes, Peers peers, long everyMillis) {
-        plan.startWith(cluster.brokers());
+        List<Broker> first = List.copyOf(cluster.brokers());
+        scheduler.after(0, () -> plan.startWith(first));
         allLinkedAtNanos = cluster.host().nanos();
         tasks = List.of(
                 scheduler.every(everyMillis, this::startRegularRound),
@@ -76,13 +77,16 @@ public final class MissedMessageSweep implements AutoCloseable {
 
     /** Notices of any queue may be lost. Any thread. */
     public void checkAll() {
-        plan.checkAllAt(cluster.brokers());
-        scheduler.after(0, this::startUrgentRound);
+        scheduler.after(0, () -> {
+            plan.checkAllAt(cluster.brokers());
+            startUrgentRound();
+        });
     }
 
     /** Notices from just before recent subscriptions may be lost. Any thread. */
     public void checkNewSubscriptions() {
-        plan.checkSince(cluster.host().nanos());
+        long now = cluster.host().nanos();
+        scheduler.after(0, () -> plan.checkSince(now));
     }
 
     /** A message for an old subscription may now depend on its sender's notice. Any thread. */
@@ -163,7 +167,7 @@ public final class MissedMessageSweep implements AutoCloseable {
                     }
                 })
                 .exceptionally(fault -> {
-                    plan.failed(check, cluster.host().nanos());
+                    scheduler.after(0, () -> plan.failed(check, cluster.host().nanos()));
                     LOG.debug("queue={} broker={} check failed: {}", queue.name(), check.broker(), fault.toString());
                     return null;
                 });

@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fills the window of a {@link QueueView}: finds its start, and pulls the entries that the feed does not bring. Owned by the
- * thread that has the turn of the {@link ReadDemand}.
+ * Fills the window of a {@link QueueView}: finds its start, and pulls the entries that the feed does not bring. One turn
+ * runs at a time, from {@link #beginTurn} to {@link #endTurn}. The state belongs to the reader's {@link Owner}.
  */
 final class QueuePuller {
 
@@ -48,7 +48,8 @@ final class QueuePuller {
     private final QueueReader reader;
     private final Broker broker;
     private final QueueWindow window;
-    private final ReadDemand demand;
+    private final ReadProgress progress;
+    private final Owner owner;
     private final QueueReaderContext context;
 
     /** Log position of the latest message that a pull has brought. Any thread reads it. */
@@ -57,8 +58,17 @@ final class QueuePuller {
     /** Null unless the start is being searched. Any thread reads it. */
     private volatile @Nullable CompletionStage<Found> search;
 
-    /** Whether the turn waits for the search of a resumed subscriber, and then reads to the end. Any thread reads it. */
-    volatile boolean awaitsSearch;
+    /** Whether the turn waits for the search of a resumed subscriber, and then reads to the end. */
+    private boolean awaitsSearch;
+
+    /** Whether a turn is running. Any thread reads it. */
+    private volatile boolean isWorking;
+    /** Counts the turns, so that the end of an earlier pause has no effect. */
+    private long turns;
+    /** Log position of the latest message that the feed does not bring. */
+    private long wanted = -1;
+    /** Whether the queue must be read to its end, by a pull that has not begun yet. */
+    private boolean isCheckDue;
 
     private long steps;
     private int failures;
@@ -72,12 +82,13 @@ final class QueuePuller {
     /** About how many messages before that end are not read yet. */
     private long backlog;
 
-    QueuePuller(QueueView view, ReadDemand demand, QueueReaderContext context) {
+    QueuePuller(QueueView view, ReadProgress progress, Owner owner, QueueReaderContext context) {
         this.view = view;
         this.reader = view.reader;
         this.broker = reader.queue().broker();
         this.window = view.window;
-        this.demand = demand;
+        this.progress = progress;
+        this.owner = owner;
         this.context = context;
     }
 
@@ -95,6 +106,71 @@ final class QueuePuller {
         return steps;
     }
 
+    boolean isWorking() {
+        return isWorking;
+    }
+
+    /** False if a turn is running. */
+    boolean beginTurn() {
+        progress.onWork();
+        if (isWorking) {
+            return false;
+        }
+        isWorking = true;
+        turns++;
+        return true;
+    }
+
+    /** The running turn, or else the next one, has to pull a message. */
+    void want(long position) {
+        wanted = Math.max(wanted, position);
+    }
+
+    /** Log position of the latest message that was read, or that a pull is going to bring. */
+    long plannedTo() {
+        return Math.max(wanted, progress.readTo());
+    }
+
+    private boolean lacksWanted() {
+        return wanted > progress.readTo();
+    }
+
+    /** Pulls a message, after a pause unless subscribers wait for it. */
+    void pullSoon(long position) {
+        boolean isPaused = lacksWanted();
+        want(position);
+        if (position > progress.readTo() && (view.isAwaited() || !isPaused) && beginTurn()) {
+            endTurn(false);
+        }
+    }
+
+    /** See {@link SharedQueueReader#check}. */
+    void check() {
+        isCheckDue = true;
+        if (beginTurn()) {
+            step();
+        }
+    }
+
+    private void takeCheck() {
+        isChecking |= isCheckDue;
+        isCheckDue = false;
+    }
+
+    /** See {@link SharedQueueReader#startAt}. */
+    void onFound(Found found, long generation) {
+        if (awaitsSearch) {
+            return; // a reference in the queue of another device has opened this reader
+        }
+        if (found.from() > view.earliest || !beginTurn()) {
+            check();
+        } else if (window.start() == null) {
+            onStepDone(() -> startAt(found, generation), null);
+        } else {
+            step();
+        }
+    }
+
     /** Goes on with the turn: pulls the next entries, also those that the feed has left unconfirmed. */
     void step() {
         if (window.isClosed()) {
@@ -102,16 +178,19 @@ final class QueuePuller {
         }
         steps++;
         if (!view.isLost(window.unconfirmedTo())) {
-            demand.add(window.unconfirmedTo());
+            want(window.unconfirmedTo());
         }
         if (view.isStartValid()) {
             pull();
         } else if (window.start() == null) {
             awaitsSearch = true;
-            view.queue.afterSearchAt(broker, reader, (found, generation) -> {
-                awaitsSearch = false;
-                onStepDone(() -> startAfterSearch(found, generation), null);
-            });
+            view.queue.afterSearchAt(
+                    broker,
+                    reader,
+                    (found, generation) -> owner.execute(() -> {
+                        awaitsSearch = false;
+                        onStepDone(() -> startAfterSearch(found, generation), null);
+                    }));
         } else {
             findStart();
         }
@@ -136,28 +215,29 @@ final class QueuePuller {
     /** Finds the first offset to read; after a commit-log loss, the one behind the last message read. */
     private void findStart() {
         long generation = reader.offsetGeneration();
-        long position = Math.max(view.earliest, demand.readTo() + 1);
-        isChecking |= demand.takeCheck();
+        long position = Math.max(view.earliest, progress.readTo() + 1);
+        takeCheck();
         CompletionStage<Found> started = reader.locateWithEntries(
                 position, window.start() == null ? view.queue.knownEntryAt(broker) : null, true);
         search = started;
         started.whenComplete((found, fault) -> search = null)
-                .thenAccept(found -> {
-                    if (reader.offsetGeneration() == generation) {
-                        startAt(found, generation);
-                    } else {
-                        step();
-                    }
-                })
-                .exceptionally(this::pauseAfter);
+                .thenAcceptAsync(
+                        found -> {
+                            if (reader.offsetGeneration() == generation) {
+                                startAt(found, generation);
+                            } else {
+                                step();
+                            }
+                        },
+                        owner)
+                .exceptionallyAsync(this::pauseAfter, owner);
     }
 
     void begin(Start start) {
         boolean isFirst = window.start() == null;
         window.startAt(start);
-        if (view.isLost(demand.latest())) {
-            demand.forget();
-            window.forgetAnnounced();
+        if (view.isLost(progress.latest())) {
+            forgetAnnounced();
         }
         if (isFirst) {
             view.queue.signalOlder(view, start.position());
@@ -166,7 +246,13 @@ final class QueuePuller {
         }
     }
 
-    void startAt(Found found, long generation) {
+    private void forgetAnnounced() {
+        wanted = -1;
+        progress.forget();
+        window.forgetAnnounced();
+    }
+
+    private void startAt(Found found, long generation) {
         begin(new Start(found.offset(), found.from(), generation));
         PullResponse entries = found.entries();
         isChecking = true;
@@ -191,8 +277,8 @@ final class QueuePuller {
 
     /** Takes turns with other readers: the pulls of a whole fleet would be overdue, and be repeated without end. */
     private void pull() {
-        isChecking |= demand.takeCheck();
-        long wanted = demand.wanted();
+        takeCheck();
+        long sought = lacksWanted() ? wanted : -1;
         if (backlog > view.longestBacklog()) {
             backlog = 0; // until the next read
             pullEndOfBacklog();
@@ -203,7 +289,7 @@ final class QueuePuller {
             long offset = window.end();
             CompletionStage<PullResponse> pull =
                     inTurn(() -> reader.pull(context.sharedEntries(), offset, QueueView.MOST_PER_PULL));
-            decode(pull, offset, QueueView.MOST_PER_PULL, result -> handle(result, wanted));
+            decode(pull, offset, QueueView.MOST_PER_PULL, result -> handle(result, sought));
         }
     }
 
@@ -259,11 +345,13 @@ final class QueuePuller {
     void decode(CompletionStage<PullResponse> pull, long offset, int max, Consumer<ReadResult> then) {
         long generation = Objects.requireNonNull(window.start()).offsetGeneration();
         pull.thenCompose(response -> reader.decode(response, generation, offset, max, window::announced))
-                .whenComplete((result, fault) -> {
-                    if (!window.isClosed()) {
-                        onStepDone(view.isStartValid() ? () -> then.accept(result) : this::step, fault);
-                    }
-                });
+                .whenCompleteAsync(
+                        (result, fault) -> {
+                            if (!window.isClosed()) {
+                                onStepDone(view.isStartValid() ? () -> then.accept(result) : this::step, fault);
+                            }
+                        },
+                        owner);
     }
 
     void onStepDone(Runnable ifSuccessful, @Nullable Throwable fault) {
@@ -279,8 +367,8 @@ final class QueuePuller {
         }
     }
 
-    /** @param wanted log position of the message that the pull was sent for; -1 if none */
-    private void handle(ReadResult result, long wanted) {
+    /** @param sought log position of the message that the pull was sent for; -1 if none */
+    private void handle(ReadResult result, long sought) {
         PullResponse response = result.response();
         if (response.outcome() != PullResponse.Outcome.NOTHING_MATCHED) {
             failures = 0;
@@ -291,7 +379,7 @@ final class QueuePuller {
                     throw new IllegalStateException("a pull response with outcome FOUND has no messages");
                 }
                 tellOtherQueues(result);
-                appendPulled(result, wanted);
+                appendPulled(result, sought);
             }
             case OFFSET_MOVED -> onOffsetMoved(response.next());
             case NOTHING_MATCHED -> {
@@ -302,11 +390,11 @@ final class QueuePuller {
                             new GatewayException(Category.RETRY, "the broker returned no messages and no next offset"));
                 }
             }
-            case NOTHING_NEW -> onEnd(wanted >= 0);
+            case NOTHING_NEW -> onEnd(sought >= 0);
         }
     }
 
-    private void appendPulled(ReadResult result, long wanted) {
+    private void appendPulled(ReadResult result, long sought) {
         backlogEnd = backlogEnd < 0 ? result.response().max() : backlogEnd;
         backlog = result.estimateMessagesBefore(backlogEnd);
         // Later, the other queues have the messages in memory, and would stop to read them.
@@ -319,8 +407,8 @@ final class QueuePuller {
         }
         append(result.messages(), result.isAtEnd());
         if (result.isAtEnd()) {
-            onEnd(wanted > demand.readTo());
-        } else if (isChecking || window.isCatchingUp() || demand.wanted() >= 0) {
+            onEnd(sought > progress.readTo());
+        } else if (isChecking || window.isCatchingUp() || lacksWanted()) {
             step();
         } else {
             endTurn(false); // the feed brings the others
@@ -338,7 +426,7 @@ final class QueuePuller {
             window.caughtUp();
         }
         // Only now: until the window has a message, its announcement must hold back the other queues of a session.
-        long waited = demand.readTo(
+        long waited = progress.readTo(
                 messages.get(messages.size() - 1).commitLogOffset(),
                 context.host().nanos());
         boolean wasUnconfirmed = messages.get(0).commitLogOffset() <= window.unconfirmedTo();
@@ -350,7 +438,7 @@ final class QueuePuller {
     }
 
     private void tellOtherQueues(ReadResult result) {
-        long announced = demand.latestAnnounced();
+        long announced = progress.latestAnnounced();
         List<StoredMessage> entries = result.messages();
         context.otherQueues()
                 .tellOf(
@@ -378,15 +466,18 @@ final class QueuePuller {
             step();
         } else {
             // The refresh makes the new log generation known, so that the search starts behind all messages read.
-            context.refresh().apply(broker).thenAccept(refreshed -> findStart()).exceptionally(this::pauseAfter);
+            context.refresh()
+                    .apply(broker)
+                    .thenAcceptAsync(refreshed -> findStart(), owner)
+                    .exceptionallyAsync(this::pauseAfter, owner);
         }
     }
 
-    /** @param lacksWanted whether the broker has yet to index a message that was wanted before the request */
-    private void onEnd(boolean lacksWanted) {
+    /** @param awaitsIndex whether the broker has yet to index a message that was wanted before the request */
+    private void onEnd(boolean awaitsIndex) {
         isChecking = false;
         caughtUp();
-        if (lacksWanted && ++emptyPulls > MAX_EMPTY_PULLS) {
+        if (awaitsIndex && ++emptyPulls > MAX_EMPTY_PULLS) {
             context.meters().arrivalsNotFound.increment();
             LOG.warn(
                     "queue={} broker={} offset={} an announced message does not appear",
@@ -394,30 +485,29 @@ final class QueuePuller {
                     broker,
                     window.end());
             emptyPulls = 0;
-            demand.forget();
-            window.forgetAnnounced();
+            forgetAnnounced();
             view.queue.checks.add(CHECKS_FOR_LATE_MESSAGE, context.host().nanos());
             view.queue.signalNothingNew();
         }
-        endTurn(lacksWanted);
+        endTurn(awaitsIndex);
     }
 
-    /** Pulls what is wanted: at once, or after a pause in which another thread can take the turn. */
+    /** Pulls what is wanted: at once, or after a pause that another turn can end. */
     void endTurn(boolean awaitsIndex) {
         boolean polls = awaitsIndex && view.isAwaited();
-        long pauseMillis = Math.max(
-                polls ? 0 : MEMORY_PAUSE_MILLIS,
-                awaitsIndex ? INDEX_PAUSES.pauseMillis(Math.max(0, emptyPulls - 1)) : 0);
-        long turn = demand.turn();
-        switch (demand.endTurn(() -> !polls && view.isAwaited())) {
-            case PULL -> step();
-            case PAUSE ->
-                context.scheduler().after(pauseMillis, () -> {
-                    if (demand.endPause(turn)) {
-                        step();
-                    }
-                });
-            case NOTHING -> {}
+        if (isCheckDue || (lacksWanted() && !polls && view.isAwaited())) {
+            step();
+            return;
+        }
+        isWorking = false;
+        if (lacksWanted()) {
+            long indexMillis = awaitsIndex ? INDEX_PAUSES.pauseMillis(Math.max(0, emptyPulls - 1)) : 0;
+            long ended = turns;
+            owner.after(Math.max(polls ? 0 : MEMORY_PAUSE_MILLIS, indexMillis), () -> {
+                if (turns == ended && beginTurn()) {
+                    step();
+                }
+            });
         }
     }
 
@@ -426,7 +516,7 @@ final class QueuePuller {
         context.meters().pullFailures.increment();
         long millis = RETRIES.pauseMillis(failures++);
         LOG.debug("queue={} broker={} pull failed, retry in {} ms: {}", view.name(), broker, millis, fault.toString());
-        context.scheduler().after(millis, this::step);
+        owner.after(millis, this::step);
         return null;
     }
 }

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.ds.read;
 
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.internal.Host;
@@ -18,6 +19,7 @@ import org.apache.rocketmq.mqtt.ds.fetch.SharedEntries;
  * @param feedReaches see {@link Feed#reach}
  */
 record QueueReaderContext(
+        Executor pullLoop,
         Scheduler scheduler,
         long holdMillis,
         QueueWindow.Memory memory,
@@ -27,4 +29,8 @@ record QueueReaderContext(
         BiFunction<Broker, Long, CompletionStage<Void>> feedReaches,
         OtherQueues otherQueues,
         SharedEntries sharedEntries,
-        Host host) {}
+        Host host) {
+    Owner newOwner() {
+        return new Owner(pullLoop, scheduler);
+    }
+}

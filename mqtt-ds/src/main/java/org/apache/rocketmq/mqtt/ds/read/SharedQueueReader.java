@@ -12,24 +12,30 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads one light queue at one broker for all its subscribers on this node. It notes each message that the gateway learns
- * of in the {@link ReadDemand}, and gives the turn to {@link FedEntries} or to the {@link QueuePuller}. Thread-safe.
+ * of in the {@link ReadProgress} and the window, and leaves the reading to {@link FedEntries} and the {@link QueuePuller},
+ * as steps of its {@link Owner}. Thread-safe.
  */
 final class SharedQueueReader {
 
     final QueueView view;
     final QueueWindow window;
 
-    private final ReadDemand demand = new ReadDemand();
+    private final ReadProgress progress = new ReadProgress();
+    private final Owner owner;
     private final QueuePuller puller;
     private final FedEntries fed;
     private final Host host;
+
+    /** The reader waits at the feed for one message at a time. Belongs to the owner. */
+    private boolean awaitsFeed;
 
     /** @param earliest log position; no subscriber needs earlier messages */
     SharedQueueReader(SubscribedQueue queue, QueueReader reader, long earliest, QueueReaderContext context) {
         this.view = new QueueView(queue, reader, earliest, context, this::read, this::check);
         this.window = view.window;
-        this.puller = new QueuePuller(view, demand, context);
-        this.fed = new FedEntries(view, demand, puller, context);
+        this.owner = context.newOwner();
+        this.puller = new QueuePuller(view, progress, owner, context);
+        this.fed = new FedEntries(view, progress, owner, puller, context);
         this.host = context.host();
     }
 
@@ -42,9 +48,9 @@ final class SharedQueueReader {
 
     /** Like {@link #expect(long)}, also for a message that is unconfirmed. */
     void read(long position) {
-        if (position >= view.earliest && demand.arrived(position, host.nanos())) {
+        if (position >= view.earliest && progress.arrived(position, false, host.nanos())) {
             window.announce(position, null);
-            want(position);
+            owner.execute(() -> puller.pullSoon(position));
         }
     }
 
@@ -58,23 +64,19 @@ final class SharedQueueReader {
         if (position < view.earliest) { // the reader may start behind the message
             view.queue.checks.add(1, host.nanos()); // the broker may not have indexed it yet
             check();
-        } else if (demand.announced(position, host.nanos())) {
+        } else if (progress.arrived(position, true, host.nanos())) {
             if (window.announce(position, content)) {
                 view.signal();
             } else {
                 view.queue.signalChange();
             }
-            if (feed == null) {
-                want(position);
-            } else {
-                expectFrom(feed, position);
-            }
+            owner.execute(feed == null ? () -> puller.pullSoon(position) : () -> expectFrom(feed, position));
         }
         return !isClosed(); // read last: SubscribedQueue.remove closes the reader before it asks for the latest arrival
     }
 
     private void expectFrom(Feed feed, long position) {
-        if (demand.awaitFeed()) {
+        if (!awaitsFeed) {
             await(feed, position);
         }
         if (view.isAwaited()) {
@@ -83,29 +85,27 @@ final class SharedQueueReader {
     }
 
     private void await(Feed feed, long position) {
-        feed.await(position, passed -> {
-            long next = demand.endWaitForFeed(passed); // first, so that no announcement falls in between
-            if (!view.isLost(passed)
-                    && passed <= demand.latest()
-                    && (passed > window.unconfirmedTo() || view.isAwaited())) {
-                want(passed);
-            }
-            if (next >= 0 && !isClosed()) {
-                await(feed, next);
-            }
-        });
+        awaitsFeed = true;
+        feed.await(position, passed -> owner.execute(() -> onPassed(feed, passed)));
     }
 
-    private void want(long position) {
-        if (demand.want(position, view.isAwaited())) {
-            puller.endTurn(false);
+    private void onPassed(Feed feed, long position) {
+        awaitsFeed = false;
+        if (!view.isLost(position)
+                && position <= progress.latest()
+                && (position > window.unconfirmedTo() || view.isAwaited())) {
+            puller.pullSoon(position);
+        }
+        long latest = progress.latest();
+        if (latest > Math.max(position, puller.plannedTo()) && !awaitsFeed && !isClosed()) {
+            await(feed, latest);
         }
     }
 
     /** The feed has an entry, and {@link #onFed} follows. False if the reader is closed. */
     boolean expect(FeedEntry entry) {
         if (entry.position() >= view.earliest
-                && demand.announced(entry.position(), host.nanos())
+                && progress.arrived(entry.position(), true, host.nanos())
                 && !window.hasEarly(entry.lastOwn())) {
             window.announce(entry.position(), null);
             view.queue.signalChange();
@@ -118,52 +118,49 @@ final class SharedQueueReader {
         long last = entries.get(entries.size() - 1).position();
         if (last < view.earliest) {
             check();
-        } else if (last > demand.readTo() && (demand.begin() || demand.want(last, true))) {
-            puller.onStepDone(() -> fed.take(entries, offsetGeneration), null);
+            return;
         }
+        owner.execute(() -> {
+            if (last > progress.readTo() && puller.beginTurn()) {
+                puller.onStepDone(() -> fed.take(entries, offsetGeneration), null);
+            } else {
+                puller.want(last);
+            }
+        });
     }
 
     /** Reads messages that were not announced, or those of a new log. A pull that was sent before is followed by another. */
     void check() {
-        if (demand.check()) {
-            puller.step();
-        }
+        progress.onWork();
+        owner.execute(puller::check);
     }
 
     /** Starts a new reader at the offset of a search result, which saves a second search. */
     void startAt(Found found, long offsetGeneration) {
-        if (puller.awaitsSearch) {
-            return; // a reference in the queue of another device has opened this reader
-        }
-        if (found.from() > view.earliest || !demand.begin()) {
-            check();
-        } else if (window.start() == null) {
-            puller.onStepDone(() -> puller.startAt(found, offsetGeneration), null);
-        } else {
-            puller.step();
-        }
+        progress.onWork();
+        owner.execute(() -> puller.onFound(found, offsetGeneration));
     }
 
     /** Log position of the latest message that was read or announced; {@link ArrivalListener#UNKNOWN} if none. */
     long latestArrival() {
-        return demand.latest();
+        return progress.latest();
     }
 
     /** Log position of the latest message that was pulled, unless it or a later one is announced; otherwise -1. */
     long latestUnannounced() {
         long pulled = puller.latestPulled();
-        return pulled > demand.latestAnnounced() ? pulled : -1;
+        return pulled > progress.latestAnnounced() ? pulled : -1;
     }
 
     /** Counts a sweep. After so many without work, returns the log position behind the last message read; else -1. */
     long idlePosition(int sweeps) {
-        long position = demand.readTo() + 1;
-        return demand.countSweep() >= sweeps ? position : -1;
+        long position = progress.readTo() + 1;
+        return progress.countSweep(puller.isWorking()) >= sweeps ? position : -1;
     }
 
     /** Whether the reader has had work since the sweep before the one that was counted last. */
     boolean isBusy() {
-        return demand.idleSweeps() <= 1;
+        return progress.idleSweeps() <= 1;
     }
 
     /** Where the next reader of a queue that was idle starts; null if this one has not started. */
@@ -176,7 +173,7 @@ final class SharedQueueReader {
         long end = window.end();
         return new Start(
                 end,
-                demand.readTo() + 1,
+                progress.readTo() + 1,
                 start.offsetGeneration(),
                 view.reader.queue().ownEntriesBefore(end));
     }
@@ -194,7 +191,7 @@ final class SharedQueueReader {
     /** Like {@link #close}. Returns false if the reader had work within so many sweeps, which another must then repeat. */
     boolean closeAfter(int sweeps) {
         close(); // first: a thread that brings work later sees this
-        return demand.idleSweeps() >= sweeps;
+        return progress.idleSweeps() >= sweeps;
     }
 
     /** Stops reading. The current pull is ignored when it returns. */

@@ -123,6 +123,7 @@ public final class SubscribedQueues implements LightQueues, BrokerListener, Memo
         QueueWindow.Memory memory =
                 new QueueWindow.Memory(MemoryBudget.ofGateway(settings.windowMemory(), meters), cluster.host());
         this.context = new QueueReaderContext(
+                cluster.calls().pullLoop(),
                 scheduler,
                 settings.pullHold().toMillis(),
                 memory,

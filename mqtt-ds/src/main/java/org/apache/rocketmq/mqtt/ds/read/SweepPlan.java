@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which subscribed queues a {@link MissedMessageSweep} checks at which brokers. Without a reason to think that a
- * notice was lost, these are at most {@value #SAMPLE}, so that idle devices cost nothing. Guarded by this.
+ * notice was lost, these are at most {@value #SAMPLE}, so that idle devices cost nothing. Owned by the scheduler's
+ * thread.
  */
 final class SweepPlan {
 
@@ -43,7 +44,7 @@ final class SweepPlan {
     /** The subscriptions from this time on must be checked. */
     private @Nullable Long sinceNanos;
 
-    private @Nullable Long leftOutAtNanos;
+    private volatile @Nullable Long leftOutAtNanos;
     private @Nullable Long renewedAtNanos;
 
     /** @param isSample nothing suggests that the queue has messages without a notice */
@@ -55,20 +56,21 @@ final class SweepPlan {
     }
 
     /** The brokers that are known before the first subscription. */
-    synchronized void startWith(Collection<Broker> brokers) {
+    void startWith(Collection<Broker> brokers) {
         seen.addAll(brokers);
     }
 
-    synchronized void checkAllAt(Collection<Broker> brokers) {
+    void checkAllAt(Collection<Broker> brokers) {
         suspect.addAll(brokers);
     }
 
-    synchronized void onFeedLeftOut(long nowNanos) {
+    /** Any thread. */
+    void onFeedLeftOut(long nowNanos) {
         leftOutAtNanos = nowNanos;
     }
 
     /** Its messages for the subscriptions that it knew are in the feeds, unless it had to leave these out. */
-    synchronized void onGatewayEnd(long linkedAtNanos, Collection<Broker> brokers) {
+    void onGatewayEnd(long linkedAtNanos, Collection<Broker> brokers) {
         if (leftOutAtNanos != null && linkedAtNanos - leftOutAtNanos < RecentArrivals.AGE_NANOS) {
             checkAllAt(brokers);
         } else {
@@ -79,14 +81,14 @@ final class SweepPlan {
     }
 
     /** Another gateway may not have known the subscriptions from shortly before a time on. */
-    synchronized void checkSince(long nanos) {
+    void checkSince(long nanos) {
         if (sinceNanos == null || nanos - RecentArrivals.AGE_NANOS - sinceNanos < 0) {
             sinceNanos = nanos - RecentArrivals.AGE_NANOS;
         }
     }
 
     /** All queues at the suspect brokers, and the new subscriptions at the others. A broker that cannot be asked stays suspect. */
-    synchronized List<Check> takeUrgent(Collection<Broker> brokers) {
+    List<Check> takeUrgent(Collection<Broker> brokers) {
         suspect.retainAll(brokers);
         List<Check> checks = new ArrayList<>();
         Long since = sinceNanos;
@@ -108,7 +110,7 @@ final class SweepPlan {
     }
 
     /** The checks of one interval. */
-    synchronized List<Check> takeRegular(Collection<Broker> brokers, long nowNanos) {
+    List<Check> takeRegular(Collection<Broker> brokers, long nowNanos) {
         if (renewedAtNanos == null) {
             renewedAtNanos = nowNanos;
         } else if (nowNanos - renewedAtNanos >= RENEWAL_NANOS) {
@@ -154,7 +156,7 @@ final class SweepPlan {
         return before == null || before != end;
     }
 
-    synchronized void failed(Check check, long nowNanos) {
+    void failed(Check check, long nowNanos) {
         if (check.isSample) {
             sampledUpTo.remove(check.broker);
         } else {

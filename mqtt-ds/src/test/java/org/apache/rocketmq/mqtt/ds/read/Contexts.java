@@ -44,6 +44,7 @@ final class Contexts {
             OtherQueues others,
             BiFunction<Broker, Long, CompletionStage<Void>> feedReaches) {
         return new QueueReaderContext(
+                calls.pullLoop(),
                 scheduler,
                 HOLD_MILLIS,
                 new QueueWindow.Memory(MemoryBudget.ofGateway(0, new CountingMeters()), Host.system()),
