@@ -15,7 +15,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
 import org.apache.rocketmq.mqtt.ds.format.DispatchKeys;
-import org.apache.rocketmq.mqtt.ds.format.GatewayMark;
+import org.apache.rocketmq.mqtt.ds.format.GatewayStamp;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +42,7 @@ record DirectMessageHandler(
 
     @Override
     public PullFilter filter() {
-        return PullFilter.sql(GatewayMark.SQL_IS_ABSENT + " AND (" + MessageProperties.TOPIC
+        return PullFilter.sql(GatewayStamp.SQL_IS_ABSENT + " AND (" + MessageProperties.TOPIC
                 + " IS NOT NULL OR " + MessageProperties.DISPATCH_LIST + " IS NOT NULL OR "
                 + MessageProperties.RETAIN + " = 'true' OR " + MessageProperties.BATCH_SIZE + " IS NOT NULL OR "
                 + MessageProperties.SECOND_TOPIC + " IS NOT NULL OR " + ReceiptRequest.PROPERTY + " IS NOT NULL)");
@@ -50,7 +50,7 @@ record DirectMessageHandler(
 
     @Override
     public boolean needs(MessageExt stored) {
-        return GatewayMark.isCopied(stored) // its properties are not known yet
+        return GatewayStamp.isCopied(stored) // its properties are not known yet
                 || mayAddressClient(stored)
                 || MessageCodec.isRetained(stored)
                 || stored.getProperty(ReceiptRequest.PROPERTY) != null

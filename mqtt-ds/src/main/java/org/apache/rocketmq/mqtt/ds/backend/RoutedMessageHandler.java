@@ -15,7 +15,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
 import org.apache.rocketmq.mqtt.ds.format.DispatchKeys;
-import org.apache.rocketmq.mqtt.ds.format.GatewayMark;
+import org.apache.rocketmq.mqtt.ds.format.GatewayStamp;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,7 +41,7 @@ record RoutedMessageHandler(
 
     @Override
     public PullFilter filter() {
-        return PullFilter.sql(GatewayMark.SQL_IS_ABSENT);
+        return PullFilter.sql(GatewayStamp.SQL_IS_ABSENT);
     }
 
     /** Without an answer of the metadata, the routes are assumed. */

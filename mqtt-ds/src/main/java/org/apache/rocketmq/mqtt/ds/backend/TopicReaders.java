@@ -88,7 +88,7 @@ final class TopicReaders {
     }
 
     void refresh() {
-        readers.values().forEach(reader -> reader.groups.keySet().forEach(context.readers()::goBackIfNeeded));
+        readers.values().forEach(reader -> reader.jobs.keySet().forEach(context.readers()::goBackIfNeeded));
         readers.values().stream()
                 .filter(reader -> cluster.routes().mayExist(reader.topic))
                 .forEach(TopicReader::refresh);
@@ -102,7 +102,7 @@ final class TopicReaders {
     /** These topics exist. */
     void onTopics(Set<String> topics) {
         readers.values().stream()
-                .filter(reader -> reader.groups.isEmpty() && topics.contains(reader.topic))
+                .filter(reader -> reader.jobs.isEmpty() && topics.contains(reader.topic))
                 .forEach(TopicReader::refresh);
         if (allFrom != null) { // a tenant may have been deleted
             topics().stream().filter(allowed.negate()).forEach(this::close);
@@ -141,7 +141,7 @@ final class TopicReaders {
 
         private final String topic;
         private final TopicStart start;
-        private final Map<List<QueueAddress>, ReaderJob> groups = new LinkedHashMap<>();
+        private final Map<List<QueueAddress>, ReaderJob> jobs = new LinkedHashMap<>();
         private final Map<List<QueueAddress>, CompletionStage<Void>> closing = new LinkedHashMap<>();
         private boolean over;
 
@@ -178,12 +178,12 @@ final class TopicReaders {
                             LinkedHashMap::new,
                             Collectors.toList()))
                     .values();
-            List.copyOf(groups.keySet()).stream()
-                    .filter(group -> !wanted.contains(group))
+            List.copyOf(jobs.keySet()).stream()
+                    .filter(queues -> !wanted.contains(queues))
                     .forEach(this::close);
             wanted.stream()
-                    .filter(group -> !groups.containsKey(group))
-                    .filter(group -> closing.keySet().stream().allMatch(old -> Collections.disjoint(old, group)))
+                    .filter(queues -> !jobs.containsKey(queues))
+                    .filter(queues -> closing.keySet().stream().allMatch(old -> Collections.disjoint(old, queues)))
                     .forEach(this::open);
         }
 
@@ -192,24 +192,24 @@ final class TopicReaders {
             return start.at(queue.broker()) >= 0 || context.checkpoints().has(handler.name(), queue);
         }
 
-        private void open(List<QueueAddress> group) {
-            List<Checkpoint> checkpoints = group.stream()
+        private void open(List<QueueAddress> queues) {
+            List<Checkpoint> checkpoints = queues.stream()
                     .map(queue -> context.checkpoints().open(handler.name(), queue))
                     .toList();
             ReaderJob job =
-                    new ReaderJob(handler, checkpoints, start.at(group.get(0).broker()));
-            groups.put(group, job);
-            context.readers().add(group, job, context);
+                    new ReaderJob(handler, checkpoints, start.at(queues.get(0).broker()));
+            jobs.put(queues, job);
+            context.readers().add(queues, job, context);
         }
 
         /** The next reader of these queues starts when this one has handled its last batch. */
-        private void close(List<QueueAddress> group) {
-            CompletionStage<Void> idle = context.readers().remove(group, Objects.requireNonNull(groups.remove(group)));
+        private void close(List<QueueAddress> queues) {
+            CompletionStage<Void> idle = context.readers().remove(queues, Objects.requireNonNull(jobs.remove(queues)));
             if (!idle.toCompletableFuture().isDone()) {
-                closing.put(group, idle);
+                closing.put(queues, idle);
                 idle.thenRunAsync(
                         () -> {
-                            closing.remove(group);
+                            closing.remove(queues);
                             refresh();
                         },
                         context.owner());
@@ -219,7 +219,7 @@ final class TopicReaders {
         CompletionStage<Void> close() {
             over = true;
             List<CompletionStage<Void>> idle = new ArrayList<>(closing.values());
-            groups.forEach((group, job) -> idle.add(context.readers().remove(group, job)));
+            jobs.forEach((queues, job) -> idle.add(context.readers().remove(queues, job)));
             return Stages.all(idle);
         }
     }

@@ -308,7 +308,7 @@ public final class Broker {
         return capabilities().hasLightQueues() && !index.isStalled();
     }
 
-    /** With RocksDB, the queues get a group of messages one after another, not in the order of the log. */
+    /** With RocksDB, the queues get the messages of a write batch one after another, not in the order of the log. */
     public boolean fillsQueuesInOrder() {
         return !hasQueuesInRocksDb;
     }

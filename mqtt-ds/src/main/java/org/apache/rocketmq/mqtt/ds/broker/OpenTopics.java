@@ -23,18 +23,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps devices from the topics of other applications. A gateway marks a name in the metadata before it creates the
- * topic, so a topic that exists without a mark is not of a gateway. The namespace of a tenant is always open to it. Holds an entry for each topic. Thread-safe.
+ * Keeps devices from the topics of other applications. A gateway records a name in the metadata before it creates the
+ * topic, so a topic that exists without a record is not of a gateway. The namespace of a tenant is always open to it. Holds an entry for each topic. Thread-safe.
  */
 public final class OpenTopics {
 
     private static final Logger LOG = LoggerFactory.getLogger(OpenTopics.class);
 
-    /** Of the marks, and of the bookmarks of {@link CreatedTopics}, which earlier releases have too. */
+    /** Of the records, and of the bookmarks of {@link CreatedTopics}, which earlier releases have too. */
     private static final String PREFIX = "topic";
 
     /** Stays when the topic is deleted: an operator, or a broker that gets a message, may create it again. */
-    private static final String MARK = "topic-own/";
+    private static final String OWN = "topic-own/";
 
     /** 1 if {@link Others#CLOSED_IF_NEW} found a new installation, otherwise 0. */
     private static final String WAS_NEW = "topic-others-closed";
@@ -128,7 +128,7 @@ public final class OpenTopics {
 
     /** Opens a topic for all gateways, also one that does not exist yet. The others learn it with their next refresh. */
     public CompletionStage<Void> open(String topic) {
-        return bookmarks.saveIf(Map.of(), Map.of(MARK + topic, 1L)).thenAccept(marked -> own.add(topic));
+        return bookmarks.saveIf(Map.of(), Map.of(OWN + topic, 1L)).thenAccept(recorded -> own.add(topic));
     }
 
     /** Like {@link TopicRoutes#queues}, but empty for a closed topic. */
@@ -165,7 +165,7 @@ public final class OpenTopics {
         }
         return bookmarks.load(PREFIX).thenAccept(stored -> {
             for (String topic : unknown) {
-                if (stored.containsKey(MARK + topic) || stored.containsKey(CreatedTopics.PREFIX + topic)) {
+                if (stored.containsKey(OWN + topic) || stored.containsKey(CreatedTopics.PREFIX + topic)) {
                     own.add(topic);
                     closed.remove(topic);
                 } else {
@@ -175,7 +175,7 @@ public final class OpenTopics {
         });
     }
 
-    /** Marks a name, then creates its topic. Fails with RETRY while a broker that is away may have such a topic. */
+    /** Records a name, then creates its topic. Fails with RETRY while a broker that is away may have such a topic. */
     public <T> CompletionStage<T> create(String topic, Supplier<CompletionStage<T>> creation) {
         if (isOpen(topic)) {
             return creation.get();
@@ -185,9 +185,9 @@ public final class OpenTopics {
                     if (!isFree) {
                         throw new GatewayException(Category.RETRY, "topic " + topic + ": a broker may have it already");
                     }
-                    return bookmarks.saveIf(Map.of(), Map.of(MARK + topic, 1L));
+                    return bookmarks.saveIf(Map.of(), Map.of(OWN + topic, 1L));
                 })
-                .thenCompose(marked -> creation.get().exceptionallyCompose(fault -> notCreated(topic, fault)))
+                .thenCompose(recorded -> creation.get().exceptionallyCompose(fault -> notCreated(topic, fault)))
                 .thenApply(created -> {
                     own.add(topic);
                     return created;
@@ -198,7 +198,7 @@ public final class OpenTopics {
     private <T> CompletionStage<T> notCreated(String topic, Throwable fault) {
         CompletionStage<T> failed = CompletableFuture.failedStage(fault);
         return GatewayException.of(fault).category() == Category.REFUSED
-                ? bookmarks.saveIf(Map.of(), Map.of(MARK + topic, -1L)).thenCompose(removed -> failed)
+                ? bookmarks.saveIf(Map.of(), Map.of(OWN + topic, -1L)).thenCompose(removed -> failed)
                 : failed;
     }
 }

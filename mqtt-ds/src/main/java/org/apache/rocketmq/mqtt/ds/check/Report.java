@@ -20,10 +20,10 @@ record Report(List<Section> sections, List<Step> steps) {
      * @param requirement what a gateway needs, as a noun phrase
      * @param detail what was found and expected; may be empty
      */
-    record Row(String mark, String requirement, String detail) {
+    record Row(String verdict, String requirement, String detail) {
 
         boolean hasFailed() {
-            return mark.equals(FAILED);
+            return verdict.equals(FAILED);
         }
 
         static Row passed(String requirement) {
@@ -92,6 +92,6 @@ record Report(List<Section> sections, List<Step> steps) {
 
     private static String line(Row row) {
         String format = row.detail().isEmpty() ? "  %-8s%s%s" : "  %-8s%-" + (REQUIREMENT_WIDTH - 1) + "s %s";
-        return String.format(Locale.ROOT, format, row.mark(), row.requirement(), row.detail());
+        return String.format(Locale.ROOT, format, row.verdict(), row.requirement(), row.detail());
     }
 }

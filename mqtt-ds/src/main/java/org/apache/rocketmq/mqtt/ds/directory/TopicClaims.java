@@ -15,7 +15,7 @@ import org.apache.rocketmq.mqtt.ds.broker.CreatedTopics;
 
 /**
  * The names for which gateways may create topics, as the metadata had them at one revision. A gateway claims a name
- * before it creates the topic, so the limits hold for all gateways together, also if a broker answers late. A group with
+ * before it creates the topic, so the limits hold for all gateways together, also if a broker answers late. A family with
  * too many names is closed until its limit is raised or one of its topics is deleted: its devices do not move to other
  * topics by themselves. Immutable.
  */
@@ -32,8 +32,8 @@ final class TopicClaims {
     private final int maxNumbered;
     private final Predicate<String> exists;
     private final Set<String> claimed = new HashSet<>();
-    private final Map<NameGroup, Integer> sizes = new HashMap<>();
-    private final Map<NameGroup, Integer> totals = new HashMap<>();
+    private final Map<NameFamily, Integer> sizes = new HashMap<>();
+    private final Map<NameFamily, Integer> totals = new HashMap<>();
 
     TopicClaims(Map<String, Long> stored, int maxNumbered, Predicate<String> exists) {
         this.stored = stored;
@@ -43,7 +43,7 @@ final class TopicClaims {
                 .filter(name -> name.startsWith(CLAIM) || name.startsWith(CreatedTopics.PREFIX))
                 .forEach(name -> claimed.add(name.substring(name.indexOf('/') + 1)));
         for (String topic : claimed) {
-            groupsOf(topic).forEach(group -> sizes.merge(group, 1, Integer::sum));
+            familiesOf(topic).forEach(family -> sizes.merge(family, 1, Integer::sum));
             if (!stored.containsKey(CreatedTopics.PREFIX + topic) || exists.test(topic)) {
                 count(topic, totals);
             }
@@ -54,37 +54,37 @@ final class TopicClaims {
     record Decision(List<String> granted, Map<String, Long> changes) {}
 
     boolean refuses(String topic) {
-        if (groupsOf(topic).get(0).limit() == 0) {
+        if (familiesOf(topic).get(0).limit() == 0) {
             return true; // also a deleted topic is not created again
         }
         return !claimed.contains(topic)
                 && (!hasRoom(topic, totals)
-                        || groupsOf(topic).stream()
-                                .anyMatch(group -> stored.getOrDefault(CLOSED + group.key(), -1L) >= group.limit()));
+                        || familiesOf(topic).stream()
+                                .anyMatch(family -> stored.getOrDefault(CLOSED + family.key(), -1L) >= family.limit()));
     }
 
-    private static void count(String topic, Map<NameGroup, Integer> totals) {
-        NameGroup.totalsOf(topic).forEach(group -> totals.merge(group, 1, Integer::sum));
+    private static void count(String topic, Map<NameFamily, Integer> totals) {
+        NameFamily.totalsOf(topic).forEach(family -> totals.merge(family, 1, Integer::sum));
     }
 
-    private static boolean hasRoom(String topic, Map<NameGroup, Integer> totals) {
-        return NameGroup.totalsOf(topic).stream().allMatch(group -> totals.getOrDefault(group, 0) < group.limit());
+    private static boolean hasRoom(String topic, Map<NameFamily, Integer> totals) {
+        return NameFamily.totalsOf(topic).stream().allMatch(family -> totals.getOrDefault(family, 0) < family.limit());
     }
 
-    /** Grants up to {@code most} names, those of small groups first, so that an application does not wait for a fleet. */
+    /** Grants up to {@code most} names, those of small families first, so that an application does not wait for a fleet. */
     Decision decide(Collection<String> wanted, int most) {
         Map<String, Long> changes = new HashMap<>();
-        Map<String, List<NameGroup>> open = new LinkedHashMap<>();
-        wanted.stream().filter(topic -> !refuses(topic)).forEach(topic -> open.put(topic, groupsOf(topic)));
-        Map<NameGroup, Integer> narrow = closeFullGroups(open, 0, changes);
-        closeFullGroups(open, 1, changes);
+        Map<String, List<NameFamily>> open = new LinkedHashMap<>();
+        wanted.stream().filter(topic -> !refuses(topic)).forEach(topic -> open.put(topic, familiesOf(topic)));
+        Map<NameFamily, Integer> narrow = closeFullFamilies(open, 0, changes);
+        closeFullFamilies(open, 1, changes);
         List<String> inOrder = open.entrySet().stream()
                 .sorted(Comparator.comparing(
                         each -> narrow.getOrDefault(each.getValue().get(0), 0)))
                 .map(Map.Entry::getKey)
                 .limit(most)
                 .toList();
-        Map<NameGroup, Integer> counted = new HashMap<>(totals);
+        Map<NameFamily, Integer> counted = new HashMap<>(totals);
         List<String> granted = new ArrayList<>();
         for (String topic : inOrder) {
             if (claimed.contains(topic)) {
@@ -101,22 +101,22 @@ final class TopicClaims {
         return new Decision(granted, changes);
     }
 
-    /** Removes the new names of each group that cannot take them all. Returns the sizes that the groups would have. */
-    private Map<NameGroup, Integer> closeFullGroups(
-            Map<String, List<NameGroup>> open, int index, Map<String, Long> changes) {
-        Map<NameGroup, List<String>> fresh = new HashMap<>();
-        open.forEach((topic, groups) -> {
-            if (index < groups.size() && !claimed.contains(topic)) {
-                fresh.computeIfAbsent(groups.get(index), first -> new ArrayList<>())
+    /** Removes the new names of each family that cannot take them all. Returns the sizes that the families would have. */
+    private Map<NameFamily, Integer> closeFullFamilies(
+            Map<String, List<NameFamily>> open, int index, Map<String, Long> changes) {
+        Map<NameFamily, List<String>> fresh = new HashMap<>();
+        open.forEach((topic, families) -> {
+            if (index < families.size() && !claimed.contains(topic)) {
+                fresh.computeIfAbsent(families.get(index), first -> new ArrayList<>())
                         .add(topic);
             }
         });
-        Map<NameGroup, Integer> wanted = new HashMap<>();
-        fresh.forEach((group, topics) -> {
-            int size = sizes.getOrDefault(group, 0) + topics.size();
-            wanted.put(group, size);
-            if (size > group.limit()) {
-                changes.put(CLOSED + group.key(), (long) group.limit());
+        Map<NameFamily, Integer> wanted = new HashMap<>();
+        fresh.forEach((family, topics) -> {
+            int size = sizes.getOrDefault(family, 0) + topics.size();
+            wanted.put(family, size);
+            if (size > family.limit()) {
+                changes.put(CLOSED + family.key(), (long) family.limit());
                 topics.forEach(open::remove);
             }
         });
@@ -129,13 +129,13 @@ final class TopicClaims {
                 .toList();
     }
 
-    /** The changes of the bookmarks that forget deleted topics and open their groups. */
+    /** The changes of the bookmarks that forget deleted topics and open their families. */
     Map<String, Long> release(Collection<String> deleted) {
         Map<String, Long> changes = new HashMap<>();
         for (String topic : deleted) {
             changes.put(CLAIM + topic, -1L);
             changes.put(CreatedTopics.PREFIX + topic, -1L);
-            groupsOf(topic).forEach(group -> changes.put(CLOSED + group.key(), -1L));
+            familiesOf(topic).forEach(family -> changes.put(CLOSED + family.key(), -1L));
         }
         changes.put(REVISION, stored.getOrDefault(REVISION, 0L) + 1);
         return changes;
@@ -156,7 +156,7 @@ final class TopicClaims {
         return new TopicClaims(changed, maxNumbered, exists);
     }
 
-    private List<NameGroup> groupsOf(String topic) {
-        return NameGroup.of(topic, maxNumbered);
+    private List<NameFamily> familiesOf(String topic) {
+        return NameFamily.of(topic, maxNumbered);
     }
 }

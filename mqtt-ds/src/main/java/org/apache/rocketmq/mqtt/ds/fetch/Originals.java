@@ -19,7 +19,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
-import org.apache.rocketmq.mqtt.ds.format.GatewayMark;
+import org.apache.rocketmq.mqtt.ds.format.GatewayStamp;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.slf4j.Logger;
@@ -34,7 +34,7 @@ record Originals(Cluster cluster, ParentTopics parents, String dispatchTopic) {
 
     /** Empty if it has expired, or its broker is away or keeps no index of keys. */
     CompletionStage<Optional<Original>> find(MessageExt copy, Broker first) {
-        String key = GatewayMark.keyOfOriginal(copy);
+        String key = GatewayStamp.keyOfOriginal(copy);
         CompletionStage<Optional<Original>> found = CompletableFuture.completedStage(Optional.empty());
         if (key == null) {
             return found;

@@ -29,7 +29,7 @@ public final class CopiedProperties {
     /** They say who published the original and who reads it. */
     private static final List<String> OF_ORIGINAL = List.of(
             MessageProperties.GATEWAY,
-            MessageProperties.MARKED_KEY,
+            MessageProperties.STAMPED_KEY,
             MessageProperties.CLIENT_ID,
             MessageProperties.DISPATCH_LIST,
             MessageProperties.IN_BUCKETS,
@@ -60,7 +60,7 @@ public final class CopiedProperties {
      *     archive, the topic of the original says where the message came from, and not where it goes.
      */
     public static void remove(MessageExt stored, Predicate<TopicName> belongsHere) {
-        if (!GatewayMark.isCopied(stored)) {
+        if (!GatewayStamp.isCopied(stored)) {
             return;
         }
         Map<String, String> properties = stored.getProperties();

@@ -55,13 +55,13 @@ public final class MessageCodec {
         /** Replaces the unique key by a hash of the given key: 128 bits in hex, as long as RocketMQ's own keys. */
         public String assignKey(String key) {
             String unique = uniqueKeyOf(key);
-            GatewayMark.put(properties, unique);
+            GatewayStamp.put(properties, unique);
             return unique;
         }
 
         /** Lets the message have the id that its receipts name. */
         public void assignId(ReceiptRequest receipt) {
-            GatewayMark.put(properties, Reference.keyOf(receipt.messageId()));
+            GatewayStamp.put(properties, Reference.keyOf(receipt.messageId()));
         }
 
         public boolean isAtMostOnce() {
@@ -103,7 +103,7 @@ public final class MessageCodec {
 
     public static Encoded encode(Message message, String uniqueKey) {
         Map<String, String> properties = new LinkedHashMap<>();
-        GatewayMark.put(properties, uniqueKey);
+        GatewayStamp.put(properties, uniqueKey);
         if (message.publisher() != null) {
             properties.put(MessageProperties.TAGS, MessageProperties.DEVICE_TAG);
             String client = Tenant.local(message.publisher().value());
@@ -277,12 +277,12 @@ public final class MessageCodec {
     }
 
     public static boolean isFromGateway(MessageExt stored) {
-        return GatewayMark.isOn(stored);
+        return GatewayStamp.isOn(stored);
     }
 
     /** Whether the message is in light queues only because RocketMQ or a service copied the properties of another. */
     public static boolean isCopy(MessageExt stored) {
-        return CopyTopics.contain(stored.getTopic()) || GatewayMark.isCopied(stored);
+        return CopyTopics.contain(stored.getTopic()) || GatewayStamp.isCopied(stored);
     }
 
     /** Also true for a message of a service that a consumer has received and sent again. */

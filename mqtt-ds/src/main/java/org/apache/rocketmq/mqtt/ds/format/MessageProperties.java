@@ -35,11 +35,11 @@ public final class MessageProperties {
     /** true if the payload is empty. RocketMQ does not accept an empty body, so the body is then one byte to ignore. */
     public static final String EMPTY = "IS_EMPTY_MSG";
 
-    /** Marks messages that a gateway wrote: the readers of backend messages skip them. */
+    /** Stamps messages that a gateway wrote: the readers of backend messages skip them. */
     public static final String GATEWAY = "mqttGateway";
 
-    /** The unique key of the message for which {@link #GATEWAY} was set: see {@link GatewayMark}. */
-    static final String MARKED_KEY = "mqttKey";
+    /** The unique key of the message for which {@link #GATEWAY} was set: see {@link GatewayStamp}. */
+    static final String STAMPED_KEY = "mqttKey";
 
     /** Shows which values a service has changed in a copy: see {@link CopiedProperties}. */
     static final String DIGEST = "mqttDigest";
@@ -78,7 +78,7 @@ public final class MessageProperties {
     /** Set by gateways on a message of a burst: the id of the {@link Reference} that adds it to light queues. */
     public static final String REFERENCE = "mqttReference";
 
-    /** Marks a {@link Reference}: the number of its messages. */
+    /** Only in a {@link Reference}: the number of its messages. */
     static final String REFERENCE_SIZE = "mqttReferenceSize";
 
     /** Set by gateways on entries of which a light queue may get a second copy: see {@link OnceKeys}. */

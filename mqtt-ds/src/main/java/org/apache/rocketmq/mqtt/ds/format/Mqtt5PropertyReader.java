@@ -80,7 +80,7 @@ final class Mqtt5PropertyReader {
 
     private @Nullable ReceiptRequest receipt() {
         String ofGateway = stored.getProperty(MessageProperties.RECEIPT_OF);
-        if (ofGateway != null && GatewayMark.isOn(stored)) {
+        if (ofGateway != null && GatewayStamp.isOn(stored)) {
             ReceiptRequest request = ReceiptRequest.parse(ofGateway);
             Tenant tenant = Namespaces.tenantOf(stored); // NamespaceOwners checks the ids in the default tenant
             return tenant.isDefault() || tenant.equals(Namespaces.tenantOf(request.messageId())) ? request : null;

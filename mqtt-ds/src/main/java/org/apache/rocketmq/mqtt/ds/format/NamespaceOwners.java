@@ -71,6 +71,6 @@ public record NamespaceOwners(Set<String> ownTopics, Tenants tenants) {
         long beginning = tenants.beginningOf(Namespaces.tenantOf(stored));
         // A broker whose clock is behind must not hide the first messages of devices.
         return stored.getStoreTimestamp() >= beginning
-                || (GatewayMark.isOn(stored) && stored.getBornTimestamp() >= beginning);
+                || (GatewayStamp.isOn(stored) && stored.getBornTimestamp() >= beginning);
     }
 }

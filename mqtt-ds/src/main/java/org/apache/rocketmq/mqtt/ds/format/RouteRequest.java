@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Asks the other gateways to add a message to the light queues that its gateway did not know: see ADR 036. It is stored
- * as the message with two more properties, and without the {@link GatewayMark}, since readers of topics skip marked ones.
+ * as the message with two more properties, and without the {@link GatewayStamp}, since readers of topics skip stamped ones.
  *
  * @param run see {@link RouteCopy#run}
  * @param served short hashes of the queues that have the message
@@ -61,17 +61,17 @@ public record RouteRequest(Message message, String node, long run, Set<String> s
         }
     }
 
-    /** Marks the message itself, so that a gateway that finds it by its key can store the request. */
-    public void mark(Map<String, String> original) {
+    /** Notes the request in the message itself, so that a gateway that finds it by its key can store the request. */
+    public void attachTo(Map<String, String> original) {
         original.put(NEEDED, run + " " + node);
     }
 
-    public static boolean isMarked(Map<String, String> original) {
+    public static boolean isAttachedTo(Map<String, String> original) {
         return original.containsKey(NEEDED);
     }
 
     /**
-     * The request for a stored message; empty if it has no {@linkplain #mark mark}.
+     * The request for a stored message; empty if none is {@linkplain #attachTo attached}.
      *
      * @param copied queues that have a copy of the message
      */
@@ -88,7 +88,7 @@ public record RouteRequest(Message message, String node, long run, Set<String> s
                 .map(message -> of(message, sender.substring(space + 1), run, served));
     }
 
-    /** Null for other messages. Gives a request its mark back. */
+    /** Null for other messages. Gives a request its stamp back. */
     public static @Nullable RouteRequest decode(MessageExt stored) {
         String sender = stored.getProperty(SENDER);
         int space = sender == null ? -1 : sender.indexOf(' ');

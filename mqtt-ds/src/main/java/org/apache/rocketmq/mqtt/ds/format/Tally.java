@@ -44,7 +44,7 @@ public record Tally(long id, long entries, long lastLogOffset, Lifetimes lifetim
         String text = stored.getProperty(MessageProperties.TALLY);
         if (text == null
                 || !text.startsWith(queue + ',')
-                || !GatewayMark.isOn(stored)
+                || !GatewayStamp.isOn(stored)
                 || MessageCodec.isCopy(stored)
                 || !Namespaces.mayEnter(stored, queue)) {
             return null;

@@ -21,7 +21,7 @@ import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
 import org.apache.rocketmq.mqtt.ds.bucket.BucketUse;
 import org.apache.rocketmq.mqtt.ds.bucket.LightQueue;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
-import org.apache.rocketmq.mqtt.ds.format.GatewayMark;
+import org.apache.rocketmq.mqtt.ds.format.GatewayStamp;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.format.Namespaces;
@@ -94,7 +94,7 @@ public record MessageHistory(Cluster cluster, ParentTopics parents, BucketUse bu
         return PullFilter.sql(MessageProperties.TOPIC + " IS NULL OR " + MessageProperties.TOPIC + " = '"
                 + name.replace("'", "''") + "' OR " + MessageProperties.BATCH_SIZE + " IS NOT NULL"
                 + (queue.topic().equals(Namespaces.topicIn(Tenant.of(topic), name))
-                        ? " OR " + GatewayMark.SQL_IS_ABSENT
+                        ? " OR " + GatewayStamp.SQL_IS_ABSENT
                         : ""));
     }
 

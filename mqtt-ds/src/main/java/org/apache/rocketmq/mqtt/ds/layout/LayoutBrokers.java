@@ -143,7 +143,7 @@ final class LayoutBrokers implements LayoutAgreement.Brokers {
                 }));
     }
 
-    /** With RocksDB, only a second marker shows that all queues have the group of entries that the first is in. */
+    /** With RocksDB, only a second marker shows that all queues have the write batch that the first is in. */
     private CompletionStage<Long> markerAt(Broker broker) {
         Markers markers = cluster.calls().markers();
         CompletionStage<Long> end = markers.storeAndRead(broker).thenApply(broker::positionOf);

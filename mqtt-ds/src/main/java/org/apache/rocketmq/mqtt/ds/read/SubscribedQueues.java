@@ -384,8 +384,8 @@ public final class SubscribedQueues implements LightQueues, BrokerListener, Memo
 
     /**
      * Completes when all queues have the messages before those that the broker has shown so far. With RocksDB, it shows a
-     * group of entries in one queue after another, in the order of a hash map, and no request tells when it is done. But it
-     * begins the next group only then, and a marker that is stored now is in a later one.
+     * write batch in one queue after another, in the order of a hash map, and no request tells when it is done. But it
+     * begins the next batch only then, and a marker that is stored now is in a later one.
      */
     private CompletionStage<?> settled(Broker broker) {
         return broker.fillsQueuesInOrder()

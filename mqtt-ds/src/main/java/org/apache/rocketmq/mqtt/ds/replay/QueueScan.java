@@ -122,7 +122,7 @@ final class QueueScan implements LogMerge.Queue {
     }
 
     /** The topic was deleted at the broker. If it is created again, a later read notices that. */
-    void markGone(long horizon) {
+    void onTopicDeleted(long horizon) {
         offset = Math.max(0, offset);
         end = offset;
         completeTo = Math.max(completeTo, horizon);
@@ -139,13 +139,13 @@ final class QueueScan implements LogMerge.Queue {
 
     /** Starts a little early: the position may be inside a batch, and RocketMQ 4.9 finds any message of a millisecond. */
     private CompletionStage<Void> locate() {
-        long mark = from.at(queue.broker().name());
+        long start = from.at(queue.broker().name());
         return calls.readableEnd(queue).thenCompose(last -> {
             CompletionStage<Long> near;
-            if (last == 0 || mark == 0 || (mark < 0 && from.sinceMillis() == 0)) {
+            if (last == 0 || start == 0 || (start < 0 && from.sinceMillis() == 0)) {
                 near = CompletableFuture.completedStage(0L);
-            } else if (mark > 0) {
-                near = new QueueOffsetSearch(calls, queue, mark)
+            } else if (start > 0) {
+                near = new QueueOffsetSearch(calls, queue, start)
                         .runBefore(last)
                         .thenApply(QueueOffsetSearch.Found::offset);
             } else {

@@ -128,13 +128,13 @@ final class TopicReplay {
     }
 
     private StartPoint reached() {
-        Map<String, Long> marks = new HashMap<>(from.marks().marks());
+        Map<String, Long> positions = new HashMap<>(from.marks().marks());
         for (BrokerReplay each : brokers.values()) {
             if (each.position() >= 0) {
-                marks.put(each.broker.name(), each.position());
+                positions.put(each.broker.name(), each.position());
             }
         }
-        return new StartPoint(marks);
+        return new StartPoint(positions);
     }
 
     Replays.Status status() {

@@ -27,7 +27,7 @@ final class TopicScan {
     /** Messages in a queue that one step reads. */
     private static final int NEAR = 256;
 
-    /** For a server that stores no marker. Far longer than it takes to show one group of messages: see {@link Broker#fillsQueuesInOrder}. */
+    /** For a server that stores no marker. Far longer than it takes to show one write batch: see {@link Broker#fillsQueuesInOrder}. */
     private static final long SETTLE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final ReplayContext context;
@@ -115,7 +115,7 @@ final class TopicScan {
         return readsMaster() && broker.takesMessages() && !isMarkerRefused;
     }
 
-    /** A broker shows one group of messages after another, and a new marker is in a later group than all that were seen. */
+    /** A broker shows one write batch after another, and a new marker is in a later one than all that were seen. */
     private CompletionStage<Void> settleWithMarker() {
         long seen = Math.max(horizon, lastMarker);
         return context.cluster
@@ -230,7 +230,7 @@ final class TopicScan {
                                     || !GatewayException.of(fault).isRemoteRefusal()) {
                                 return CompletableFuture.failedStage(fault);
                             }
-                            queue.markGone(known);
+                            queue.onTopicDeleted(known);
                             return CompletableFuture.completedStage(0);
                         },
                         context.thread);

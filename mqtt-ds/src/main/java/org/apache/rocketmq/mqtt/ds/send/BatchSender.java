@@ -33,7 +33,7 @@ final class BatchSender {
 
     /** The messages that a thread sends during {@link #sendTogether}. */
     @SuppressWarnings("ThreadLocalUsage") // one for each gateway, and empty between the calls
-    private final ThreadLocal<@Nullable Map<QueueAddress, List<Group>>> collected = new ThreadLocal<>();
+    private final ThreadLocal<@Nullable Map<QueueAddress, List<Chunk>>> collected = new ThreadLocal<>();
 
     BatchSender(SendCalls calls, SendLoops loops, long timeoutMillis) {
         this.loops = loops;
@@ -47,17 +47,17 @@ final class BatchSender {
      * @param mayWait whether they may wait for earlier requests
      */
     CompletionStage<List<SendResponse>> send(QueueAddress queue, List<Content> messages, long bytes, boolean mayWait) {
-        Map<QueueAddress, List<Group>> together = collected.get();
+        Map<QueueAddress, List<Chunk>> together = collected.get();
         if (together == null && !mayWait) {
             return request(queue, messages);
         }
-        Group group = new Group(messages, bytes, mayWait, new CompletableFuture<>());
+        Chunk chunk = new Chunk(messages, bytes, mayWait, new CompletableFuture<>());
         if (together == null) {
-            laneOf(queue).add(List.of(group));
+            laneOf(queue).add(List.of(chunk));
         } else {
-            together.computeIfAbsent(queue, first -> new ArrayList<>()).add(group);
+            together.computeIfAbsent(queue, first -> new ArrayList<>()).add(chunk);
         }
-        return group.responses;
+        return chunk.responses;
     }
 
     /** Runs a task, and then sends the messages that it has passed to {@link #send} in as few requests as possible. */
@@ -66,7 +66,7 @@ final class BatchSender {
             task.run(); // the outer call sends them
             return;
         }
-        Map<QueueAddress, List<Group>> together = new HashMap<>();
+        Map<QueueAddress, List<Chunk>> together = new HashMap<>();
         collected.set(together);
         try {
             task.run();
@@ -76,14 +76,14 @@ final class BatchSender {
         }
     }
 
-    private void sendAll(QueueAddress queue, List<Group> groups) {
-        if (groups.stream().allMatch(Group::mayWait)) {
-            laneOf(queue).add(groups);
+    private void sendAll(QueueAddress queue, List<Chunk> chunks) {
+        if (chunks.stream().allMatch(Chunk::mayWait)) {
+            laneOf(queue).add(chunks);
             return;
         }
-        ArrayDeque<Group> unsent = new ArrayDeque<>(groups);
+        ArrayDeque<Chunk> unsent = new ArrayDeque<>(chunks);
         while (!unsent.isEmpty()) {
-            List<Group> next = takeBatch(queue, unsent);
+            List<Chunk> next = takeBatch(queue, unsent);
             requestFor(queue, next).whenComplete((responses, fault) -> complete(next, responses, fault));
         }
     }
@@ -100,51 +100,51 @@ final class BatchSender {
                 : calls.sendBatch(queue, messages, timeoutMillis);
     }
 
-    private CompletionStage<List<SendResponse>> requestFor(QueueAddress queue, List<Group> groups) {
-        List<Content> messages = new ArrayList<>(groups.size());
-        groups.forEach(group -> group.messages.forEach(messages::add));
+    private CompletionStage<List<SendResponse>> requestFor(QueueAddress queue, List<Chunk> chunks) {
+        List<Content> messages = new ArrayList<>(chunks.size());
+        chunks.forEach(chunk -> chunk.messages.forEach(messages::add));
         // in a stage, to handle exceptions, too
         return CompletableFuture.completedStage(messages).thenCompose(all -> request(queue, all));
     }
 
-    private static void complete(List<Group> groups, List<SendResponse> responses, @Nullable Throwable fault) {
+    private static void complete(List<Chunk> chunks, List<SendResponse> responses, @Nullable Throwable fault) {
         int from = 0;
-        for (Group group : groups) {
+        for (Chunk chunk : chunks) {
             if (fault == null) {
-                group.responses.complete(responses.subList(from, from + group.messages.size()));
+                chunk.responses.complete(responses.subList(from, from + chunk.messages.size()));
             } else {
-                group.responses.completeExceptionally(fault);
+                chunk.responses.completeExceptionally(fault);
             }
-            from += group.messages.size();
+            from += chunk.messages.size();
         }
     }
 
-    /** Removes the first groups, as many as fit one request. */
-    private static List<Group> takeBatch(QueueAddress queue, ArrayDeque<Group> waiting) {
-        List<Group> groups = new ArrayList<>();
+    /** Removes the first chunks, as many as fit one request. */
+    private static List<Chunk> takeBatch(QueueAddress queue, ArrayDeque<Chunk> waiting) {
+        List<Chunk> chunks = new ArrayList<>();
         int count = 0;
         long bytes = 0;
         long mostBytes = queue.broker().capabilities().sends().largestBatch();
-        for (Group group = waiting.peekFirst(); group != null; group = waiting.peekFirst()) {
-            count += group.messages.size();
-            bytes += group.bytes;
-            if (!groups.isEmpty() && (count > MOST_MESSAGES || bytes > mostBytes)) {
+        for (Chunk chunk = waiting.peekFirst(); chunk != null; chunk = waiting.peekFirst()) {
+            count += chunk.messages.size();
+            bytes += chunk.bytes;
+            if (!chunks.isEmpty() && (count > MOST_MESSAGES || bytes > mostBytes)) {
                 break;
             }
-            groups.add(waiting.removeFirst());
+            chunks.add(waiting.removeFirst());
         }
-        return groups;
+        return chunks;
     }
 
-    private record Group(
+    private record Chunk(
             List<Content> messages, long bytes, boolean mayWait, CompletableFuture<List<SendResponse>> responses) {}
 
-    /** The groups for one queue that wait for a request. Its loop owns them. */
+    /** The chunks for one queue that wait for a request. Its loop owns them. */
     private final class Lane {
 
         private final QueueAddress queue;
         private final SendLoop loop;
-        private final ArrayDeque<Group> waiting = new ArrayDeque<>();
+        private final ArrayDeque<Chunk> waiting = new ArrayDeque<>();
         private int requests;
 
         Lane(LaneKey key) {
@@ -152,9 +152,9 @@ final class BatchSender {
             this.loop = key.loop;
         }
 
-        void add(List<Group> groups) {
-            waiting.addAll(groups);
-            if (waiting.size() > groups.size()) {
+        void add(List<Chunk> chunks) {
+            waiting.addAll(chunks);
+            if (waiting.size() > chunks.size()) {
                 return; // they are sent with the first ones, or after them
             }
             if (loop == loops.main) {
@@ -165,34 +165,34 @@ final class BatchSender {
         }
 
         private void sendWaiting() {
-            for (List<Group> groups = next(); !groups.isEmpty(); groups = next()) {
-                send(groups);
+            for (List<Chunk> chunks = next(); !chunks.isEmpty(); chunks = next()) {
+                send(chunks);
             }
         }
 
-        private void send(List<Group> groups) {
-            requestFor(queue, groups)
+        private void send(List<Chunk> chunks) {
+            requestFor(queue, chunks)
                     .whenCompleteAsync(
                             (responses, fault) -> {
-                                List<Group> unsent = answered(fault == null);
+                                List<Chunk> unsent = answered(fault == null);
                                 sendWaiting();
-                                complete(groups, responses, fault);
-                                unsent.forEach(group -> group.responses.completeExceptionally(
+                                complete(chunks, responses, fault);
+                                unsent.forEach(chunk -> chunk.responses.completeExceptionally(
                                         BrokerCalls.notSent(queue + " did not answer an earlier request: " + fault)));
                             },
                             loop);
         }
 
-        /** Removes the waiting groups if the broker did not answer: another broker may take their messages. */
-        private List<Group> answered(boolean hasAnswer) {
+        /** Removes the waiting chunks if the broker did not answer: another broker may take their messages. */
+        private List<Chunk> answered(boolean hasAnswer) {
             requests--;
-            List<Group> unsent = hasAnswer ? List.of() : List.copyOf(waiting);
+            List<Chunk> unsent = hasAnswer ? List.of() : List.copyOf(waiting);
             waiting.removeAll(unsent);
             return unsent;
         }
 
-        /** The groups of the next request; none if it has to wait. */
-        private List<Group> next() {
+        /** The chunks of the next request; none if it has to wait. */
+        private List<Chunk> next() {
             if (requests == MOST_REQUESTS || waiting.isEmpty()) {
                 return List.of();
             }

@@ -38,9 +38,9 @@ record Publication(
         return sends.size() > 1;
     }
 
-    /** A message with the mark of a route request must name its light queues itself, for a gateway that finds it. */
+    /** A message with a route request must name its light queues itself, for a gateway that finds it. */
     boolean fitsNoBurst() {
-        return hasCopies() || RouteRequest.isMarked(original().outgoing().properties);
+        return hasCopies() || RouteRequest.isAttachedTo(original().outgoing().properties);
     }
 
     /** The light queues of the original and of its copies. */

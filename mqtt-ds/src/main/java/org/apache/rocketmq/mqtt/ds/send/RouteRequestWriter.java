@@ -65,7 +65,7 @@ final class RouteRequestWriter {
         }
         RouteRequest request = RouteRequest.of(publication.message(), nodes.self(), run, served);
         if (publication.deduplication() != null) {
-            request.mark(publication.original().outgoing().properties);
+            request.attachTo(publication.original().outgoing().properties);
         }
         return sendAfter(store.apply(publication), publication, Optional.of(request));
     }

@@ -177,8 +177,8 @@ record SendAttempts(SenderKey key, SendContext context) {
             byQueue.computeIfAbsent(homes.get(i), first -> new ArrayList<>()).add(messages.get(i));
         }
         Map<QueueAddress, Iterator<CompletionStage<Stored>>> results = new HashMap<>();
-        byQueue.forEach((home, group) ->
-                results.put(home, of(group.get(0)).send(group, home).iterator()));
+        byQueue.forEach((home, ofQueue) ->
+                results.put(home, of(ofQueue.get(0)).send(ofQueue, home).iterator()));
         return homes.stream()
                 .map(home -> Objects.requireNonNull(results.get(home)).next())
                 .toList();

@@ -32,7 +32,7 @@ final class WillBursts {
 
     private static final class Backlog {
         private final ArrayDeque<Publication> waiting = new ArrayDeque<>();
-        private int flights; // groups of bursts that are being stored
+        private int flights; // each has a few bursts that are being stored
     }
 
     WillBursts(Senders senders, BurstWriter writer) {

@@ -89,7 +89,7 @@ final class BrokerStepsTest {
         BrokerFacts fit = master("maxLmqConsumeQueueNum=100");
         BrokerFacts full =
                 new BrokerFacts(fit.server(), "V4_9_7", fit.configuration(), LightQueuePull.TOO_MANY_QUEUES, "");
-        assertThat(LightQueueAdvice.row(full, Optional.empty(), 15_000, 0).mark())
+        assertThat(LightQueueAdvice.row(full, Optional.empty(), 15_000, 0).verdict())
                 .isEqualTo("advice");
         assertThat(lines(full)).contains("  maxLmqConsumeQueueNum=20000");
     }
@@ -105,9 +105,9 @@ final class BrokerStepsTest {
         "storeType=defaultRocksDB, 900000, ok, without a limit",
         "storeType=defaultRocksDB enableLmqQuota=true maxLmqConsumeQueueNum=20000, 10000, advice, at most 18000"
     })
-    void warnsBeforeLightQueuesGetScarce(String settings, @Nullable Long count, String mark, String detail) {
+    void warnsBeforeLightQueuesGetScarce(String settings, @Nullable Long count, String verdict, String detail) {
         Report.Row row = LightQueueAdvice.row(master(settings), Optional.ofNullable(count), 15_000, 0);
-        assertThat(row.mark()).isEqualTo(mark);
+        assertThat(row.verdict()).isEqualTo(verdict);
         assertThat(row.detail()).contains(detail);
     }
 

@@ -63,7 +63,7 @@ final class CreationQueueTest {
     void limitsRandomNamesOfAnyAlphabet() {
         assertThat(createdOfRandomNames("0123456789abcdef", 32)).isEqualTo(LIMIT);
         assertThat(createdOfRandomNames("0123456789ghijklmnopqrstuvwxyz", 40)).isEqualTo(2 * LIMIT);
-        assertThat(createdOfRandomNames("abcdefghijklmnopqrstuvwxyz", 12)).isEqualTo(NameGroup.MAX_WORDS);
+        assertThat(createdOfRandomNames("abcdefghijklmnopqrstuvwxyz", 12)).isEqualTo(NameFamily.MAX_WORDS);
         assertThat(request(gateway(LIMIT), "demo")).isCompletedWithValue(Outcome.CREATED);
     }
 

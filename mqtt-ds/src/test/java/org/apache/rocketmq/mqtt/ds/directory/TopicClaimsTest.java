@@ -15,7 +15,7 @@ final class TopicClaimsTest {
         TopicClaims.Decision many = none.decide(series("acme%SN", 150), 150);
         TopicClaims after = none.after(many);
 
-        assertThat(many.granted()).hasSize(NameGroup.MAX_OF_TENANT);
+        assertThat(many.granted()).hasSize(NameFamily.MAX_OF_TENANT);
         assertThat(after.refuses("acme%x1")).isTrue();
         assertThat(List.of("acme%demo", "team7%SN1", "SN1")).noneMatch(after::refuses);
     }

@@ -174,7 +174,7 @@ final class TopicDirectoryTest {
     void usesTheDefaultTopicWhenTheLimitOfCreatedTopicsIsReached() throws Exception {
         TopicList existing = new TopicList();
         existing.setTopicList(ConcurrentHashMap.newKeySet());
-        IntStream.range(0, NameGroup.MAX_CREATED).forEach(number -> {
+        IntStream.range(0, NameFamily.MAX_CREATED).forEach(number -> {
             existing.getTopicList().add("t" + number);
             cluster.createdTopics().add("t" + number);
         });

@@ -153,7 +153,7 @@ final class CopiedPropertiesTest {
     /** The broker's filter must decide in the same way. */
     private static boolean isFromGateway(MessageExt stored) throws Exception {
         Object selected = new SqlFilter()
-                .compile(GatewayMark.SQL_IS_ABSENT)
+                .compile(GatewayStamp.SQL_IS_ABSENT)
                 .evaluate(new MessageEvaluationContext(stored.getProperties()));
         assertThat(selected).isEqualTo(!MessageCodec.isFromGateway(stored));
         return MessageCodec.isFromGateway(stored);

@@ -144,7 +144,7 @@ final class Mqtt5PropertiesTest {
         names.remove(MessageProperties.DEVICE_TAG); // a value, which is no name
         Map<String, String> plain = encode("a", PublishProperties.NONE).properties();
         List<String> differing =
-                List.of(MessageProperties.UNIQUE_KEY, MessageProperties.MARKED_KEY, MessageProperties.USER_PROPERTIES);
+                List.of(MessageProperties.UNIQUE_KEY, MessageProperties.STAMPED_KEY, MessageProperties.USER_PROPERTIES);
         for (String name : names) {
             Map<String, String> forged = encode("a", withUserProperties(new UserProperty(name, "forged")))
                     .properties();

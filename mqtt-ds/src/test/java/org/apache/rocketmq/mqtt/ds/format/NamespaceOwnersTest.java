@@ -55,7 +55,7 @@ final class NamespaceOwnersTest {
         stored.setBornTimestamp(bornAt);
         MessageAccessor.setProperties(stored, new HashMap<>());
         if (isOfGateway) {
-            GatewayMark.put(stored.getProperties(), "key");
+            GatewayStamp.put(stored.getProperties(), "key");
         }
 
         new NamespaceOwners(Set.of(), tenants).assign(stored, false);

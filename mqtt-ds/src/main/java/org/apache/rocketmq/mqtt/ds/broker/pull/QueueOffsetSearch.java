@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Finds the queue offset for a log position: messages have the same order in a consume queue as in the commit log. Goes
  * back from the end in growing steps and then bisects, since the result is usually near the end.
  */
-public record QueueOffsetSearch(BrokerCalls calls, QueueAddress queue, long mark) {
+public record QueueOffsetSearch(BrokerCalls calls, QueueAddress queue, long sought) {
 
     /**
      * An offset, and the end of the queue when the search started.
@@ -42,19 +42,19 @@ public record QueueOffsetSearch(BrokerCalls calls, QueueAddress queue, long mark
     }
 
     /**
-     * Finds the first message at or after the mark; the end of the queue if there is none, 0 if there is no queue. Fails
+     * Finds the first message at or after the sought position; the end of the queue if there is none, 0 if there is no queue. Fails
      * with RETRY without the master: the end of a slave that is behind would lead back to earlier messages.
      */
     public CompletionStage<Found> run() {
         return calls.endAtMaster(queue).thenCompose(this::runBefore);
     }
 
-    /** The same up to a known end. If it is that of a slave, the caller must skip later messages before the mark. */
+    /** The same up to a known end. If it is that of a slave, the caller must skip later messages before the sought position. */
     public CompletionStage<Found> runBefore(long end) {
         return stepBack(end, end, 1);
     }
 
-    /** @param above offset at or after the mark, or the end */
+    /** @param above offset at or after the sought position, or the end */
     private CompletionStage<Found> stepBack(long end, long above, long step) {
         if (above == 0) {
             return CompletableFuture.completedStage(new Found(0, end, 0));
@@ -62,11 +62,11 @@ public record QueueOffsetSearch(BrokerCalls calls, QueueAddress queue, long mark
         long probe = Math.max(0, above - step);
         return positionAfter(probe)
                 .thenCompose(
-                        after -> after <= mark ? bisect(end, probe, after, above) : stepBack(end, probe, step * 2));
+                        after -> after <= sought ? bisect(end, probe, after, above) : stepBack(end, probe, step * 2));
     }
 
     /**
-     * The message at {@code below} is before the mark, the one at {@code above} is not.
+     * The message at {@code below} is before the sought position, the one at {@code above} is not.
      *
      * @param from log position after the former
      */
@@ -76,11 +76,11 @@ public record QueueOffsetSearch(BrokerCalls calls, QueueAddress queue, long mark
         }
         long middle = below + (above - below) / 2;
         return positionAfter(middle)
-                .thenCompose(
-                        after -> after <= mark ? bisect(end, middle, after, above) : bisect(end, below, from, middle));
+                .thenCompose(after ->
+                        after <= sought ? bisect(end, middle, after, above) : bisect(end, below, from, middle));
     }
 
-    /** The log position after the message at an offset; the mark if the message has expired. */
+    /** The log position after the message at an offset; the sought position if the message has expired. */
     private CompletionStage<Long> positionAfter(long offset) {
         if (MixAll.isLmq(queue.topic())) {
             return positionAfterPulled(offset); // only a reference itself tells how many positions it takes
@@ -101,7 +101,7 @@ public record QueueOffsetSearch(BrokerCalls calls, QueueAddress queue, long mark
                             queue + " ends at " + pulled.max() + " at a slave (expected: > " + offset + ")");
                 }
                 // Expired messages are before all others.
-                return offset < pulled.min() || pulled.next() > offset ? mark : Broker.NOWHERE;
+                return offset < pulled.min() || pulled.next() > offset ? sought : Broker.NOWHERE;
             }
             return queue.broker()
                             .positionOf(Reference.lastOffsetOf(pulled.messages().get(0)))

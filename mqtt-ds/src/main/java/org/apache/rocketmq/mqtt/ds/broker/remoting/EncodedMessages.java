@@ -14,7 +14,7 @@ import org.apache.rocketmq.common.message.MessageAccessor;
 import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.sysflag.MessageSysFlag;
-import org.apache.rocketmq.mqtt.ds.format.GatewayMark;
+import org.apache.rocketmq.mqtt.ds.format.GatewayStamp;
 import org.apache.rocketmq.mqtt.ds.format.InnerBatches;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +37,7 @@ public final class EncodedMessages extends AbstractList<MessageExt> {
     private static final int BODY_LENGTH_AT = 84;
 
     private static final int MORE_BYTES_OF_IPV6 = 12;
-    private static final Map<String, String> ONLY_MARK = Map.of(MessageProperties.GATEWAY, "1");
+    private static final Map<String, String> ONLY_STAMP = Map.of(MessageProperties.GATEWAY, "1");
 
     private final List<ByteBuffer> encoded = new ArrayList<>();
     private final @Nullable MessageExt[] decoded;
@@ -97,13 +97,13 @@ public final class EncodedMessages extends AbstractList<MessageExt> {
         return null;
     }
 
-    /** All messages, but those of gateways have only their offsets and their mark. Decoding takes ten times the memory. */
+    /** All messages, but those of gateways have only their offsets and their stamp. Decoding takes ten times the memory. */
     public List<MessageExt> withoutContentOfGateways() {
         List<MessageExt> messages = new ArrayList<>(size());
         for (ByteBuffer each : encoded) {
-            if (GatewayMark.isOn(propertiesOf(each), EncodedMessages::property)) {
+            if (GatewayStamp.isOn(propertiesOf(each), EncodedMessages::property)) {
                 MessageExt empty = withoutTopic(each);
-                MessageAccessor.setProperties(empty, ONLY_MARK);
+                MessageAccessor.setProperties(empty, ONLY_STAMP);
                 messages.add(empty);
             } else {
                 messages.add(get(messages.size()));

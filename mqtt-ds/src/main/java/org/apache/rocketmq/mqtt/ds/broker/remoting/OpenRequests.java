@@ -17,7 +17,7 @@ import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 final class OpenRequests {
 
     private final Map<Integer, Pending> answers = new HashMap<>();
-    private final ArrayDeque<Mark> marks = new ArrayDeque<>();
+    private final ArrayDeque<Waiter> waiters = new ArrayDeque<>();
     private int written; // numbers wrap around
     private int read;
     private int lastLate; // at least the number that is read
@@ -73,7 +73,7 @@ final class OpenRequests {
         }
     }
 
-    private record Mark(int number, Pending pending) {}
+    private record Waiter(int number, Pending pending) {}
 
     /** Returns the number of the request. */
     int add(Pending request) {
@@ -83,7 +83,7 @@ final class OpenRequests {
 
     /** The answer is the first response which shows that the server has read all requests so far. */
     void awaitReading(Pending pending) {
-        marks.add(new Mark(written, pending));
+        waiters.add(new Waiter(written, pending));
     }
 
     /** The number of the latest request. */
@@ -102,11 +102,11 @@ final class OpenRequests {
     }
 
     boolean isReadingAwaited() {
-        return !marks.isEmpty();
+        return !waiters.isEmpty();
     }
 
     boolean isEmpty() {
-        return answers.isEmpty() && marks.isEmpty();
+        return answers.isEmpty() && waiters.isEmpty();
     }
 
     void answered(RemotingCommand response) {
@@ -118,8 +118,8 @@ final class OpenRequests {
         read = isRead(number) ? read : number;
         lastLate = isRead(lastLate) ? read : lastLate;
         Pending request = answers.remove(number);
-        while (!marks.isEmpty() && isRead(marks.getFirst().number())) {
-            marks.removeFirst().pending().answer.complete(response);
+        while (!waiters.isEmpty() && isRead(waiters.getFirst().number())) {
+            waiters.removeFirst().pending().answer.complete(response);
         }
         if (request != null) {
             request.answer.complete(response);
@@ -129,7 +129,7 @@ final class OpenRequests {
     /** This process did not run for a time, which says nothing about the server. */
     void postponeAll(long nanos) {
         answers.values().forEach(each -> each.postpone(nanos));
-        marks.forEach(each -> each.pending().postpone(nanos));
+        waiters.forEach(each -> each.pending().postpone(nanos));
     }
 
     /**
@@ -145,7 +145,7 @@ final class OpenRequests {
                     request.movedUp(nowNanos);
                 }
             });
-            marks.forEach(each -> each.pending().movedUp(nowNanos));
+            waiters.forEach(each -> each.pending().movedUp(nowNanos));
         }
         List<Pending> late = new ArrayList<>(0);
         answers.entrySet().removeIf(each -> {
@@ -155,15 +155,15 @@ final class OpenRequests {
             lastLate = each.getKey() - lastLate > 0 ? each.getKey() : lastLate;
             return late.add(each.getValue());
         });
-        marks.removeIf(each -> each.pending().expires(nowNanos, silentSince) && late.add(each.pending()));
+        waiters.removeIf(each -> each.pending().expires(nowNanos, silentSince) && late.add(each.pending()));
         return late;
     }
 
     List<Pending> removeAll() {
         List<Pending> all = new ArrayList<>(answers.values());
-        marks.forEach(each -> all.add(each.pending()));
+        waiters.forEach(each -> all.add(each.pending()));
         answers.clear();
-        marks.clear();
+        waiters.clear();
         return all;
     }
 }

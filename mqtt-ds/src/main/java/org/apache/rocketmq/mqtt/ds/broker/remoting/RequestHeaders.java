@@ -70,7 +70,8 @@ public final class RequestHeaders {
     /** @param holdMillis how long the broker may wait for messages; 0 to answer at once */
     public static PullMessageRequestHeader pull(String topic, int queueId, long offset, int max, long holdMillis) {
         PullMessageRequestHeader header = new PullMessageRequestHeader();
-        header.setConsumerGroup(AccessRights.GROUP); // its prefix marks a system group, which needs no subscription
+        header.setConsumerGroup(
+                AccessRights.GROUP); // its prefix is that of a system group, which needs no subscription
         header.setTopic(topic);
         header.setQueueId(queueId);
         header.setQueueOffset(offset);

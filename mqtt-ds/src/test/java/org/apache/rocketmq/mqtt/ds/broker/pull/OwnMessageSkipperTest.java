@@ -18,7 +18,7 @@ import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch.Found;
 import org.apache.rocketmq.mqtt.ds.broker.queue.OwnOffsets;
-import org.apache.rocketmq.mqtt.ds.format.GatewayMark;
+import org.apache.rocketmq.mqtt.ds.format.GatewayStamp;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -170,7 +170,7 @@ final class OwnMessageSkipperTest implements ConsumeQueue, Scheduler {
     }
 
     private CompletableFuture<PullResponse> pullAt(long offset) {
-        return skipper.pull(PullFilter.sql(GatewayMark.SQL_IS_ABSENT), offset, 32)
+        return skipper.pull(PullFilter.sql(GatewayStamp.SQL_IS_ABSENT), offset, 32)
                 .toCompletableFuture();
     }
 

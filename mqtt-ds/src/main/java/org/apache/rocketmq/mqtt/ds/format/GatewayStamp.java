@@ -9,28 +9,28 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tells the messages that gateways wrote from those of backend services, which may copy all properties of a device's
- * message, the mark included. See ADR 004.
+ * message, the stamp included. See ADR 004.
  *
- * <p>The mark names the unique key of its message. A service's new message has another key. A message that a service
- * received and sends again keeps its key, but has properties that RocketMQ's consumers add. A mark without a key is
+ * <p>The stamp names the unique key of its message. A service's new message has another key. A message that a service
+ * received and sends again keeps its key, but has properties that RocketMQ's consumers add. A stamp without a key is
  * always taken as true.
  */
-public final class GatewayMark {
+public final class GatewayStamp {
 
     /** Selects at the broker the messages for which {@link #isOn} is false. */
     public static final String SQL_IS_ABSENT = "(" + MessageProperties.GATEWAY + " IS NULL OR ("
-            + MessageProperties.MARKED_KEY + " IS NOT NULL AND ("
-            + MessageProperties.MARKED_KEY + " <> " + MessageProperties.UNIQUE_KEY + " OR "
+            + MessageProperties.STAMPED_KEY + " IS NOT NULL AND ("
+            + MessageProperties.STAMPED_KEY + " <> " + MessageProperties.UNIQUE_KEY + " OR "
             + MessageConst.PROPERTY_MAX_OFFSET + " IS NOT NULL OR "
             + MessageConst.PROPERTY_CONSUME_START_TIMESTAMP + " IS NOT NULL)))";
 
-    private GatewayMark() {}
+    private GatewayStamp() {}
 
-    /** Gives a gateway's message its unique key, and the mark that names it. */
+    /** Gives a gateway's message its unique key, and the stamp that names it. */
     static void put(Map<String, String> properties, String uniqueKey) {
         properties.put(MessageProperties.UNIQUE_KEY, uniqueKey);
         properties.put(MessageProperties.GATEWAY, "1");
-        properties.put(MessageProperties.MARKED_KEY, uniqueKey);
+        properties.put(MessageProperties.STAMPED_KEY, uniqueKey);
     }
 
     /** Whether a gateway wrote this very message. */
@@ -45,8 +45,8 @@ public final class GatewayMark {
 
     /** The unique key of the message from which a copy was made. */
     public static @Nullable String keyOfOriginal(MessageExt copy) {
-        String marked = copy.getProperty(MessageProperties.MARKED_KEY);
-        return marked == null ? copy.getProperty(MessageProperties.UNIQUE_KEY) : marked;
+        String stamped = copy.getProperty(MessageProperties.STAMPED_KEY);
+        return stamped == null ? copy.getProperty(MessageProperties.UNIQUE_KEY) : stamped;
     }
 
     /** Whether a service has copied the properties of a gateway's message into this one. */
@@ -55,9 +55,9 @@ public final class GatewayMark {
     }
 
     private static <T> boolean isCopied(T message, BiFunction<T, String, @Nullable String> property) {
-        String marked = property.apply(message, MessageProperties.MARKED_KEY);
-        return marked != null
-                && (!marked.equals(property.apply(message, MessageProperties.UNIQUE_KEY))
+        String stamped = property.apply(message, MessageProperties.STAMPED_KEY);
+        return stamped != null
+                && (!stamped.equals(property.apply(message, MessageProperties.UNIQUE_KEY))
                         || property.apply(message, MessageConst.PROPERTY_MAX_OFFSET) != null
                         || property.apply(message, MessageConst.PROPERTY_CONSUME_START_TIMESTAMP) != null);
     }

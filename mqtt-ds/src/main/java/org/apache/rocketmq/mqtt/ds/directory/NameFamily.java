@@ -8,11 +8,11 @@ import org.apache.rocketmq.mqtt.ds.format.Namespaces;
 
 /**
  * Topic names that look alike, and share a limit. No single name shows whether it is an application or a device, but
- * serial numbers and random IDs come in large groups. They use up the limit of their group, and not that of other names. Each namespace has its own groups.
+ * serial numbers and random IDs come in large families. They use up the limit of their family, and not that of other names. Each namespace has its own families.
  *
  * @param key stored in the metadata
  */
-record NameGroup(String key, int limit) {
+record NameFamily(String key, int limit) {
 
     /** Limit of the names without digits that have one length, unless that of a series is higher. */
     static final int MAX_WORDS = 100;
@@ -26,28 +26,28 @@ record NameGroup(String key, int limit) {
     /** The text before the first digit, without letters that may belong to a hexadecimal number. */
     private static final Pattern STEM = Pattern.compile("(\\D*?)[a-fA-F]*\\d");
 
-    /** The groups of a name, the narrowest first. Random IDs have no common stem, but they have one length. */
-    static List<NameGroup> of(String topic, int maxNumbered) {
+    /** The families of a name, the narrowest first. Random IDs have no common stem, but they have one length. */
+    static List<NameFamily> of(String topic, int maxNumbered) {
         String name = Namespaces.local(topic);
         String form = name.length() + (name.chars().anyMatch(Character::isUpperCase) ? "A" : "a");
         Matcher stem = STEM.matcher(name);
         if (!stem.lookingAt()) {
-            return List.of(new NameGroup(Namespaces.beside(topic, "word/" + form), Math.max(MAX_WORDS, maxNumbered)));
+            return List.of(new NameFamily(Namespaces.beside(topic, "word/" + form), Math.max(MAX_WORDS, maxNumbered)));
         }
         return List.of(
-                new NameGroup(
+                new NameFamily(
                         Namespaces.beside(topic, "series/" + (stem.group(1).isEmpty() ? form : stem.group(1))),
                         maxNumbered),
-                new NameGroup(Namespaces.beside(topic, "numbered/" + form), 2 * maxNumbered));
+                new NameFamily(Namespaces.beside(topic, "numbered/" + form), 2 * maxNumbered));
     }
 
-    /** The groups that limit the number of existing topics. The default tenant shares none with the others. */
-    static List<NameGroup> totalsOf(String topic) {
+    /** The families that limit the number of existing topics. The default tenant shares none with the others. */
+    static List<NameFamily> totalsOf(String topic) {
         String kind = Namespaces.local(topic).chars().anyMatch(Character::isDigit) ? "numbered" : "words";
         return Namespaces.isOfTenant(topic)
                 ? List.of(
-                        new NameGroup(Namespaces.beside(topic, kind), MAX_OF_TENANT),
-                        new NameGroup("tenants", MAX_OF_ALL_TENANTS))
-                : List.of(new NameGroup(kind, MAX_CREATED));
+                        new NameFamily(Namespaces.beside(topic, kind), MAX_OF_TENANT),
+                        new NameFamily("tenants", MAX_OF_ALL_TENANTS))
+                : List.of(new NameFamily(kind, MAX_CREATED));
     }
 }
