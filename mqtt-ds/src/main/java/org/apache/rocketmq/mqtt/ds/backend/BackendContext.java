@@ -7,6 +7,9 @@ import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.ds.backend.topic.AgreedStartPoints;
+import org.apache.rocketmq.mqtt.ds.backend.topic.SubscribedLevels;
+import org.apache.rocketmq.mqtt.ds.backend.topic.SubscribedTopics;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 
 /**

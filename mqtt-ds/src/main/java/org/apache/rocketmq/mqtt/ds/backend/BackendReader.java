@@ -26,6 +26,13 @@ import org.apache.rocketmq.mqtt.common.port.RouteTable.RouteListener;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler.RepeatingTask;
+import org.apache.rocketmq.mqtt.ds.backend.topic.AgreedStartPoints;
+import org.apache.rocketmq.mqtt.ds.backend.topic.NewTopicStart;
+import org.apache.rocketmq.mqtt.ds.backend.topic.ServiceTopics;
+import org.apache.rocketmq.mqtt.ds.backend.topic.SubscribedLevels;
+import org.apache.rocketmq.mqtt.ds.backend.topic.SubscribedTopics;
+import org.apache.rocketmq.mqtt.ds.backend.topic.TopicDiscovery;
+import org.apache.rocketmq.mqtt.ds.backend.topic.TopicStart;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.CommitLogTracker;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
@@ -103,7 +110,7 @@ public final class BackendReader implements RouteListener, AutoCloseable {
                 bookmarks,
                 scheduler,
                 owner,
-                new SubscribedTopics(cluster, starts, owner),
+                new SubscribedTopics(RoutedMessageHandler.NAME, cluster, starts, owner),
                 starts,
                 topic -> parents.isOpen(topic) && topics.isServed(topic),
                 serviceTopics::isFeedTopic,

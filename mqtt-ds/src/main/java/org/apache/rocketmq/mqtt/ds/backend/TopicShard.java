@@ -7,6 +7,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.port.Duties.Duty;
+import org.apache.rocketmq.mqtt.ds.backend.topic.TopicStart;
 import org.jspecify.annotations.Nullable;
 
 /** A shard of the topics, by the hash of their names. Owned by the scheduler's thread; begin and end hand over. */

@@ -24,6 +24,11 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.TestSettings;
+import org.apache.rocketmq.mqtt.ds.backend.topic.AgreedStartPoints;
+import org.apache.rocketmq.mqtt.ds.backend.topic.SubscribedLevels;
+import org.apache.rocketmq.mqtt.ds.backend.topic.SubscribedLevelsTest;
+import org.apache.rocketmq.mqtt.ds.backend.topic.SubscribedTopics;
+import org.apache.rocketmq.mqtt.ds.backend.topic.TopicStart;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
@@ -42,7 +47,8 @@ final class ShardReaderTest {
     private final Never scheduler = new Never();
     private final Cluster cluster =
             new Cluster(List.of("127.0.0.1:1"), TestSettings.OPEN, bookmarks, scheduler, meters);
-    private final SubscribedTopics subscribed = new SubscribedTopics(cluster, starts, Runnable::run);
+    private final SubscribedTopics subscribed =
+            new SubscribedTopics(RoutedMessageHandler.NAME, cluster, starts, Runnable::run);
     private final SubscribedLevels levels = new SubscribedLevels(
             topic -> false,
             topic -> CompletableFuture.completedStage(false),

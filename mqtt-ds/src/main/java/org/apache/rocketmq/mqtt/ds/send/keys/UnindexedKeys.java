@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.ds.send;
+package org.apache.rocketmq.mqtt.ds.send.keys;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -23,10 +23,10 @@ import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
  * elected, and among all messages if there is no index. These messages never change, so they are read once, and a hash of
  * each key is kept. Any thread.
  */
-final class UnindexedKeys {
+public final class UnindexedKeys {
 
     /** The messages of one reading. */
-    static final int RANGE = 20_000;
+    public static final int RANGE = 20_000;
 
     /** With 80 KB for each reading, at most 20 MB. Beyond it, the one that was not used for longest is dropped. */
     static final int MOST_READINGS = 256;
@@ -92,7 +92,7 @@ final class UnindexedKeys {
         }
     }
 
-    UnindexedKeys(KeyScanner.Source source, KeyScanner scanner, Executor owner) {
+    public UnindexedKeys(KeyScanner.Source source, KeyScanner scanner, Executor owner) {
         this.owner = owner;
         this.source = source;
         this.scanner = scanner;
@@ -103,7 +103,7 @@ final class UnindexedKeys {
      *
      * @param end asks the broker for the offset after these messages
      */
-    CompletionStage<Optional<Long>> find(
+    public CompletionStage<Optional<Long>> find(
             QueueAddress queue, String key, long bootMillis, IndexCoverage index, Supplier<CompletionStage<Long>> end) {
         return Stages.start(() -> hashesOf(new Subject(queue, Subject.BEFORE_START), bootMillis, index, end), owner)
                 .thenCompose(hashes -> find(queue, key, hashes, hashes.from));
@@ -114,7 +114,7 @@ final class UnindexedKeys {
      *
      * @param end asks the broker for the end of the queue
      */
-    CompletionStage<Optional<Long>> findAfterCut(
+    public CompletionStage<Optional<Long>> findAfterCut(
             QueueAddress queue, String key, long epoch, IndexCoverage index, Supplier<CompletionStage<Long>> end) {
         return Stages.start(() -> hashesOf(new Subject(queue, Subject.BEFORE_ELECTION), epoch, index, end), owner)
                 .thenCompose(hashes -> find(queue, key, hashes, hashes.from)
@@ -150,7 +150,7 @@ final class UnindexedKeys {
      *
      * @param since a log position; the message is not before it
      */
-    CompletionStage<Optional<Long>> findWithoutIndex(
+    public CompletionStage<Optional<Long>> findWithoutIndex(
             QueueAddress queue, String key, long since, IndexCoverage index, long end) {
         long to = end - end % RANGE;
         return scanner.find(queue, key, to, end)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.ds.backend;
+package org.apache.rocketmq.mqtt.ds.backend.topic;
 
 import java.util.HashMap;
 import java.util.List;
@@ -15,8 +15,9 @@ import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.jspecify.annotations.Nullable;
 
 /** The topics that subscriptions on any node may match, and their start points. Owned by the scheduler's thread. */
-final class SubscribedTopics {
+public final class SubscribedTopics {
 
+    private final String handler;
     private final Cluster cluster;
     private final AgreedStartPoints starts;
     private final Executor owner;
@@ -36,35 +37,37 @@ final class SubscribedTopics {
         }
     }
 
-    SubscribedTopics(Cluster cluster, AgreedStartPoints starts, Executor owner) {
+    /** @param handler names the start points */
+    public SubscribedTopics(String handler, Cluster cluster, AgreedStartPoints starts, Executor owner) {
+        this.handler = handler;
         this.cluster = cluster;
         this.starts = starts;
         this.owner = owner;
     }
 
-    void started() {
+    public void started() {
         started = true;
     }
 
     /** @param since where to start if subscribers may have waited for the topic; otherwise null */
-    void add(String topic, @Nullable StartPoint since) {
+    public void add(String topic, @Nullable StartPoint since) {
         entries.put(topic, new Entry(!started, since));
     }
 
-    void remove(String topic) {
+    public void remove(String topic) {
         entries.remove(topic);
     }
 
-    boolean has(String topic) {
+    public boolean has(String topic) {
         return entries.containsKey(topic);
     }
 
-    List<String> topics() {
+    public List<String> topics() {
         return List.copyOf(entries.keySet());
     }
 
     /** Uses a start point that was loaded with the shard. Only the shard's reader can delete it. */
-    void loaded(String topic, StartPoint from) {
+    public void loaded(String topic, StartPoint from) {
         Entry entry = entries.get(topic);
         if (entry != null && entry.start == null) {
             entry.start = CompletableFuture.completedFuture(startOf(entry, from));
@@ -72,7 +75,7 @@ final class SubscribedTopics {
     }
 
     /** Where reading a subscribed topic starts, agreed with the other nodes. Completes on the scheduler's thread. */
-    CompletionStage<TopicStart> start(String topic) {
+    public CompletionStage<TopicStart> start(String topic) {
         Entry entry = entries.get(topic);
         if (entry == null) {
             return CompletableFuture.failedStage(
@@ -88,7 +91,7 @@ final class SubscribedTopics {
                 : entry.resumed
                         ? cluster.commitLogs().marksOfLastRun()
                         : cluster.commitLogs().refreshAll();
-        proposal.thenCompose(marks -> starts.agree(RoutedMessageHandler.NAME, topic, marks))
+        proposal.thenCompose(marks -> starts.agree(handler, topic, marks))
                 .whenCompleteAsync(
                         (from, fault) -> {
                             if (fault == null) {
@@ -103,7 +106,7 @@ final class SubscribedTopics {
     }
 
     /** Completes when the metadata has a start point for each topic that subscribers may have waited for. */
-    CompletionStage<Void> storeLateStarts() {
+    public CompletionStage<Void> storeLateStarts() {
         return Stages.all(entries.entrySet().stream()
                 .filter(each -> each.getValue().since != null)
                 .map(each -> start(each.getKey()))

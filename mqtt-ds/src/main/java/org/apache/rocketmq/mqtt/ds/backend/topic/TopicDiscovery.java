@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.ds.backend;
+package org.apache.rocketmq.mqtt.ds.backend.topic;
 
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -12,11 +12,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Lists the topics of the cluster, more often while subscribers wait for one. Owned by the scheduler's thread. */
-final class TopicDiscovery {
+public final class TopicDiscovery {
 
     private static final Logger LOG = LoggerFactory.getLogger(TopicDiscovery.class);
 
-    static final long SHORTEST_PAUSE_MILLIS = 200;
+    public static final long SHORTEST_PAUSE_MILLIS = 200;
 
     private final Supplier<CompletionStage<Set<String>>> topics;
     private final Consumer<Set<String>> receiver;
@@ -26,7 +26,7 @@ final class TopicDiscovery {
     private long leastPauseMillis;
     private boolean asking;
 
-    TopicDiscovery(
+    public TopicDiscovery(
             Supplier<CompletionStage<Set<String>>> topics,
             Consumer<Set<String>> receiver,
             Executor owner,
@@ -39,7 +39,7 @@ final class TopicDiscovery {
     }
 
     /** Asks if the pause is over. It is at least a millisecond for each topic, and the longest one after a failure. */
-    void poll(long wantedPauseMillis, long longestPauseMillis) {
+    public void poll(long wantedPauseMillis, long longestPauseMillis) {
         long pause = Math.min(longestPauseMillis, Math.max(wantedPauseMillis, leastPauseMillis));
         if (asking || nanos.getAsLong() - answeredAtNanos < TimeUnit.MILLISECONDS.toNanos(pause)) {
             return;

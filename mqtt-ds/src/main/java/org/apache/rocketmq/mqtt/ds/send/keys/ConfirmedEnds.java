@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.ds.send;
+package org.apache.rocketmq.mqtt.ds.send.keys;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -17,19 +17,19 @@ import org.apache.rocketmq.mqtt.ds.broker.BrokerProgress;
  * for the offset, or finds an earlier one with a marker. Callers share the request
  * that is open: an early answer only makes them wait longer. Any thread; one loop owns the requests.
  */
-final class ConfirmedEnds {
+public final class ConfirmedEnds {
 
     private final Executor owner;
     private final BrokerCalls calls;
     private final Map<Broker, CompletableFuture<Long>> requests = new HashMap<>();
 
-    ConfirmedEnds(BrokerCalls calls, Executor owner) {
+    public ConfirmedEnds(BrokerCalls calls, Executor owner) {
         this.owner = owner;
         this.calls = calls;
     }
 
     /** The commit-log offset up to which the broker may index messages, or an earlier one. */
-    CompletionStage<Long> ask(Broker broker) {
+    public CompletionStage<Long> ask(Broker broker) {
         if (broker.indexesAfterPlugIn() && broker.capabilities().hasLightQueues()) {
             return calls.markers().storeAndRead(broker);
         }
@@ -47,7 +47,7 @@ final class ConfirmedEnds {
     }
 
     /** All messages before the result are indexed. {@code confirmedEnd} must be from before the progress was asked for. */
-    static long indexedTo(BrokerProgress progress, long confirmedEnd) {
+    public static long indexedTo(BrokerProgress progress, long confirmedEnd) {
         return progress.dispatchedTo() - Math.max(0, progress.end() - confirmedEnd);
     }
 }

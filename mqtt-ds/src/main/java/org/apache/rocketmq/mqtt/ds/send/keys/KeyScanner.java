@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.ds.send;
+package org.apache.rocketmq.mqtt.ds.send.keys;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Searches ranges of consume queues for messages with given keys. Searches that arrive during a scan of their queue
  * share the next one, since thousands of sends may be unanswered when a broker dies. Any thread.
  */
-final class KeyScanner {
+public final class KeyScanner {
 
     /** Keys in one filter expression. */
     static final int MOST_KEYS = 128;
@@ -36,7 +36,7 @@ final class KeyScanner {
     private static final int MAX_MESSAGES_PER_PULL = 32;
 
     /** Pulls from a queue: {@link BrokerCalls#pullFromMaster}. */
-    interface Source {
+    public interface Source {
         CompletionStage<PullResponse> pull(QueueAddress queue, PullFilter filter, long offset, int max);
     }
 
@@ -48,13 +48,13 @@ final class KeyScanner {
     /** Searches that wait for the running scan of their queue. Only the owner uses them. */
     private final Map<QueueAddress, ArrayDeque<Search>> waiting = new HashMap<>();
 
-    KeyScanner(Source source, Executor owner) {
+    public KeyScanner(Source source, Executor owner) {
         this.owner = owner;
         this.source = source;
     }
 
     /** The log position of the message with the key at an offset from {@code from} to before {@code to}, if any. */
-    CompletionStage<Optional<Long>> find(QueueAddress queue, String key, long from, long to) {
+    public CompletionStage<Optional<Long>> find(QueueAddress queue, String key, long from, long to) {
         if (from >= to) {
             return CompletableFuture.completedStage(Optional.empty());
         }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.ds.backend;
+package org.apache.rocketmq.mqtt.ds.backend.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.ds.send;
+package org.apache.rocketmq.mqtt.ds.send.keys;
 
 import java.util.List;
 import java.util.Optional;
@@ -19,10 +19,10 @@ import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
  * @param logFileBytes the size of these files; 0 if a gap can end anywhere
  * @param epochStarts commit-log offsets at which the log may have been cut
  */
-record IndexCoverage(KeyScanner.Source source, Index index, long logFileBytes, List<Long> epochStarts) {
+public record IndexCoverage(KeyScanner.Source source, Index index, long logFileBytes, List<Long> epochStarts) {
 
     /** The log position of a message by its key, if the index has it. */
-    interface Index {
+    public interface Index {
         CompletionStage<Optional<Long>> find(QueueAddress queue, String key);
     }
 
@@ -44,7 +44,7 @@ record IndexCoverage(KeyScanner.Source source, Index index, long logFileBytes, L
     }
 
     /** Ignores the gaps of crashes. */
-    IndexCoverage ofCutsOnly() {
+    public IndexCoverage ofCutsOnly() {
         return new IndexCoverage(source, index, Long.MAX_VALUE, epochStarts);
     }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.ds.backend;
+package org.apache.rocketmq.mqtt.ds.backend.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-final class SubscribedLevelsTest {
+public final class SubscribedLevelsTest {
 
     private final Changes changes = new Changes(new ArrayList<>());
     private final CompletableFuture<Boolean> atBroker = new CompletableFuture<>();
@@ -18,7 +18,7 @@ final class SubscribedLevelsTest {
     private final SubscribedLevels levels =
             new SubscribedLevels("demo"::equals, level -> atBroker, changes, () -> nanos);
 
-    record Changes(List<String> all) implements SubscribedLevels.Listener {
+    public record Changes(List<String> all) implements SubscribedLevels.Listener {
         @Override
         public void subscribed(String topic, boolean isLate) {
             all.add(topic + (isLate ? " late" : " now"));

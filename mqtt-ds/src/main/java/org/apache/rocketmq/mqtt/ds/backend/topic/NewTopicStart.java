@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.ds.backend;
+package org.apache.rocketmq.mqtt.ds.backend.topic;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * positions. It is stored, since a topic may appear while no gateway runs. It moves on, so that an old topic that comes
  * into view does not repeat its history. Owned by the scheduler's thread.
  */
-final class NewTopicStart {
+public final class NewTopicStart {
 
     private static final Logger LOG = LoggerFactory.getLogger(NewTopicStart.class);
     private static final String PREFIX = "feed/new/";
@@ -33,17 +33,17 @@ final class NewTopicStart {
     private @Nullable StartPoint next;
     private long nextSinceNanos;
 
-    NewTopicStart(Bookmarks bookmarks, Executor owner) {
+    public NewTopicStart(Bookmarks bookmarks, Executor owner) {
         this.bookmarks = bookmarks;
         this.owner = owner;
     }
 
-    StartPoint get() {
+    public StartPoint get() {
         return current;
     }
 
     /** @param first used if none is stored */
-    CompletionStage<Void> load(StartPoint first) {
+    public CompletionStage<Void> load(StartPoint first) {
         return bookmarks
                 .load(PREFIX)
                 .thenComposeAsync(
@@ -61,7 +61,7 @@ final class NewTopicStart {
      *
      * @param storeStarts gives the subscribed topics in the list their own start points
      */
-    void onListed(StartPoint now, long nowNanos, Supplier<CompletionStage<Void>> storeStarts) {
+    public void onListed(StartPoint now, long nowNanos, Supplier<CompletionStage<Void>> storeStarts) {
         StartPoint due = next;
         if (due != null && nowNanos - nextSinceNanos < STEP_NANOS) {
             return;
@@ -77,7 +77,7 @@ final class NewTopicStart {
     }
 
     /** The list may lack the topics of a broker that is away. */
-    void onIncompleteList() {
+    public void onIncompleteList() {
         next = null;
     }
 

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.ds.backend;
+package org.apache.rocketmq.mqtt.ds.backend.topic;
 
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 
 /** Where a topic is read from. {@code resumed}: an earlier run read it, so a broker that is new since is read fully. */
-record TopicStart(StartPoint from, boolean resumed) {
+public record TopicStart(StartPoint from, boolean resumed) {
 
     /** The log position to start at; -1 if it is not known yet. */
-    long at(Broker broker) {
+    public long at(Broker broker) {
         return from.marks().getOrDefault(broker.name(), resumed ? 0 : broker.firstMark());
     }
 }

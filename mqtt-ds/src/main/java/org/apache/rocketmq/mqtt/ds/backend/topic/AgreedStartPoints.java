@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.ds.backend;
+package org.apache.rocketmq.mqtt.ds.backend.topic;
 
 import java.util.Collection;
 import java.util.HashMap;
@@ -15,25 +15,25 @@ import org.jspecify.annotations.Nullable;
  * Agrees with the other nodes on the start point of each topic: the first node to need one saves it. A counter beside
  * it changes with every use, so that a node deletes only an unused one. Any thread.
  */
-record AgreedStartPoints(Bookmarks bookmarks) {
+public record AgreedStartPoints(Bookmarks bookmarks) {
 
     /** Stands for all topics of a namespace: the local key of filters that start with a wildcard. */
-    static final String ALL = "*";
+    public static final String ALL = "*";
 
     private static final String PREFIX = "feed/from/";
     private static final long ABSENT = -1;
 
     /** The key for all topics in the namespace of a topic. */
-    static String allBeside(String topic) {
+    public static String allBeside(String topic) {
         return Namespaces.beside(topic, ALL);
     }
 
-    static boolean isAll(String key) {
+    public static boolean isAll(String key) {
         return key.endsWith(ALL);
     }
 
     /** Counts this use. The proposal becomes the start point if there is none. Fails if the metadata is away. */
-    CompletionStage<StartPoint> agree(String handler, String topic, StartPoint proposal) {
+    public CompletionStage<StartPoint> agree(String handler, String topic, StartPoint proposal) {
         String counter = prefix(handler, topic);
         Map<String, Long> entries = new HashMap<>();
         entries.put(counter, 1L);
@@ -59,12 +59,12 @@ record AgreedStartPoints(Bookmarks bookmarks) {
         });
     }
 
-    CompletionStage<Map<String, Long>> load(String handler, String topic) {
+    public CompletionStage<Map<String, Long>> load(String handler, String topic) {
         return bookmarks.load(prefix(handler, topic));
     }
 
     /** False, and deletes nothing, if a node has used the start point, or that of all topics, since {@link #load}. */
-    CompletionStage<Boolean> delete(
+    public CompletionStage<Boolean> delete(
             String handler, String topic, Map<String, Long> loaded, Collection<String> checkpoints) {
         Map<String, Long> expected = new HashMap<>();
         expected.put(prefix(handler, allBeside(topic)), ABSENT);
@@ -77,7 +77,7 @@ record AgreedStartPoints(Bookmarks bookmarks) {
     }
 
     /** All start points of a handler among loaded entries, by topic. */
-    static Map<String, StartPoint> in(Map<String, Long> loaded, String handler) {
+    public static Map<String, StartPoint> in(Map<String, Long> loaded, String handler) {
         String prefix = PREFIX + handler + '/';
         Map<String, Map<String, Long>> byTopic = new HashMap<>();
         loaded.forEach((name, value) -> {
@@ -98,7 +98,7 @@ record AgreedStartPoints(Bookmarks bookmarks) {
     }
 
     /** The start point of one topic among loaded entries; null if there is none. */
-    static @Nullable TopicStart startIn(Map<String, Long> loaded, String handler, String topic) {
+    public static @Nullable TopicStart startIn(Map<String, Long> loaded, String handler, String topic) {
         String counter = prefix(handler, topic);
         return loaded.containsKey(counter) ? new TopicStart(marks(loaded, counter), false) : null;
     }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.ds.backend;
+package org.apache.rocketmq.mqtt.ds.backend.topic;
 
 import com.google.common.hash.Hashing;
 import io.netty.util.collection.LongObjectHashMap;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Counts the subscribed filters of each first level, and reports the levels that have a RocketMQ topic. Millions of
  * devices may each have a level without one: it costs only a hash and a count, until its topic appears. Guarded by this.
  */
-final class SubscribedLevels {
+public final class SubscribedLevels {
 
     /** Time for the gateway of the first subscriber to set the exact start point, if the topic is only not listed yet. */
     static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -35,7 +35,7 @@ final class SubscribedLevels {
     static final int MOST_EXPECTED = 20;
 
     /** Called with the lock held. */
-    interface Listener {
+    public interface Listener {
         /** @param isLate whether subscribers may have waited for the topic, so that they need its earlier messages */
         void subscribed(String topic, boolean isLate);
 
@@ -44,10 +44,10 @@ final class SubscribedLevels {
     }
 
     /** Lasts from the first filter for a topic until the last one is removed. */
-    static final class Demand {
+    public static final class Demand {
         private int filters;
         /** Whether the nodes have agreed on a start point, so that further subscriptions need not wait. */
-        volatile boolean hasStart;
+        public volatile boolean hasStart;
     }
 
     /** A level without a listed topic that has just got its first filter. */
@@ -75,7 +75,7 @@ final class SubscribedLevels {
     private boolean started;
 
     /** @param exists asks the brokers for a topic; never fails */
-    SubscribedLevels(
+    public SubscribedLevels(
             Predicate<String> isListed,
             Function<String, CompletionStage<Boolean>> exists,
             Listener listener,
@@ -88,17 +88,17 @@ final class SubscribedLevels {
     }
 
     /** All stored filters have been added. */
-    synchronized void started() {
+    public synchronized void started() {
         started = true;
     }
 
     /** Null if the level has no filter or no topic. */
     @Nullable
-    Demand demandOf(String level) {
+    public Demand demandOf(String level) {
         return demands.get(level);
     }
 
-    synchronized void add(String level) {
+    public synchronized void add(String level) {
         Demand demand = demands.get(level);
         if (demand != null) {
             demand.filters++;
@@ -128,7 +128,7 @@ final class SubscribedLevels {
         newestSinceNanos = now;
     }
 
-    synchronized void remove(String level) {
+    public synchronized void remove(String level) {
         Demand demand = demands.get(level);
         if (demand == null ? removeMissing(level) : --demand.filters == 0) {
             demands.remove(level);
@@ -148,7 +148,7 @@ final class SubscribedLevels {
     }
 
     /** The subscriber of another gateway may have its SUBACK already, so this one must not choose a later start. */
-    synchronized void subscribedElsewhere(String level) {
+    public synchronized void subscribedElsewhere(String level) {
         Fresh entry = fresh.get(level);
         if (entry != null) {
             entry.isSubscribedElsewhere = true;
@@ -156,7 +156,7 @@ final class SubscribedLevels {
     }
 
     /** Before a SUBACK: finds a topic that is too new for the list, since its earlier messages must not be delivered. */
-    CompletionStage<Void> check(String level) {
+    public CompletionStage<Void> check(String level) {
         Fresh entry = fresh.get(level);
         if (entry == null) {
             return CompletableFuture.completedStage(null);
@@ -183,7 +183,7 @@ final class SubscribedLevels {
     }
 
     /** These topics exist. */
-    void onTopics(Collection<String> topics) {
+    public void onTopics(Collection<String> topics) {
         topics.forEach(this::onTopic);
     }
 
@@ -194,12 +194,12 @@ final class SubscribedLevels {
     }
 
     /** Whether a level has filters, but no known topic. */
-    synchronized boolean isWaiting(String level) {
+    public synchronized boolean isWaiting(String level) {
         return missing.containsKey(hashOf(level));
     }
 
     /** To be called several times a second. Returns the pause after which the topics should be listed again. */
-    synchronized long tick() {
+    public synchronized long tick() {
         long now = nanos.getAsLong();
         fresh.values().removeIf(entry -> entry.check == null && now - entry.sinceNanos >= FRESH_NANOS);
         long waited = now - newestSinceNanos;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.ds.backend;
+package org.apache.rocketmq.mqtt.ds.backend.topic;
 
 import java.util.Set;
 import org.apache.rocketmq.common.attribute.TopicMessageType;
@@ -22,9 +22,9 @@ import org.apache.rocketmq.mqtt.ds.format.Namespaces;
  *
  * @param feedTopics those that are read without subscriptions; empty for all. The topics of tenants are always read
  */
-record ServiceTopics(ParentTopics parents, Set<String> feedTopics) {
+public record ServiceTopics(ParentTopics parents, Set<String> feedTopics) {
 
-    boolean isFeedTopic(String topic) {
+    public boolean isFeedTopic(String topic) {
         return readsAllBeside(topic) || feedTopics.contains(topic);
     }
 
@@ -36,7 +36,7 @@ record ServiceTopics(ParentTopics parents, Set<String> feedTopics) {
      * Whether the message names an MQTT topic with another parent, and is meant for its subscribers. A normal message
      * there may be a record in an archive, which must not repeat a command: an operator has to name its topic.
      */
-    boolean isRoutedOutsideItsParent(MessageExt stored) {
+    public boolean isRoutedOutsideItsParent(MessageExt stored) {
         String topic = stored.getUserProperty(MessageProperties.TOPIC);
         return topic != null
                 && !parents.mayStore(
@@ -49,13 +49,13 @@ record ServiceTopics(ParentTopics parents, Set<String> feedTopics) {
      * Whether a boundary or a local name hides the broker's entries of a message that {@linkplain #namesForeignQueue names a foreign
      * queue}. The reader of all topics then routes it. The answer depends on no route, so both handlers agree on it.
      */
-    boolean needsReaderOfAllTopics(Broker broker, MessageExt stored) {
+    public boolean needsReaderOfAllTopics(Broker broker, MessageExt stored) {
         return (!broker.countsEntriesOf(stored) || MessageCodec.hasLocalQueueNames(stored))
                 && namesForeignQueue(stored);
     }
 
     /** Whether a message names the queue of a filter whose subscription may start no reader for its RocketMQ topic. */
-    boolean namesForeignQueue(MessageExt stored) {
+    public boolean namesForeignQueue(MessageExt stored) {
         return isFeedTopic(stored.getTopic())
                 && MessageCodec.queueNames(stored).stream().anyMatch(name -> isForeign(stored, name));
     }
