@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
-/** A source of messages for one session: the {@link QueueMerge} of a broker, the retained messages, or a shared subscription. Event loop only. */
+/** A source of messages for one session: the {@link BrokerMerge} of a broker, the retained messages, or a shared subscription. Event loop only. */
 abstract class MessageSource {
 
     /** Whether the {@link SourceScheduler} has the source in one of its queues. */

@@ -29,7 +29,7 @@ final class OfferedMessages {
     private final DeliveryContext context;
     private final InflightWindow window;
     private final SourceScheduler sources;
-    private final QueueMerges merges;
+    private final SessionMerges merges;
     /** Null while no place is awaited. */
     private @Nullable Hold hold;
 
@@ -66,7 +66,7 @@ final class OfferedMessages {
         }
     }
 
-    OfferedMessages(DeliveryContext context, InflightWindow window, SourceScheduler sources, QueueMerges merges) {
+    OfferedMessages(DeliveryContext context, InflightWindow window, SourceScheduler sources, SessionMerges merges) {
         this.context = context;
         this.window = window;
         this.sources = sources;
@@ -159,7 +159,7 @@ final class OfferedMessages {
         }
         sent.isRecorded = true;
         QueueSubscription subscription = sent.subscription;
-        QueueMerge merge = merges.mergeOf(subscription, place.broker());
+        BrokerMerge merge = merges.mergeOf(subscription, place.broker());
         merge.sentEnd = Math.max(merge.sentEnd, place.position() + 1);
         Delivery.Queued source = place.in(subscription.queue);
         if (sent.refusal != 0) {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides what becomes of the messages of one subscription at one broker: sent, omitted or withheld. A {@link Cursor}
- * finds them, and a {@link QueueMerge} says when it is their turn. Event loop only; ends with the subscription.
+ * finds them, and a {@link BrokerMerge} says when it is their turn. Event loop only; ends with the subscription.
  */
 final class QueueDelivery implements QueueProgress, Cursor.Listener {
 
@@ -33,7 +33,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     private final InflightWindow window;
     final QueueSubscription subscription;
     private final String broker;
-    private final QueueMerge merge;
+    private final BrokerMerge merge;
     private final SentAhead sentAhead = new SentAhead();
 
     // These two belong to the merge.
@@ -78,7 +78,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         WINDOW_FULL
     }
 
-    QueueDelivery(DeliveryContext context, InflightWindow window, QueueSubscription subscription, QueueMerge merge) {
+    QueueDelivery(DeliveryContext context, InflightWindow window, QueueSubscription subscription, BrokerMerge merge) {
         this.context = context;
         this.window = window;
         this.subscription = subscription;

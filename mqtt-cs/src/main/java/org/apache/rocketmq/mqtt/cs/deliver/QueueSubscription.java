@@ -42,7 +42,7 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
     private static final List<SubscriptionOptions> NO_OPTIONS = List.of(SubscriptionOptions.NONE);
 
     private final DeliveryContext context;
-    private final QueueMerges merges;
+    private final SessionMerges merges;
     final @Nullable Absence absence;
     Qos granted;
     /** One element: most messages are sent for one subscription, and need no list of their own then. */
@@ -100,7 +100,7 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
     /** @param absence for a resumed session; null for a new subscription */
     QueueSubscription(
             DeliveryContext context,
-            QueueMerges merges,
+            SessionMerges merges,
             QueueName queue,
             StartPoint from,
             @Nullable Absence absence,

@@ -45,7 +45,7 @@ public final class SessionDelivery {
     final DeliveryContext context;
     final InflightWindow window;
     final SourceScheduler sources;
-    final QueueMerges merges;
+    final SessionMerges merges;
     final OfferedMessages offered;
     final Collection<QueueSubscription> subscriptions = new CompactSet<>();
     final SharedSubscriptions shared = new SharedSubscriptions();
@@ -60,7 +60,7 @@ public final class SessionDelivery {
         this.context = new DeliveryContext(loop, owner, outlet, receiver, writer);
         this.window = new InflightWindow(context, shared, this::windowMoved, this::subscribeToRetries);
         this.sources = new SourceScheduler(context, window, this::endWaits);
-        this.merges = new QueueMerges(context, window, sources, this::endWaitsSoon, this::onOffer);
+        this.merges = new SessionMerges(context, window, sources, this::endWaitsSoon, this::onOffer);
         this.offered = new OfferedMessages(context, window, sources, merges);
     }
 

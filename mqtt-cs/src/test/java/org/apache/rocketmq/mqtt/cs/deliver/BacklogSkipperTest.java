@@ -91,7 +91,7 @@ final class BacklogSkipperTest {
         gateway.store("a", "present", 0);
         queue("a").forgetRead();
         for (int i = 0; i < 3; i++) {
-            gateway.pass(QueueMerge.LONGEST_WAIT);
+            gateway.pass(BrokerMerge.LONGEST_WAIT);
         }
         answer.complete(null);
         gateway.run();

@@ -49,7 +49,7 @@ final class CursorTest {
     private final QueueSubscription subscription =
             session.subscribe(QUEUE, new StartPoint(Map.of("b", 1_000L)), Qos.AT_LEAST_ONCE);
     private final QueueDelivery cursor = subscription.at("b");
-    private final QueueMerge merge = session.merges.mergeOf(subscription, "b");
+    private final BrokerMerge merge = session.merges.mergeOf(subscription, "b");
 
     @BeforeEach
     void start() {

@@ -43,8 +43,8 @@ final class OrderAcrossBrokersTest {
 
     @Test
     void waitsForABrokerThatIsOnlySlow() {
-        gateway.pass(QueueMerge.LONGEST_WAIT);
-        gateway.pass(QueueMerge.LONGEST_WAIT);
+        gateway.pass(BrokerMerge.LONGEST_WAIT);
+        gateway.pass(BrokerMerge.LONGEST_WAIT);
         assertThat(client.payloads()).isEmpty();
 
         read("a");
@@ -57,7 +57,7 @@ final class OrderAcrossBrokersTest {
         fakes.brokersRefusePulls = true;
         assertThat(client.payloads()).isEmpty();
 
-        gateway.pass(QueueMerge.LONGEST_WAIT);
+        gateway.pass(BrokerMerge.LONGEST_WAIT);
 
         assertThat(client.payloads()).containsExactly("second");
         assertThat(gateway.count("mqtt_order_given_up")).isEqualTo(1);
@@ -69,7 +69,7 @@ final class OrderAcrossBrokersTest {
     void stopsWaitingForABrokerThatFails() {
         fakes.brokersHaveFailed = true;
 
-        gateway.pass(QueueMerge.LONGEST_WAIT);
+        gateway.pass(BrokerMerge.LONGEST_WAIT);
 
         assertThat(client.payloads()).containsExactly("second");
     }

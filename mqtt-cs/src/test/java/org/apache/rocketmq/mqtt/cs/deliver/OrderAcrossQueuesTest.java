@@ -205,7 +205,7 @@ final class OrderAcrossQueuesTest {
         read("b", 1);
         client.send(Bytes.unsubscribe(2, "a"));
         for (int i = 0; i < 3; i++) {
-            gateway.pass(QueueMerge.LONGEST_WAIT);
+            gateway.pass(BrokerMerge.LONGEST_WAIT);
         }
         assertThat(client.received()).isEmpty();
         read("a", 1);
@@ -220,7 +220,7 @@ final class OrderAcrossQueuesTest {
         announce("a", "first");
         announce("b", "second");
         read("b", 1);
-        gateway.pass(QueueMerge.LONGEST_WAIT);
+        gateway.pass(BrokerMerge.LONGEST_WAIT);
         assertThat(client.payloads()).containsExactly("second");
         assertThat(gateway.count("mqtt_order_given_up")).isEqualTo(1);
         read("a", 1);
@@ -237,8 +237,8 @@ final class OrderAcrossQueuesTest {
         client = connect();
         gateway.store("b", "early", 0);
         gateway.store("b", "later", 0);
-        gateway.pass(QueueMerge.LONGEST_WAIT);
-        gateway.pass(QueueMerge.LONGEST_WAIT);
+        gateway.pass(BrokerMerge.LONGEST_WAIT);
+        gateway.pass(BrokerMerge.LONGEST_WAIT);
         assertThat(client.payloads()).containsExactly("early", "later");
         fakes.routeAdds.open();
         gateway.run();
@@ -295,7 +295,7 @@ final class OrderAcrossQueuesTest {
         numbers.forEach(number -> gateway.store(Integer.parseInt(number) % 2 == 0 ? "b" : "c/1", number, 0));
         assertThat(client.payloads()).isEmpty();
 
-        gateway.pass(QueueMerge.LONGEST_WAIT);
+        gateway.pass(BrokerMerge.LONGEST_WAIT);
 
         assertThat(client.payloads()).isEqualTo(numbers);
     }
@@ -387,7 +387,7 @@ final class OrderAcrossQueuesTest {
         queue("c/1").announce(position, null);
         read("c/#", 1);
 
-        gateway.pass(QueueMerge.LONGEST_WAIT);
+        gateway.pass(BrokerMerge.LONGEST_WAIT);
 
         assertThat(client.payloads()).containsExactly("once");
         assertThat(fakes.metadata.state(new ClientId("c")).sentAhead())

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * <p>Only the earliest queue is asked for each message. The positions of the others are kept in a heap until they
  * {@linkplain #changed change}, so idle queues cost nothing. Event loop only; ends with the session.
  */
-final class QueueMerge extends MessageSource {
+final class BrokerMerge extends MessageSource {
 
     /**
      * How long an unreadable queue delays the others if its broker has failed, or those behind a cut if its broker refuses
@@ -36,7 +36,7 @@ final class QueueMerge extends MessageSource {
      */
     static final Duration LONGEST_WAIT = Duration.ofSeconds(10);
 
-    private static final Logger LOG = LoggerFactory.getLogger(QueueMerge.class);
+    private static final Logger LOG = LoggerFactory.getLogger(BrokerMerge.class);
     /** A message that is this old belongs to a backlog. */
     private static final long BACKLOG_MILLIS = 1_000;
 
@@ -49,7 +49,7 @@ final class QueueMerge extends MessageSource {
     final String broker;
 
     /** Null for a retry queue, which has no order. */
-    private final @Nullable QueueMerges merges;
+    private final @Nullable SessionMerges merges;
 
     private final Collection<QueueDelivery> queues = new CompactSet<>();
 
@@ -98,12 +98,12 @@ final class QueueMerge extends MessageSource {
     private boolean hasAdvanced;
     private @Nullable Future<?> timer;
 
-    QueueMerge(
+    BrokerMerge(
             DeliveryContext context,
             InflightWindow window,
             SourceScheduler sources,
             String broker,
-            @Nullable QueueMerges merges) {
+            @Nullable SessionMerges merges) {
         this.context = context;
         this.window = window;
         this.sources = sources;

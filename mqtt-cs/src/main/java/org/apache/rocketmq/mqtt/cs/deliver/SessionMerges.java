@@ -14,10 +14,10 @@ import org.apache.rocketmq.mqtt.cs.Slices;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes one stream of the subscriptions of a session: each broker has a {@link QueueMerge} that keeps their order, and a
+ * Makes one stream of the subscriptions of a session: each broker has a {@link BrokerMerge} that keeps their order, and a
  * message that several of them match is sent once. Event loop only; ends with the session.
  */
-final class QueueMerges {
+final class SessionMerges {
 
     private final DeliveryContext context;
     private final InflightWindow window;
@@ -31,13 +31,13 @@ final class QueueMerges {
     private final Overlaps<QueueSubscription> overlaps = new Overlaps<>();
 
     /** One for each broker that has had messages. */
-    private List<QueueMerge> merges = List.of();
+    private List<BrokerMerge> merges = List.of();
 
     /** Whether each broker that is still being asked for a backlog has its merge. */
     private boolean knowsAllBacklogs;
 
     /** @param onNothingNew called when a queue turns out to have no messages, which no delivery would show */
-    QueueMerges(
+    SessionMerges(
             DeliveryContext context,
             InflightWindow window,
             SourceScheduler sources,
@@ -53,7 +53,7 @@ final class QueueMerges {
     void add(QueueSubscription subscription) {
         subscriptions.add(subscription);
         knowsAllBacklogs = false;
-        for (QueueMerge merge : merges) {
+        for (BrokerMerge merge : merges) {
             subscription.at(merge.broker);
         }
         if (subscriptions.size() > Slices.SIZE) { // otherwise the first message would do this for all of them at once
@@ -77,22 +77,22 @@ final class QueueMerges {
 
     /** Begins to deliver the messages of a subscription at a broker. */
     QueueDelivery open(QueueSubscription subscription, String broker) {
-        QueueMerge merge = mergeOf(subscription, broker);
+        BrokerMerge merge = mergeOf(subscription, broker);
         QueueDelivery delivery = new QueueDelivery(context, window, subscription, merge);
         merge.add(delivery);
         return delivery;
     }
 
-    QueueMerge mergeOf(QueueSubscription subscription, String broker) {
+    BrokerMerge mergeOf(QueueSubscription subscription, String broker) {
         if (!subscription.isOrdered) {
-            return new QueueMerge(context, window, sources, broker, null);
+            return new BrokerMerge(context, window, sources, broker, null);
         }
-        for (QueueMerge merge : merges) {
+        for (BrokerMerge merge : merges) {
             if (merge.broker.equals(broker)) {
                 return merge;
             }
         }
-        QueueMerge merge = new QueueMerge(context, window, sources, broker, this);
+        BrokerMerge merge = new BrokerMerge(context, window, sources, broker, this);
         merges = Stream.concat(merges.stream(), Stream.of(merge)).toList();
         for (QueueSubscription other : subscriptions) {
             if (other != subscription) {
@@ -105,7 +105,7 @@ final class QueueMerges {
     /** See {@link SessionDelivery#behindSent}. */
     StartPoint behindSent(StartPoint from) {
         StartPoint behind = from;
-        for (QueueMerge merge : merges) {
+        for (BrokerMerge merge : merges) {
             if (merge.sentEnd > from.at(merge.broker)) {
                 behind = behind.with(merge.broker, merge.sentEnd);
             }
@@ -114,12 +114,12 @@ final class QueueMerges {
     }
 
     void qosChanged() {
-        merges.forEach(QueueMerge::qosChanged);
+        merges.forEach(BrokerMerge::qosChanged);
     }
 
     /** Messages may have waited for a queue that turns out to have none. */
     void mergeAgain() {
-        merges.forEach(QueueMerge::ready);
+        merges.forEach(BrokerMerge::ready);
         onNothingNew.run();
     }
 
@@ -174,7 +174,7 @@ final class QueueMerges {
             }
         }
         for (int i = 0; i < merges.size(); i++) {
-            QueueMerge other = merges.get(i);
+            BrokerMerge other = merges.get(i);
             if (!other.broker.equals(broker)
                     && other.mayHaveOlder(storedAtMillis, isLive)
                     && isReadable(other.broker)) {
@@ -194,7 +194,7 @@ final class QueueMerges {
     void giveUpBacklogsElsewhere(String broker, long storedAtMillis) {
         merges.stream()
                 .filter(other -> !other.broker.equals(broker) && other.mayHaveOlder(storedAtMillis, false))
-                .forEach(QueueMerge::markStuck);
+                .forEach(BrokerMerge::markStuck);
     }
 
     /** The latest of the {@link LogCuts} that is not behind a log position; null if there is none. */
@@ -223,7 +223,7 @@ final class QueueMerges {
         cut.marks().forEach((other, mark) -> {
             if (!other.equals(broker) && context.loop.cuts.refusesPulls(other) && !haveReached(other, mark)) {
                 subscriptions.forEach(each -> each.at(other)); // it may have no merge yet
-                merges.stream().filter(merge -> merge.broker.equals(other)).forEach(QueueMerge::giveUpUnreadable);
+                merges.stream().filter(merge -> merge.broker.equals(other)).forEach(BrokerMerge::giveUpUnreadable);
             }
         });
     }
@@ -236,7 +236,7 @@ final class QueueMerges {
     }
 
     boolean haveReached(String broker, long position) {
-        for (QueueMerge merge : merges) {
+        for (BrokerMerge merge : merges) {
             if (merge.broker.equals(broker)) {
                 return merge.hasReached(position);
             }
@@ -246,6 +246,6 @@ final class QueueMerges {
 
     void close() {
         subscriptions.clear();
-        merges.forEach(QueueMerge::close);
+        merges.forEach(BrokerMerge::close);
     }
 }
