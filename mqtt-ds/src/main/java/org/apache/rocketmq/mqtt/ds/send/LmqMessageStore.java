@@ -34,7 +34,6 @@ import org.apache.rocketmq.mqtt.common.port.MessageStore;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.PublishHistory;
-import org.apache.rocketmq.mqtt.common.port.SingleNode;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -164,18 +163,7 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
             QueuePlacement placement,
             RecentBursts bursts,
             Nodes nodes,
-            Formats formats) {
-
-        /** For a gateway without peers. */
-        public Directories(
-                ParentTopics parents,
-                TopicDirectory topics,
-                QueueDirectory queues,
-                QueuePlacement placement,
-                RecentBursts bursts) {
-            this(parents, topics, queues, placement, bursts, new SingleNode("alone"), Formats.PRESENT);
-        }
-    }
+            Formats formats) {}
 
     public OrphanedBursts orphanedBursts(Bookmarks bookmarks) {
         return orphans.apply(bookmarks);
