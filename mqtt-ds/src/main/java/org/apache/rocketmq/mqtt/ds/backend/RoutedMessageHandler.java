@@ -11,11 +11,12 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Meters;
+import org.apache.rocketmq.mqtt.ds.backend.topic.ServiceTopics;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
 import org.apache.rocketmq.mqtt.ds.format.DispatchKeys;
-import org.apache.rocketmq.mqtt.ds.format.GatewayMark;
+import org.apache.rocketmq.mqtt.ds.format.GatewayStamp;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,7 +42,7 @@ record RoutedMessageHandler(
 
     @Override
     public PullFilter filter() {
-        return PullFilter.sql(GatewayMark.SQL_IS_ABSENT);
+        return PullFilter.sql(GatewayStamp.SQL_IS_ABSENT);
     }
 
     /** Without an answer of the metadata, the routes are assumed. */

@@ -13,6 +13,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.ds.backend.topic.AgreedStartPoints;
+import org.apache.rocketmq.mqtt.ds.backend.topic.SubscribedLevels;
+import org.apache.rocketmq.mqtt.ds.backend.topic.SubscribedTopics;
+import org.apache.rocketmq.mqtt.ds.backend.topic.TopicStart;
 import org.apache.rocketmq.mqtt.ds.broker.pull.OwnMessageSkipper;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,7 +65,7 @@ final class ShardReader implements ShardAssignment {
         this.subscribed = context.subscribed();
         this.inShard = inShard;
         this.sure = sure;
-        this.checkpoints = new ShardCheckpoints(context.cluster()::allSupport);
+        this.checkpoints = new ShardCheckpoints(context.cluster()::savesFirstEntries);
         this.saver = new CheckpointSaver(
                 checkpoints,
                 this,

@@ -19,6 +19,8 @@ import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler.RepeatingTask;
+import org.apache.rocketmq.mqtt.ds.backend.topic.AgreedStartPoints;
+import org.apache.rocketmq.mqtt.ds.backend.topic.TopicStart;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.pull.ConsumeQueue;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
@@ -111,7 +113,7 @@ public final class TopicFollower implements Duty {
     private final class Run implements ShardAssignment {
 
         private final BooleanSupplier sure;
-        private final ShardCheckpoints checkpoints = new ShardCheckpoints(cluster::allSupport);
+        private final ShardCheckpoints checkpoints = new ShardCheckpoints(cluster::savesFirstEntries);
         private final CheckpointSaver saver = new CheckpointSaver(
                 checkpoints, this, duty(), bookmarks, cluster::refreshSlaves, owner, pullTerms.warnings());
         private final TopicReaders readers;

@@ -16,11 +16,12 @@ import org.apache.rocketmq.mqtt.ds.broker.LogPositions;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.ReadSource;
+import org.apache.rocketmq.mqtt.ds.broker.pull.LogMerge;
 import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch;
 import org.jspecify.annotations.Nullable;
 
-/** Reads one consume queue forwards, for a {@link MergedScan}. One read at a time. */
-final class QueueScan {
+/** Reads one consume queue forwards, for a {@link TopicScan}. One read at a time. */
+final class QueueScan implements LogMerge.Queue {
     /** As many as a broker returns for a pull. */
     private static final int PER_PULL = 32;
 
@@ -86,9 +87,14 @@ final class QueueScan {
         this.isWanted = isWanted;
     }
 
-    @Nullable
-    LogEntry peek() {
-        return entries.peek();
+    @Override
+    public long first() {
+        return entries.isEmpty() ? LogMerge.EMPTY : entries.getFirst().position();
+    }
+
+    @Override
+    public long completeBefore() {
+        return completeTo;
     }
 
     LogEntry remove() {
@@ -116,7 +122,7 @@ final class QueueScan {
     }
 
     /** The topic was deleted at the broker. If it is created again, a later read notices that. */
-    void markGone(long horizon) {
+    void onTopicDeleted(long horizon) {
         offset = Math.max(0, offset);
         end = offset;
         completeTo = Math.max(completeTo, horizon);
@@ -133,13 +139,13 @@ final class QueueScan {
 
     /** Starts a little early: the position may be inside a batch, and RocketMQ 4.9 finds any message of a millisecond. */
     private CompletionStage<Void> locate() {
-        long mark = from.at(queue.broker().name());
+        long start = from.at(queue.broker().name());
         return calls.readableEnd(queue).thenCompose(last -> {
             CompletionStage<Long> near;
-            if (last == 0 || mark == 0 || (mark < 0 && from.sinceMillis() == 0)) {
+            if (last == 0 || start == 0 || (start < 0 && from.sinceMillis() == 0)) {
                 near = CompletableFuture.completedStage(0L);
-            } else if (mark > 0) {
-                near = new QueueOffsetSearch(calls, queue, mark)
+            } else if (start > 0) {
+                near = new QueueOffsetSearch(calls, queue, start)
                         .runBefore(last)
                         .thenApply(QueueOffsetSearch.Found::offset);
             } else {

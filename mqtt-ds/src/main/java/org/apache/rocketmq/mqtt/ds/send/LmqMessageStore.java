@@ -34,7 +34,6 @@ import org.apache.rocketmq.mqtt.common.port.MessageStore;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.PublishHistory;
-import org.apache.rocketmq.mqtt.common.port.SingleNode;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -50,6 +49,7 @@ import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
 import org.apache.rocketmq.mqtt.ds.fetch.RecentBursts;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.Namespaces;
+import org.apache.rocketmq.mqtt.ds.internal.Formats;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Once;
 import org.jspecify.annotations.Nullable;
@@ -135,13 +135,16 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
                 settings,
                 cluster,
                 arrivals,
-                new Offers(settings, arrivals, cluster, directories.nodes()));
-        BurstWriter bursts = new BurstWriter(senders, directories.bursts(), meters);
+                new Offers(settings, arrivals, cluster, directories.nodes()),
+                directories.formats());
+        ReferenceWriter writer =
+                new ReferenceWriter(senders, directories.bursts(), meters.counter("mqtt_store_references"));
+        BurstWriter bursts = new BurstWriter(writer, meters);
         SharedBursts shared = new SharedBursts(senders, bursts, meters);
         this.sequences = new Owners<>((key, all) -> new PublisherSequence(key, senders, bursts, shared, all));
         this.wills = new WillBursts(senders, bursts);
         this.orphans = bookmarks -> new OrphanedBursts(senders, bursts.storedReferences, directories, bookmarks);
-        this.references = new ReferenceWriter(senders, directories.bursts(), tracer, meters);
+        this.references = new DispatchWriter(writer, tracer, meters);
         this.replies = new ReplySender(cluster, settings.sendTimeout().toMillis(), meters);
         this.routeCheck = new RouteCheck(queues.routes());
         this.routeRequests = new RouteRequestWriter(
@@ -159,18 +162,8 @@ public final class LmqMessageStore implements MessageStore, HeldSends {
             QueueDirectory queues,
             QueuePlacement placement,
             RecentBursts bursts,
-            Nodes nodes) {
-
-        /** For a gateway without peers. */
-        public Directories(
-                ParentTopics parents,
-                TopicDirectory topics,
-                QueueDirectory queues,
-                QueuePlacement placement,
-                RecentBursts bursts) {
-            this(parents, topics, queues, placement, bursts, new SingleNode("alone"));
-        }
-    }
+            Nodes nodes,
+            Formats formats) {}
 
     public OrphanedBursts orphanedBursts(Bookmarks bookmarks) {
         return orphans.apply(bookmarks);

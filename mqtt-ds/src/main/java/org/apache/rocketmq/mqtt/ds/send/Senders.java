@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
@@ -14,14 +13,13 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Part;
 import org.apache.rocketmq.mqtt.common.port.PublishHistory;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
-import org.apache.rocketmq.mqtt.ds.format.Reference;
+import org.apache.rocketmq.mqtt.ds.internal.Formats;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Source;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Once;
@@ -38,7 +36,8 @@ record Senders(
         SendSettings settings,
         Cluster cluster,
         ArrivalListener arrivals,
-        Offers offers) {
+        Offers offers,
+        Formats formats) {
 
     private static final Logger LOG = LoggerFactory.getLogger(Senders.class);
 
@@ -68,29 +67,21 @@ record Senders(
 
     /** A copy of a message that only the given light queues contain. */
     Send prepareCopy(Message message, List<QueueName> queues, @Nullable Once deduplication) {
-        return prepare(
-                senderOfCopies(message),
-                encode(message),
-                queues,
-                deduplication == null
-                        ? null
-                        : deduplication.withKey(DispatchLists.keyOfCopy(deduplication.key(), queues)));
+        return prepareCopy(message, queues, queues, deduplication);
     }
 
     /**
      * The one copy that replaces the reference to a message. Its key does not name the queues, so that a search finds it
-     * after the subscriptions have changed [MQTT-4.3.3-2]. Earlier releases search only for a key that does.
+     * after the subscriptions have changed [MQTT-4.3.3-2].
      */
     Send prepareCopyOfBurst(Publication publication, @Nullable Once deduplication) {
-        Message message = publication.message();
         List<QueueName> queues = publication.original().queues();
-        return deduplication != null && context.nodes().allSupport(Feature.FLEETS)
-                ? prepare(
-                        senderOfCopies(message),
-                        encode(message),
-                        queues,
-                        deduplication.withKey(DispatchLists.keyOfCopy(deduplication.key(), List.of())))
-                : prepareCopy(message, queues, deduplication);
+        return prepareCopy(publication.message(), queues, formats.queuesInKeyOfCopy(queues), deduplication);
+    }
+
+    private Send prepareCopy(Message message, List<QueueName> queues, List<QueueName> inKey, @Nullable Once original) {
+        Once once = original == null ? null : original.withKey(DispatchLists.keyOfCopy(original.key(), inKey));
+        return prepare(senderOfCopies(message), encode(message), queues, once);
     }
 
     private SenderKey senderOfCopies(Message message) {
@@ -109,15 +100,6 @@ record Senders(
                 cluster.host());
     }
 
-    /** Only one broker may store a reference, and only once. */
-    Outgoing outgoing(Reference reference, Broker broker, boolean mayBeStored, BooleanSupplier permit) {
-        Outgoing outgoing =
-                outgoing(reference.encode(), new Once(Reference.keyOf(reference.id()), mayBeStored, permit));
-        outgoing.bindTo(broker);
-        return outgoing.in(
-                reference.queues().keySet().stream().map(QueueName::new).toList());
-    }
-
     /** Starts the search for a message that may be stored already, while it waits for others. */
     void searchEarly(Send send) {
         if (send.outgoing().needsSearch()) {
@@ -127,17 +109,7 @@ record Senders(
 
     /** Whether the broker takes only one such message at a time, but many in a burst. */
     boolean prefersBurst(Send send) {
-        return new SendAttempts(send.sender(), context).needsBatchForOrder(send.outgoing()) && allReadReferences();
-    }
-
-    /** Whether all gateways can read a reference in a light queue. */
-    boolean allReadReferences() {
-        return context.nodes().allSupport(Feature.REFERENCES);
-    }
-
-    CompletionStage<Stored> submit(Reference reference, Outgoing outgoing) {
-        TopicName key = new TopicName(Reference.keyOf(reference.id()));
-        return submit(new SenderKey(Reference.topicOf(reference.id()), key, null), outgoing);
+        return new SendAttempts(send.sender(), context).needsBatchForOrder(send.outgoing()) && formats.hasReferences();
     }
 
     /** Stores a message behind the earlier ones of its sender, without an announcement. */
@@ -263,26 +235,12 @@ record Senders(
                 : identity;
     }
 
-    /** Announces a message of a burst, which has its number in the reference that was stored. */
-    void announcePart(Publication publication, int number, Reference content, Outgoing reference, Stored stored) {
-        long position =
-                stored.position() == ArrivalListener.UNKNOWN ? ArrivalListener.UNKNOWN : stored.position() + number;
-        boolean isInMemory = isAvailableEarly(publication, reference.mayHaveCopy() ? null : stored);
-        offers.stored(publication.message(), stored.broker(), position, number);
-        for (QueueName queue : publication.queues()) {
-            Part part = new Part(
-                    number, content.countIn(queue.value()), content.targets().size());
-            Content early = isInMemory ? new Content(publication.message(), OWN_STREAM, part) : null;
-            arrivals.onStored(queue, stored.broker(), position, early, stored.recipients());
-        }
-    }
-
     /**
      * Whether subscribers can get the message before they could read it.
      *
      * @param stored null if storing failed, or if subscribers have to read the message in any case
      */
-    private boolean isAvailableEarly(Publication publication, @Nullable Stored stored) {
+    boolean isAvailableEarly(Publication publication, @Nullable Stored stored) {
         Message message = publication.message();
         PublishHistory history = publication.history();
         if (history == null || !settings.deliverFromMemory()) {

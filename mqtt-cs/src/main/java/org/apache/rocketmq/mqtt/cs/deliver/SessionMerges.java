@@ -1,0 +1,251 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.deliver;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.LogCuts;
+import org.apache.rocketmq.mqtt.common.internal.Offer;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.cs.Slices;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes one stream of the subscriptions of a session: each broker has a {@link BrokerMerge} that keeps their order, and a
+ * message that several of them match is sent once. Event loop only; ends with the session.
+ */
+final class SessionMerges {
+
+    private final DeliveryContext context;
+    private final InflightWindow window;
+    private final SourceScheduler sources;
+    private final Runnable onNothingNew;
+    final BiConsumer<QueueSubscription, Offer> onOffer;
+
+    /** All subscriptions except that to the retry queue, whose messages have delays and no order. */
+    private final Collection<QueueSubscription> subscriptions = new CompactSet<>();
+
+    private final Overlaps<QueueSubscription> overlaps = new Overlaps<>();
+
+    /** One for each broker that has had messages. */
+    private List<BrokerMerge> merges = List.of();
+
+    /** Whether each broker that is still being asked for a backlog has its merge. */
+    private boolean knowsAllBacklogs;
+
+    /** @param onNothingNew called when a queue turns out to have no messages, which no delivery would show */
+    SessionMerges(
+            DeliveryContext context,
+            InflightWindow window,
+            SourceScheduler sources,
+            Runnable onNothingNew,
+            BiConsumer<QueueSubscription, Offer> onOffer) {
+        this.context = context;
+        this.window = window;
+        this.sources = sources;
+        this.onNothingNew = onNothingNew;
+        this.onOffer = onOffer;
+    }
+
+    void add(QueueSubscription subscription) {
+        subscriptions.add(subscription);
+        knowsAllBacklogs = false;
+        for (BrokerMerge merge : merges) {
+            subscription.at(merge.broker);
+        }
+        if (subscriptions.size() > Slices.SIZE) { // otherwise the first message would do this for all of them at once
+            context.loop.queues.recentPoint().marks().keySet().forEach(subscription::at);
+        }
+    }
+
+    /** To be called once for a subscription, when its filter is known. */
+    void addFilter(TopicFilter filter, QueueSubscription subscription) {
+        overlaps.add(filter, subscription);
+    }
+
+    void remove(QueueSubscription subscription) {
+        subscriptions.remove(subscription);
+        if (subscription.filter != null) {
+            overlaps.remove(subscription.filter, subscription);
+        }
+        qosChanged();
+        mergeAgain();
+    }
+
+    /** Begins to deliver the messages of a subscription at a broker. */
+    QueueDelivery open(QueueSubscription subscription, String broker) {
+        BrokerMerge merge = mergeOf(subscription, broker);
+        QueueDelivery delivery = new QueueDelivery(context, window, subscription, merge);
+        merge.add(delivery);
+        return delivery;
+    }
+
+    BrokerMerge mergeOf(QueueSubscription subscription, String broker) {
+        if (!subscription.isOrdered) {
+            return new BrokerMerge(context, window, sources, broker, null);
+        }
+        for (BrokerMerge merge : merges) {
+            if (merge.broker.equals(broker)) {
+                return merge;
+            }
+        }
+        BrokerMerge merge = new BrokerMerge(context, window, sources, broker, this);
+        merges = Stream.concat(merges.stream(), Stream.of(merge)).toList();
+        for (QueueSubscription other : subscriptions) {
+            if (other != subscription) {
+                other.at(broker);
+            }
+        }
+        return merge;
+    }
+
+    /** See {@link SessionDelivery#behindSent}. */
+    StartPoint behindSent(StartPoint from) {
+        StartPoint behind = from;
+        for (BrokerMerge merge : merges) {
+            if (merge.sentEnd > from.at(merge.broker)) {
+                behind = behind.with(merge.broker, merge.sentEnd);
+            }
+        }
+        return behind;
+    }
+
+    void qosChanged() {
+        merges.forEach(BrokerMerge::qosChanged);
+    }
+
+    /** Messages may have waited for a queue that turns out to have none. */
+    void mergeAgain() {
+        merges.forEach(BrokerMerge::ready);
+        onNothingNew.run();
+    }
+
+    /** See {@link QueueSubscription#overlapping}. */
+    List<QueueSubscription> overlapping(QueueSubscription subscription, Message message, long position, String broker) {
+        if (subscription.filter == null || !context.receiver.mergesOverlaps()) {
+            return List.of();
+        }
+        List<QueueSubscription> others = overlaps.others(subscription.filter, message.topic());
+        if (!others.isEmpty()) {
+            others.removeIf(other -> position < other.from.at(broker)
+                    || other.withholds(message)
+                    || context.omissions.isOwn(message, other.options.get(0)));
+        }
+        return others.isEmpty() || context.omissions.accepts(message, message.qos(), subscription.optionsWith(others))
+                ? others
+                : List.of();
+    }
+
+    /** Whether all subscriptions have passed the messages before a point, at the brokers that need not wait. */
+    boolean haveReached(StartPoint point) {
+        return point.marks().entrySet().stream()
+                .allMatch(end -> haveReached(end.getKey(), end.getValue()) || !context.output.takesFrom(end.getKey()));
+    }
+
+    /** Whether a subscription has messages to pass before a point, at a broker that has not failed. */
+    boolean expectMessagesBefore(StartPoint point) {
+        return point.marks().entrySet().stream()
+                .anyMatch(end ->
+                        !context.loop.queues.hasFailed(end.getKey()) && !haveReached(end.getKey(), end.getValue()));
+    }
+
+    /** Whether a new message at a broker would overtake none, also none that another broker got before a change. */
+    boolean areAtEnd(String broker) {
+        StartPoint cut = cutBefore(broker, Cursor.NONE);
+        return haveReached(broker, Cursor.NONE)
+                && (cut == null || haveReachedElsewhere(broker, cut))
+                && !haveBacklogElsewhere(broker, Long.MAX_VALUE, true);
+    }
+
+    /** Whether another broker that can be read may have older messages of a backlog. */
+    boolean haveBacklogElsewhere(String broker, long storedAtMillis, boolean isLive) {
+        if (!isLive && !knowsAllBacklogs) {
+            knowsAllBacklogs = true;
+            for (String other : context.loop.queues.recentPoint().marks().keySet()) {
+                if (!other.equals(broker)) {
+                    subscriptions.stream()
+                            .filter(each -> each.expectsMessages(other))
+                            .findAny()
+                            .ifPresent(each -> each.at(other));
+                }
+            }
+        }
+        for (int i = 0; i < merges.size(); i++) {
+            BrokerMerge other = merges.get(i);
+            if (!other.broker.equals(broker)
+                    && other.mayHaveOlder(storedAtMillis, isLive)
+                    && isReadable(other.broker)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean isReadable(String broker) {
+        return context.output.takesFrom(broker)
+                && !context.loop.queues.hasFailed(broker)
+                && !context.loop.cuts.refusesPulls(broker);
+    }
+
+    /** Stops waiting for the backlogs of other brokers, which make no progress. */
+    void giveUpBacklogsElsewhere(String broker, long storedAtMillis) {
+        merges.stream()
+                .filter(other -> !other.broker.equals(broker) && other.mayHaveOlder(storedAtMillis, false))
+                .forEach(BrokerMerge::markStuck);
+    }
+
+    /** The latest of the {@link LogCuts} that is not behind a log position; null if there is none. */
+    @Nullable
+    StartPoint cutBefore(String broker, long position) {
+        List<StartPoint> cuts = context.loop.cuts.cuts();
+        for (int i = cuts.size() - 1; i >= 0; i--) {
+            Long mark = cuts.get(i).marks().get(broker);
+            if (mark != null && mark <= position) {
+                return cuts.get(i);
+            }
+        }
+        return null;
+    }
+
+    /** Whether all subscriptions have passed the messages before a cut, at the other brokers that have not failed. */
+    boolean haveReachedElsewhere(String broker, StartPoint cut) {
+        return cut.marks().entrySet().stream()
+                .allMatch(end -> end.getKey().equals(broker)
+                        || context.loop.queues.hasFailed(end.getKey())
+                        || haveReached(end.getKey(), end.getValue()));
+    }
+
+    /** Stops waiting at a cut for the unreadable queues of the other brokers that refuse pulls. */
+    void giveUpRefusedBefore(String broker, StartPoint cut) {
+        cut.marks().forEach((other, mark) -> {
+            if (!other.equals(broker) && context.loop.cuts.refusesPulls(other) && !haveReached(other, mark)) {
+                subscriptions.forEach(each -> each.at(other)); // it may have no merge yet
+                merges.stream().filter(merge -> merge.broker.equals(other)).forEach(BrokerMerge::giveUpUnreadable);
+            }
+        });
+    }
+
+    /** A merge has had its turn, and others may have waited for it. */
+    void afterTurn(boolean hasDelivered) {
+        for (int i = 0; i < merges.size(); i++) {
+            merges.get(i).continueAfterOthers(hasDelivered);
+        }
+    }
+
+    boolean haveReached(String broker, long position) {
+        for (BrokerMerge merge : merges) {
+            if (merge.broker.equals(broker)) {
+                return merge.hasReached(position);
+            }
+        }
+        return subscriptions.stream().allMatch(each -> each.nextPosition(broker) >= position);
+    }
+
+    void close() {
+        subscriptions.clear();
+        merges.forEach(BrokerMerge::close);
+    }
+}

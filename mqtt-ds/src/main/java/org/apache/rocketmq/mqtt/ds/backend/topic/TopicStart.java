@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.backend.topic;
+
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+
+/** Where a topic is read from. {@code resumed}: an earlier run read it, so a broker that is new since is read fully. */
+public record TopicStart(StartPoint from, boolean resumed) {
+
+    /** The log position to start at; -1 if it is not known yet. */
+    public long at(Broker broker) {
+        return from.marks().getOrDefault(broker.name(), resumed ? 0 : broker.firstMark());
+    }
+}
