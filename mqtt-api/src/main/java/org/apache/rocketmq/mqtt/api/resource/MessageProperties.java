@@ -16,7 +16,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
 
 /** Checks properties of MQTT 5.0 that users write. */
-final class MessageProperties {
+public final class MessageProperties {
 
     /** Binary data of MQTT 5.0, section 1.5.6. */
     private static final int MAX_BINARY = 65_535;
@@ -48,7 +48,7 @@ final class MessageProperties {
     }
 
     /** @param encoding of the correlation data, plain or base64; null: plain */
-    static PublishProperties withResponse(
+    public static PublishProperties withResponse(
             PublishProperties others,
             @Nullable String topic,
             @Nullable String correlationData,
@@ -74,7 +74,7 @@ final class MessageProperties {
      *
      * @param reference null: it does not ask
      */
-    static Message withReceipt(Message message, @Nullable String reference) {
+    public static Message withReceipt(Message message, @Nullable String reference) {
         if (ReceiptRequest.referenceOf(reference) == null
                 || reference == null
                 || ReceiptRequest.referenceIn(message.properties()) != null) {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param payload null if it is not shown; then the correlation data and the user properties are left out too
  * @param isShortened whether {@code payload} is only the beginning; null: no
  */
-record MessageView(
+public record MessageView(
         @Nullable String topic,
         int qos,
         int payloadBytes,
@@ -39,17 +39,17 @@ record MessageView(
 
     private static final int BYTES_IN_LISTS = 2_048;
 
-    static MessageView of(Message message, boolean showsContent) {
+    public static MessageView of(Message message, boolean showsContent) {
         return of(message, showsContent ? message.payload() : null, showsContent);
     }
 
     /** With the beginning of the payload, and no other content. */
-    static MessageView shortened(Message message, boolean showsPayload) {
+    public static MessageView shortened(Message message, boolean showsPayload) {
         return of(message, showsPayload ? Payloads.shortened(message.payload(), BYTES_IN_LISTS) : null, false);
     }
 
     /** With the user properties, but without the payload. */
-    static MessageView described(Message message, boolean showsProperties) {
+    public static MessageView described(Message message, boolean showsProperties) {
         return of(message, null, showsProperties);
     }
 
@@ -84,7 +84,7 @@ record MessageView(
      *
      * @throws ApiException if there is no payload, or another value is not valid
      */
-    Message retained(TopicName name) {
+    public Message retained(TopicName name) {
         if (payload == null || payload.isEmpty()) {
             throw new ApiException(
                     ApiException.Code.INVALID_REQUEST, "payload: missing (expected: that of the deleted message)");

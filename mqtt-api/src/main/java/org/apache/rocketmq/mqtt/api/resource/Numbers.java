@@ -2,12 +2,12 @@
 package org.apache.rocketmq.mqtt.api.resource;
 
 /** Figures as the API shows them. */
-final class Numbers {
+public final class Numbers {
 
     private Numbers() {}
 
     /** With three decimals. */
-    static double rounded(double value) {
+    public static double rounded(double value) {
         return Math.round(value * 1_000) / 1_000.0;
     }
 }

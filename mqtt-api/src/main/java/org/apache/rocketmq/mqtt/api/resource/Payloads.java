@@ -11,14 +11,14 @@ import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.jspecify.annotations.Nullable;
 
 /** Payloads in JSON: plain text, or Base64 for everything that is not UTF-8. */
-final class Payloads {
+public final class Payloads {
 
     private static final String PLAIN = "plain";
     private static final String BASE64 = "base64";
 
     private Payloads() {}
 
-    record Encoded(String text, String encoding) {}
+    public record Encoded(String text, String encoding) {}
 
     /** Cuts between two characters, so that text stays text. */
     static Payload shortened(Payload payload, int mostBytes) {
@@ -33,7 +33,7 @@ final class Payloads {
         return Payload.of(Arrays.copyOf(bytes, end));
     }
 
-    static Encoded encode(Payload payload) {
+    public static Encoded encode(Payload payload) {
         try {
             String text = StandardCharsets.UTF_8
                     .newDecoder()

@@ -32,12 +32,12 @@ import org.jspecify.annotations.Nullable;
 public record PublishChecks(Authorizer authorizer, Function<String, @Nullable String> limits, InstantSource clock) {
 
     @Nullable
-    String exceededLimits(String topic) {
+    public String exceededLimits(String topic) {
         return limits.apply(Tenant.local(topic));
     }
 
     /** @throws ApiException if the caller may not publish the message */
-    void check(Message message, Request request) {
+    public void check(Message message, Request request) {
         String fault = SpecialTopics.faultOf(Tenant.local(message.topic()), clock);
         if (fault != null) {
             throw new ApiException(ApiException.Code.INVALID_REQUEST, "topic: " + fault);
@@ -56,7 +56,7 @@ public record PublishChecks(Authorizer authorizer, Function<String, @Nullable St
     }
 
     /** For a deletion, which must also be possible where nothing may be published any more. */
-    void checkRules(Message message, Request request) {
+    public void checkRules(Message message, Request request) {
         Caller caller = request.caller();
         TopicName topic = DelayedTopic.targetOf(message.topic());
         if (!caller.mayEnter(Tenant.of(topic))) {
@@ -72,7 +72,7 @@ public record PublishChecks(Authorizer authorizer, Function<String, @Nullable St
         }
     }
 
-    void checkQueue(String queue, Authorizer.QueueAction action, Request request) {
+    public void checkQueue(String queue, Authorizer.QueueAction action, Request request) {
         Caller caller = request.caller();
         if (caller.role() != Role.ADMIN && !authorizer.mayUseQueue(personOf(request), queue, action)) {
             throw new ApiException(
@@ -83,18 +83,18 @@ public record PublishChecks(Authorizer authorizer, Function<String, @Nullable St
     }
 
     /** Whose rights a delayed message needs at its time; null if no rules apply. */
-    static @Nullable Person authorOf(Request request) {
+    public static @Nullable Person authorOf(Request request) {
         return request.caller().role() == Role.ADMIN ? null : personOf(request);
     }
 
-    static Person personOf(Request request) {
+    public static Person personOf(Request request) {
         Tenant tenant = request.scope().tenant();
         String name = Tenant.local(request.caller().user());
         return new Person(new ClientId(tenant.qualify("$api/" + name)), tenant.qualify(name), request.address());
     }
 
     /** For the topic on which a caller waits for an answer. */
-    void checkSubscription(TopicFilter filter, Request request) {
+    public void checkSubscription(TopicFilter filter, Request request) {
         TopicFilter unused = validFilter("responseTopic", filter.value());
         if (request.caller().role() != Role.ADMIN
                 && !authorizer.maySubscribe(personOf(request), filter, Qos.AT_MOST_ONCE)) {
@@ -106,7 +106,7 @@ public record PublishChecks(Authorizer authorizer, Function<String, @Nullable St
     }
 
     /** @throws ApiException unless clients could subscribe to the filter, if the rules allow it */
-    TopicFilter validFilter(String name, String text) {
+    public TopicFilter validFilter(String name, String text) {
         TopicFilter filter = Request.parse(name, text, TopicFilter::new, "a topic filter");
         String fault = SpecialTopics.faultOfSubscription(Tenant.local(filter), null);
         if (fault != null) {

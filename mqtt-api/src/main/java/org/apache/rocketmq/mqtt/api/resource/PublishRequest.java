@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param encoding of the payload, plain or base64; null: plain
  * @param qos null: 1
  */
-record PublishRequest(
+public record PublishRequest(
         @Nullable String topic,
         @Nullable String client,
         @Nullable JsonElement payload,
@@ -48,7 +48,7 @@ record PublishRequest(
      * @param directTopic first level of the topics for messages to one client
      * @throws ApiException with the value that is not valid
      */
-    Message message(String directTopic, long nowMillis) {
+    public Message message(String directTopic, long nowMillis) {
         Message message = new Message(
                         delayed(topicName(directTopic), delaySeconds),
                         content(),
@@ -67,7 +67,7 @@ record PublishRequest(
     }
 
     /** @param seconds null: no delay */
-    static TopicName delayed(TopicName topic, @Nullable Long seconds) {
+    public static TopicName delayed(TopicName topic, @Nullable Long seconds) {
         if (seconds != null && (seconds < 0 || seconds > DelayedTopic.LONGEST_SECONDS)) {
             throw ApiException.invalid("delaySeconds", seconds, "0.." + DelayedTopic.LONGEST_SECONDS);
         }
@@ -106,7 +106,7 @@ record PublishRequest(
         return Tenant.of(client).qualify(new TopicName(directTopic + "/p2p/" + id));
     }
 
-    static Qos qos(int level) {
+    public static Qos qos(int level) {
         if (level < 0 || level > 2) {
             throw ApiException.invalid("qos", level, "0, 1 or 2");
         }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The resources of the API. docs/reference/api.md and openapi.json describe them. */
+/** What several resources of the API share. The subpackages have the resources, which docs/reference/api.md and openapi.json describe. */
 @NullMarked
 package org.apache.rocketmq.mqtt.api.resource;
 

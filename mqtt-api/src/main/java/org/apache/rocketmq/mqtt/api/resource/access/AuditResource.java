@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.api.resource.access;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.api.access.AuditEntry;
+import org.apache.rocketmq.mqtt.api.access.AuditLog;
+import org.apache.rocketmq.mqtt.api.access.Role;
+import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
+import org.apache.rocketmq.mqtt.api.cluster.Operation;
+import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
+import org.apache.rocketmq.mqtt.api.http.ApiException;
+import org.apache.rocketmq.mqtt.api.http.Request;
+import org.apache.rocketmq.mqtt.api.http.Route;
+import org.apache.rocketmq.mqtt.common.internal.TenantEntry;
+import org.apache.rocketmq.mqtt.common.internal.Tenants;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
+import org.jspecify.annotations.Nullable;
+
+/** The audit logs of all gateways, as one list. */
+public final class AuditResource {
+
+    private final Tenants tenants;
+    private final Operation<Question, Entries> find;
+
+    /**
+     * Null stands for any. Gateways of earlier releases know only {@code most}.
+     *
+     * @param text part of the action or the reason, in lower case
+     * @param before position of the last entry of the former page
+     * @param sinceMillis hides the entries of a deleted tenant with the same name
+     */
+    record Question(
+            int most,
+            AuditEntry.@Nullable Kind kind,
+            @Nullable String who,
+            @Nullable String text,
+            @Nullable String before,
+            @Nullable String tenant,
+            long sinceMillis) {
+
+        List<AuditEntry> select(Stream<AuditEntry> entries) {
+            return entries.filter(this::matches)
+                    .sorted(Comparator.comparing(AuditEntry::at)
+                            .thenComparing(AuditEntry::gateway)
+                            .reversed())
+                    .dropWhile(entry -> before != null && entry.position().compareTo(before) >= 0)
+                    .limit(most)
+                    .toList();
+        }
+
+        private boolean matches(AuditEntry entry) {
+            return entry.at().toEpochMilli() >= sinceMillis
+                    && (tenant == null || tenant.equals(entry.tenant()))
+                    && (kind == null || kind == kindOf(entry))
+                    && (who == null || who.equals(tenant == null ? entry.who() : Tenant.local(entry.who())))
+                    && (text == null
+                            || (entry.action() + " " + Objects.requireNonNullElse(entry.reason(), ""))
+                                    .toLowerCase(Locale.ROOT)
+                                    .contains(text));
+        }
+    }
+
+    record Entries(List<AuditEntry> entries) {
+
+        /** Gateways of earlier releases ignore filters and paging, so their older entries are missing. */
+        Stream<Unreached> lack(Question question) {
+            boolean selects = !question.equals(new Question(question.most, null, null, null, null, null, 0));
+            return selects && entries.size() >= question.most && entries.get(0).kind() == null
+                    ? Stream.of(new Unreached(entries.get(0).gateway(), "its release reports only the latest entries"))
+                    : Stream.empty();
+        }
+    }
+
+    record AuditPage(List<AuditEntry> items, @Nullable String next, List<Unreached> unreached) {}
+
+    public AuditResource(AuditLog log, Tenants tenants, GatewayCalls calls) {
+        this.tenants = tenants;
+        find = calls.define(
+                "audit",
+                Question.class,
+                Entries.class,
+                question -> CompletableFuture.completedStage(new Entries(question.select(log.all().stream()))));
+    }
+
+    public List<Route> routes() {
+        return List.of(Route.get("/audit", Role.ADMIN, this::list));
+    }
+
+    private CompletionStage<AuditPage> list(Request request) {
+        int limit = request.limit();
+        TenantEntry tenant = tenants.find(request.scope().tenant());
+        String text = request.query("text");
+        Question question = new Question(
+                limit + 1,
+                kind(request.query("kind")),
+                request.query("who"),
+                text == null ? null : text.toLowerCase(Locale.ROOT),
+                request.query("after"),
+                request.scope().name(),
+                tenant == null ? 0 : tenant.createdAtMillis());
+        return find.askAll(question).thenApply(answers -> {
+            List<AuditEntry> found = question.select(answers.answers().stream().flatMap(part -> part.entries.stream()));
+            List<Unreached> unreached = Stream.concat(
+                            answers.unreached().stream(),
+                            answers.answers().stream().flatMap(part -> part.lack(question)))
+                    .toList();
+            return found.size() > limit
+                    ? new AuditPage(
+                            found.subList(0, limit), found.get(limit - 1).position(), unreached)
+                    : new AuditPage(found, null, unreached);
+        });
+    }
+
+    private static AuditEntry.Kind kindOf(AuditEntry entry) {
+        if (entry.kind() != null) {
+            return entry.kind();
+        }
+        if (entry.role() == null || entry.action().startsWith("GET ")) {
+            return AuditEntry.Kind.ACCESS;
+        }
+        return entry.action().startsWith("POST /api/v1/publish") ? AuditEntry.Kind.PUBLISH : AuditEntry.Kind.CHANGE;
+    }
+
+    private static AuditEntry.@Nullable Kind kind(@Nullable String text) {
+        return text == null
+                ? null
+                : Stream.of(AuditEntry.Kind.values())
+                        .filter(each -> each.name().toLowerCase(Locale.ROOT).equals(text))
+                        .findFirst()
+                        .orElseThrow(() -> ApiException.invalidText("kind", text, "change, publish or access"));
+    }
+}

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.api.resource.access;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.rocketmq.mqtt.api.access.Role;
+import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
+import org.apache.rocketmq.mqtt.api.cluster.Operation;
+import org.apache.rocketmq.mqtt.api.http.ApiException;
+import org.apache.rocketmq.mqtt.api.http.Request;
+import org.apache.rocketmq.mqtt.api.http.Route;
+import org.apache.rocketmq.mqtt.api.report.AccessSource;
+import org.apache.rocketmq.mqtt.api.report.AccessSource.Certificate;
+import org.apache.rocketmq.mqtt.api.report.AccessSource.Listener;
+import org.apache.rocketmq.mqtt.api.report.AccessSource.Setting;
+
+/** The configuration of a gateway: its listeners, certificates and settings. Each gateway has its own. */
+public final class SetupResource {
+
+    private final GatewayCalls calls;
+    private final Operation<NoDetails, Setup> setup;
+    private final Operation<NoDetails, SettingPage> settings;
+
+    record NoDetails() {}
+
+    record Setup(
+            String gateway, List<String> authentication, List<Listener> listeners, List<Certificate> certificates) {}
+
+    record SettingPage(String gateway, List<Setting> items) {}
+
+    public SetupResource(AccessSource source, GatewayCalls calls) {
+        this.calls = calls;
+        String self = calls.nodes().self();
+        setup = calls.define(
+                "setup.listeners",
+                NoDetails.class,
+                Setup.class,
+                question -> CompletableFuture.completedStage(
+                        new Setup(self, source.authentication(), source.listeners(), source.certificates())));
+        settings = calls.define(
+                "setup.settings",
+                NoDetails.class,
+                SettingPage.class,
+                question -> CompletableFuture.completedStage(new SettingPage(self, source.settings())));
+    }
+
+    public List<Route> routes() {
+        return List.of(
+                Route.get("/listeners", Role.VIEWER, request -> setup.ask(gateway(request, calls), new NoDetails())),
+                Route.get("/settings", Role.ADMIN, request -> settings.ask(gateway(request, calls), new NoDetails())));
+    }
+
+    /** The gateway that a request names, or this one. */
+    static String gateway(Request request, GatewayCalls calls) {
+        String name = request.query("gateway");
+        if (name != null && calls.nodes().find(name).isEmpty()) {
+            throw new ApiException(
+                    ApiException.Code.NOT_FOUND, "gateway: " + name + " (expected: a live one of /gateways)");
+        }
+        return name == null ? calls.nodes().self() : name;
+    }
+}

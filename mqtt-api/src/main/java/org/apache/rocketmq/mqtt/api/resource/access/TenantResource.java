@@ -1,0 +1,288 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.api.resource.access;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
+import org.apache.rocketmq.mqtt.api.access.Role;
+import org.apache.rocketmq.mqtt.api.cluster.AccessBarrier;
+import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
+import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
+import org.apache.rocketmq.mqtt.api.http.ApiException;
+import org.apache.rocketmq.mqtt.api.http.ApiException.Code;
+import org.apache.rocketmq.mqtt.api.http.Request;
+import org.apache.rocketmq.mqtt.api.http.Route;
+import org.apache.rocketmq.mqtt.common.internal.AccessFeed;
+import org.apache.rocketmq.mqtt.common.internal.AccessStore;
+import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
+import org.apache.rocketmq.mqtt.common.internal.Quotas;
+import org.apache.rocketmq.mqtt.common.internal.TenantEntry;
+import org.apache.rocketmq.mqtt.common.internal.TenantEntry.State;
+import org.apache.rocketmq.mqtt.common.internal.Tenants;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+import org.jspecify.annotations.Nullable;
+
+/** Creates, limits, suspends and deletes tenants. */
+public record TenantResource(
+        Tenants tenants, Quotas quotas, AccessFeed feed, AccessBarrier barrier, GatewayCalls calls) {
+    private static final int MAX_TENANTS = 10_000;
+    private static final int MAX_SERVER_NAMES = 20;
+    private static final int MAX_SERVER_NAME = 253;
+    private static final String LABEL = "[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?";
+    private static final Pattern SERVER_NAME = Pattern.compile("(?![0-9.]+$)" + LABEL + "(\\." + LABEL + ")*");
+
+    /** @param serverNames null: as before */
+    record Wanted(@Nullable List<@Nullable String> serverNames) {}
+
+    /**
+     * @param unreached only after a change
+     * @param quotas only of a single tenant
+     * @param assignedUsers the same, and only for admins
+     */
+    record Shown(
+            String name,
+            String state,
+            Instant createdAt,
+            List<String> serverNames,
+            @Nullable List<Unreached> unreached,
+            @Nullable List<Use> quotas,
+            @Nullable List<String> assignedUsers) {
+        static Shown of(TenantEntry entry, @Nullable List<Unreached> unreached) {
+            return new Shown(
+                    entry.tenant().name(),
+                    entry.state().name().toLowerCase(Locale.ROOT),
+                    Instant.ofEpochMilli(entry.createdAtMillis()),
+                    entry.serverNames(),
+                    unreached,
+                    null,
+                    null);
+        }
+
+        Shown with(List<Use> uses, @Nullable List<String> users) {
+            return new Shown(name, state, createdAt, serverNames, unreached, uses, users);
+        }
+    }
+
+    /** @param limit null: unlimited */
+    record Use(String kind, long used, @Nullable Long limit) {
+        static Use of(Quotas.Use use) {
+            return new Use(use.kind().tag(), use.used(), use.limit() == Quotas.UNLIMITED ? null : use.limit());
+        }
+    }
+
+    /** @param tenant default if the user belongs to none */
+    record Assignment(String user, String tenant, List<Unreached> unreached) {}
+
+    record TenantPage(List<Shown> items, @Nullable String next) {}
+
+    /** Makes the next state of a tenant from the present one, which is null if there is none. May be called again. */
+    @FunctionalInterface
+    private interface Change {
+        TenantEntry of(@Nullable TenantEntry present);
+    }
+
+    public List<Route> routes() {
+        return List.of(
+                Route.get("/tenants", Role.VIEWER, request -> feed.catchUp().thenApply(done -> page(request))),
+                Route.get("/tenants/{name}", Role.VIEWER, this::show),
+                Route.put("/tenants/{name}", Role.ADMIN, this::save).withAuditedBody(),
+                Route.delete("/tenants/{name}", Role.ADMIN, request -> enter(State.DELETING, request)),
+                Route.put("/tenants/{name}/suspension", Role.ADMIN, request -> enter(State.SUSPENDED, request)),
+                Route.delete("/tenants/{name}/suspension", Role.ADMIN, request -> enter(State.ACTIVE, request)),
+                Route.put("/tenants/{name}/quotas/{kind}", Role.ADMIN, this::limit)
+                        .withAuditedBody(),
+                Route.put("/tenants/{name}/users/{user}", Role.ADMIN, request -> assign(request, true)),
+                Route.delete("/tenants/{name}/users/{user}", Role.ADMIN, request -> assign(request, false)));
+    }
+
+    private TenantPage page(Request request) {
+        String after = Objects.requireNonNullElse(request.query("after"), "");
+        int most = request.limit();
+        List<Shown> found = tenants.all().stream()
+                .filter(each -> each.tenant().name().compareTo(after) > 0)
+                .limit(most + 1L)
+                .map(each -> Shown.of(each, null))
+                .toList();
+        return found.size() > most
+                ? new TenantPage(found.subList(0, most), found.get(most - 1).name)
+                : new TenantPage(found, null);
+    }
+
+    private static Tenant tenantOf(Request request) {
+        String name = request.path("name");
+        if (Tenant.fault(name) != null) {
+            throw new ApiException(Code.INVALID_REQUEST, "name: " + Tenant.fault(name));
+        }
+        Tenant tenant = new Tenant(name);
+        if (!request.scope().has(tenant.qualify(""))) {
+            throw new ApiException(
+                    Code.FORBIDDEN,
+                    "tenant: not yours (expected: " + request.scope().tenant() + ")");
+        }
+        return tenant;
+    }
+
+    private static TenantEntry existing(Tenant tenant, @Nullable TenantEntry entry) {
+        if (entry == null) {
+            throw new ApiException(Code.NOT_FOUND, "tenant: " + tenant + " (expected: one of /tenants)");
+        }
+        return entry;
+    }
+
+    private CompletionStage<Shown> show(Request request) {
+        Tenant tenant = tenantOf(request);
+        boolean isAdmin = request.caller().role() == Role.ADMIN;
+        return find(tenant)
+                .thenCompose(entry -> quotas.list(tenant.prefix(), null, QuotaKind.values().length)
+                        .thenApply(page -> Shown.of(entry, null)
+                                .with(
+                                        page.uses().stream().map(Use::of).toList(),
+                                        isAdmin ? tenants.assignments().assignedTo(tenant) : null)));
+    }
+
+    private CompletionStage<TenantEntry> find(Tenant tenant) {
+        return feed.catchUp().thenApply(done -> existing(tenant, tenants.find(tenant)));
+    }
+
+    private CompletionStage<Shown> limit(Request request) {
+        QuotaKind kind = QuotaResource.kindIn(request);
+        long limit = QuotaResource.limitIn(request);
+        return find(tenantOf(request))
+                .thenCompose(entry -> quotas.set(
+                        kept(entry).tenant().prefix(), kind, kind.isRate() && limit == Quotas.UNLIMITED ? null : limit))
+                .thenCompose(done -> show(request));
+    }
+
+    private CompletionStage<Assignment> assign(Request request, boolean isAdded) {
+        Tenant tenant = tenantOf(request);
+        String user = request.path("user");
+        if (user.isEmpty() || user.length() > AccessStore.MAX_NAME_LENGTH || Tenant.faultOfLocal(user) != null) {
+            throw ApiException.invalidText("user", user, "the name of a user outside the tenants");
+        }
+        Tenant next = isAdded ? tenant : Tenant.DEFAULT;
+        return feed.catchUp().thenCompose(current -> {
+            Tenant present = tenants.assignments().tenantOfUser(user); // null if its tenant was deleted
+            if (isAdded) {
+                TenantEntry unused = kept(existing(tenant, tenants.find(tenant)));
+            } else if (present != null && !present.equals(tenant)) {
+                throw new ApiException(
+                        Code.NOT_FOUND, "user: " + user + " (expected: one that is assigned to " + tenant + ")");
+            }
+            return barrier.after(tenants.assignments().assign(user, next))
+                    .thenApply(unreached -> new Assignment(user, next.toString(), unreached));
+        });
+    }
+
+    private CompletionStage<Shown> save(Request request) {
+        Tenant tenant = tenantOf(request);
+        List<@Nullable String> given = request.body().length == 0 ? null : request.body(Wanted.class).serverNames;
+        List<String> names = given == null ? null : serverNames(given);
+        if (!calls.nodes().allSupport(Feature.FLEETS)) {
+            throw new ApiException(Code.CONFLICT, "tenants are " + Feature.NOT_YET);
+        }
+        return change(tenant, present -> {
+            if (present == null && tenants.all().size() >= MAX_TENANTS) {
+                throw new ApiException(Code.CONFLICT, "tenants: " + MAX_TENANTS + " (expected: fewer)");
+            }
+            TenantEntry before = present == null
+                    ? new TenantEntry(tenant, State.ACTIVE, calls.host().millis(), List.of())
+                    : kept(present);
+            if (names == null) {
+                return before;
+            }
+            names.forEach(name -> requireFree(name, tenant));
+            return new TenantEntry(tenant, before.state(), before.createdAtMillis(), names);
+        });
+    }
+
+    private static List<String> serverNames(List<@Nullable String> given) {
+        if (given.size() > MAX_SERVER_NAMES) {
+            throw ApiException.invalid("serverNames", given.size() + " names", "at most " + MAX_SERVER_NAMES);
+        }
+        List<String> names = new ArrayList<>();
+        for (String each : given) {
+            String name = Objects.requireNonNullElse(each, "").toLowerCase(Locale.ROOT);
+            if (name.length() > MAX_SERVER_NAME || !SERVER_NAME.matcher(name).matches()) {
+                throw ApiException.invalidText(
+                        "serverNames", name, "a DNS name without wildcards, such as acme.mqtt.example");
+            }
+            names.add(name);
+        }
+        return names.stream().distinct().toList();
+    }
+
+    private void requireFree(String serverName, Tenant tenant) {
+        Tenant owner = tenants.ofServerName(serverName);
+        if (owner != null && !owner.equals(tenant)) {
+            throw new ApiException(
+                    Code.CONFLICT,
+                    "serverNames: " + serverName + " belongs to the tenant " + owner + " (expected: a free one)");
+        }
+    }
+
+    private static TenantEntry kept(TenantEntry entry) {
+        if (entry.state() == State.DELETING) {
+            throw new ApiException(
+                    Code.CONFLICT,
+                    "the tenant " + entry.tenant() + " is being deleted (expected: wait until /tenants lacks it)");
+        }
+        return entry;
+    }
+
+    private CompletionStage<Shown> enter(State state, Request request) {
+        Tenant tenant = tenantOf(request);
+        return change(tenant, present -> {
+            TenantEntry entry = existing(tenant, present);
+            return entry.state() == state ? entry : kept(entry).with(state);
+        });
+    }
+
+    /** Starts over if another request has changed the tenant meanwhile. */
+    private CompletionStage<Shown> change(Tenant tenant, Change change) {
+        return feed.catchUp().thenCompose(current -> {
+            TenantEntry present = tenants.find(tenant);
+            TenantEntry next = change.of(present);
+            CompletionStage<Boolean> written = tenants.replace(tenant, present, next);
+            return written.thenCompose(isDone -> isDone
+                    ? confirmServerNames(present == null ? List.of() : present.serverNames(), next)
+                            .thenCompose(confirmed -> barrier.after(written))
+                            .thenApply(unreached -> Shown.of(next, unreached))
+                    : change(tenant, change));
+        });
+    }
+
+    /** Two requests can both find a name free. The later write sees the earlier one, and is taken back. */
+    private CompletionStage<?> confirmServerNames(List<String> before, TenantEntry written) {
+        Tenant tenant = written.tenant();
+        List<String> lost = written.serverNames().stream()
+                .filter(name -> !before.contains(name) && isOfAnother(name, tenant))
+                .toList();
+        if (lost.isEmpty()) {
+            return CompletableFuture.completedStage(written);
+        }
+        return change(tenant, present -> {
+                    TenantEntry entry = existing(tenant, present);
+                    List<String> names = before.stream()
+                            .filter(name -> !isOfAnother(name, tenant))
+                            .toList();
+                    return new TenantEntry(tenant, entry.state(), entry.createdAtMillis(), names);
+                })
+                .thenRun(() -> {
+                    throw new ApiException(
+                            Code.CONFLICT,
+                            "serverNames: " + lost.get(0) + " was claimed at the same time (expected: a free one)");
+                });
+    }
+
+    private boolean isOfAnother(String serverName, Tenant tenant) {
+        return tenants.all().stream()
+                .anyMatch(each ->
+                        !each.tenant().equals(tenant) && each.serverNames().contains(serverName));
+    }
+}
