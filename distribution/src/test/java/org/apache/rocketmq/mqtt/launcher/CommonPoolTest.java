@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import org.apache.rocketmq.mqtt.common.process.Jvm;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -16,7 +17,7 @@ final class CommonPoolTest {
     @ValueSource(classes = {Gateway.class, MetaMain.class})
     void asynchronousStepsShareThreadsOnTwoProcessors(Class<?> main, @TempDir Path logs) throws Exception {
         Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        Jvm.JAVA,
                         "-XX:ActiveProcessorCount=2",
                         "-XX:TieredStopAtLevel=1",
                         "-Dlogback.configurationFile=../conf/logback.xml",

@@ -17,6 +17,7 @@ import org.apache.rocketmq.mqtt.common.internal.MemoryAccessStore;
 import org.apache.rocketmq.mqtt.common.internal.Tenants;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
+import org.apache.rocketmq.mqtt.common.process.Outcome;
 import org.apache.rocketmq.mqtt.cs.auth.AuthenticatorChain;
 import org.apache.rocketmq.mqtt.embedded.FreePorts;
 import org.apache.rocketmq.mqtt.launcher.config.FrontProcessSettings;

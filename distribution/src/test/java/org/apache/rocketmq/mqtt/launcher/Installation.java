@@ -17,6 +17,7 @@ import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.stream.Collectors;
+import org.apache.rocketmq.mqtt.common.process.Outcome;
 import org.apache.rocketmq.mqtt.embedded.EmbeddedProcess;
 
 /**

@@ -13,6 +13,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.common.process.Jvm;
 import org.apache.rocketmq.mqtt.cs.auth.PasswordHash;
 import org.apache.rocketmq.mqtt.embedded.EmbeddedProcess;
 import org.junit.jupiter.api.BeforeEach;
@@ -100,7 +101,7 @@ final class UsersFileTest {
     /** Starts the command, which reads the password "secret". */
     private Process passwd(String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                Jvm.JAVA,
                 "-Xmx128m",
                 "-cp",
                 System.getProperty("java.class.path"),

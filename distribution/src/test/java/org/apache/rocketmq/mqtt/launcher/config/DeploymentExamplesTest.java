@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.apache.rocketmq.mqtt.common.model.Network;
-import org.apache.rocketmq.mqtt.launcher.Outcome;
+import org.apache.rocketmq.mqtt.common.process.Outcome;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

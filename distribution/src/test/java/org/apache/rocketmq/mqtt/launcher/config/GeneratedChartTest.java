@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
-import org.apache.rocketmq.mqtt.launcher.Outcome;
+import org.apache.rocketmq.mqtt.common.process.Outcome;
 import org.apache.rocketmq.mqtt.launcher.docs.GeneratedFile;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

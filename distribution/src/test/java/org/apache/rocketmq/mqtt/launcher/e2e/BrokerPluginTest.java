@@ -16,8 +16,9 @@ import java.util.Set;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.process.Jvm;
+import org.apache.rocketmq.mqtt.common.process.Outcome;
 import org.apache.rocketmq.mqtt.embedded.FreePorts;
-import org.apache.rocketmq.mqtt.launcher.Outcome;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -162,7 +163,7 @@ final class BrokerPluginTest {
     }
 
     private static List<String> systemProperties(Process process) throws Exception {
-        Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
+        Path jcmd = Jvm.program("jcmd");
         return Outcome.of(new ProcessBuilder(jcmd.toString(), Long.toString(process.pid()), "VM.system_properties"))
                 .output()
                 .lines()

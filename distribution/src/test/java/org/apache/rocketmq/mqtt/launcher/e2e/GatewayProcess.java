@@ -8,12 +8,10 @@ import java.util.Map;
 import org.apache.rocketmq.mqtt.embedded.FreePorts;
 import org.apache.rocketmq.mqtt.launcher.ColdGatewayMain;
 
-/** A gateway in its own process, for tests that kill, pause or stop it. For one thread. */
-final class GatewayProcess implements AutoCloseable {
+/** A gateway in its own process, for tests that kill, pause or stop it.  */
+final class GatewayProcess extends PartProcess {
 
     private final int port;
-    private final int adminPort;
-    private final PartProcess process;
 
     /** A gateway with its own metadata. */
     GatewayProcess(Path home, String nameServer) throws IOException {
@@ -22,8 +20,16 @@ final class GatewayProcess implements AutoCloseable {
 
     /** @param more more keys, as environment variables, such as those of {@link MemberProcesses#keys} */
     GatewayProcess(Path home, String nameServer, Map<String, String> more) throws IOException {
-        this.port = FreePorts.one();
-        this.adminPort = FreePorts.one();
+        this(home, nameServer, more, FreePorts.one(), FreePorts.one());
+    }
+
+    private GatewayProcess(Path home, String nameServer, Map<String, String> more, int port, int adminPort)
+            throws IOException {
+        super(ColdGatewayMain.class, home, adminPort, keys(nameServer, more, port, adminPort));
+        this.port = port;
+    }
+
+    private static Map<String, String> keys(String nameServer, Map<String, String> more, int port, int adminPort) {
         Map<String, String> environment = new HashMap<>(Map.of(
                 "MQTT_NAMESRV_ADDR",
                 nameServer,
@@ -37,44 +43,10 @@ final class GatewayProcess implements AutoCloseable {
                 Integer.toString(adminPort)));
         environment.putAll(RocketMqUnderTest.gatewayKeys());
         environment.putAll(more);
-        this.process = new PartProcess(ColdGatewayMain.class, home, environment);
+        return environment;
     }
 
     int port() {
         return port;
-    }
-
-    /** Returns a monitoring page, such as {@code /status}. */
-    AdminPage page(String path) throws IOException, InterruptedException {
-        return AdminPage.get(adminPort, path);
-    }
-
-    /** Starts the process, and waits until it is ready. */
-    void start() throws IOException {
-        process.start();
-    }
-
-    /** Sends SIGKILL, and returns when the process has ended. */
-    void kill() {
-        process.kill();
-    }
-
-    /** Sends SIGTERM, and returns when the process has ended. */
-    void stop() {
-        process.stop();
-    }
-
-    /** Suspends the process until {@link #resume}. */
-    void pause() throws IOException {
-        process.pause();
-    }
-
-    void resume() throws IOException {
-        process.resume();
-    }
-
-    @Override
-    public void close() {
-        process.close();
     }
 }

@@ -38,7 +38,7 @@ final class MemberProcesses implements AutoCloseable {
             member.begin();
         }
         for (MemberProcess member : members) {
-            member.awaitStart();
+            member.awaitReady();
         }
         for (MemberProcess member : members) {
             await().atMost(PATIENCE_SECONDS, SECONDS).until(member::isReady);

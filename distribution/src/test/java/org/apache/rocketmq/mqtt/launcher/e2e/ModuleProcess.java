@@ -7,10 +7,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.rocketmq.mqtt.common.process.ChildProcess;
+import org.apache.rocketmq.mqtt.common.process.Jvm;
 import org.apache.rocketmq.mqtt.embedded.EmbeddedProcess;
 
 /** A program of a module that has its own class path: {@code target/classes} and {@code target/lib}. */
-record ModuleProcess(Process process, Path log) implements AutoCloseable {
+final class ModuleProcess extends ChildProcess {
+
+    private static final int PATIENCE_SECONDS = 60;
+
+    private ModuleProcess(String main, ProcessBuilder builder) {
+        super(main, builder, PATIENCE_SECONDS, PATIENCE_SECONDS);
+    }
 
     /** @param home for its logs */
     static ModuleProcess start(String module, Path home, String main, String... arguments) throws IOException {
@@ -18,26 +26,17 @@ record ModuleProcess(Process process, Path log) implements AutoCloseable {
         if (!Files.isDirectory(target.resolve("lib"))) {
             throw new IllegalStateException(target + "/lib is missing (expected: jars, which the build puts there)");
         }
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        List<String> command = new ArrayList<>(List.of(Jvm.JAVA));
         command.addAll(EmbeddedProcess.SHORT_LIVED);
         command.addAll(List.of("-Xmx384m", "-Duser.home=" + home, "-Djava.io.tmpdir=" + home, "-cp"));
         command.add(target.resolve("classes") + File.pathSeparator + target.resolve("lib") + "/*");
         command.add(main);
         command.addAll(List.of(arguments));
         Path log = Files.createTempFile(home, "process", ".out");
-        ProcessBuilder builder =
-                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
+        ProcessBuilder builder = new ProcessBuilder(command).redirectOutput(log.toFile());
         builder.environment().put("RMQ_PROXY_HOME", home.toString());
-        return new ModuleProcess(builder.start(), log);
-    }
-
-    String output() throws IOException {
-        return Files.readString(log);
-    }
-
-    @Override
-    public void close() {
-        process.destroyForcibly().onExit().join();
+        ModuleProcess process = new ModuleProcess(main, builder);
+        process.begin();
+        return process;
     }
 }

@@ -17,6 +17,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.rocketmq.client.exception.MQBrokerException;
 import org.apache.rocketmq.client.exception.MQClientException;
+import org.apache.rocketmq.mqtt.common.process.ChildProcess;
+import org.apache.rocketmq.mqtt.common.process.Jvm;
 import org.apache.rocketmq.mqtt.embedded.EmbeddedProcess;
 import org.apache.rocketmq.mqtt.embedded.FreePorts;
 import org.apache.rocketmq.mqtt.embedded.SdkClients;
@@ -34,24 +36,13 @@ final class RocketMqProcess implements RocketMqUnderTest.Killable {
     private static final int PATIENCE_SECONDS = 60;
     private static final int PORTS_BELOW_THE_BROKERS = 2;
 
-    /** Options that RocketMQ 4.9 and the controller need with Java 17 and later. */
-    private static final List<String> JVM = List.of(
-            "--add-opens=java.base/java.lang=ALL-UNNAMED",
-            "--add-opens=java.base/java.nio=ALL-UNNAMED",
-            "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
-            "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED",
-            "--add-opens=java.base/jdk.internal.ref=ALL-UNNAMED",
-            "-Djava.net.preferIPv4Stack=true",
-            "-Dtls.server.mode=disabled",
-            "-Dtls.test.mode.enable=false");
-
     private final Path libraries;
     private final Path folder;
     private final int nameServerPort;
     private final int brokerPort;
     private final Map<String, String> environment = new HashMap<>();
-    private @Nullable Process nameServer;
-    private @Nullable Process broker;
+    private @Nullable ChildProcess nameServer;
+    private @Nullable ChildProcess broker;
 
     /**
      * @param libraries folder of the version's jars
@@ -177,11 +168,11 @@ final class RocketMqProcess implements RocketMqUnderTest.Killable {
     public void start() throws IOException {
         if (nameServer == null) {
             nameServer = launch("namesrv", "org.apache.rocketmq.namesrv.NamesrvStartup", "-Xmx128m");
-            awaitOutput(nameServer, "namesrv");
+            awaitStart(nameServer, "namesrv");
         }
         deleteEmptyStoreFiles();
         broker = launch("broker", "org.apache.rocketmq.broker.BrokerStartup", "-Xmx512m");
-        awaitOutput(broker, "broker");
+        awaitStart(broker, "broker");
         awaitRegistration();
     }
 
@@ -199,16 +190,12 @@ final class RocketMqProcess implements RocketMqUnderTest.Killable {
         }
     }
 
-    private Process launch(String part, String main, String heap) throws IOException {
+    private ChildProcess launch(String part, String main, String heap) throws IOException {
         Path conf = folder.resolve("conf");
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.add(heap);
+        List<String> command = Jvm.server(
+                heap, "-Djava.net.preferIPv4Stack=true", "-Dtls.server.mode=disabled", "-Dtls.test.mode.enable=false");
         command.addAll(EmbeddedProcess.SHORT_LIVED);
-        command.addAll(JVM);
-        if (Runtime.version().feature() >= 24) {
-            command.addAll(List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
-        }
+        command.addAll(Jvm.opensForRocketMq());
         command.addAll(List.of(
                 "-Drocketmq.home.dir=" + folder,
                 "-Duser.home=" + folder,
@@ -218,12 +205,13 @@ final class RocketMqProcess implements RocketMqUnderTest.Killable {
                 main,
                 "-c",
                 conf.resolve(part + ".conf").toString()));
-        Files.deleteIfExists(output(part));
-        ProcessBuilder builder = new ProcessBuilder(command);
+
+        ProcessBuilder builder =
+                new ProcessBuilder(command).redirectOutput(output(part).toFile());
         builder.environment().putAll(environment);
-        return builder.redirectErrorStream(true)
-                .redirectOutput(output(part).toFile())
-                .start();
+        ChildProcess process = new ChildProcess(part, builder, PATIENCE_SECONDS, PATIENCE_SECONDS);
+        process.readyWhenPrinted("boot success").begin();
+        return process;
     }
 
     /** For the processes that start from now on. */
@@ -240,7 +228,7 @@ final class RocketMqProcess implements RocketMqUnderTest.Killable {
     }
 
     Process broker() {
-        return Objects.requireNonNull(broker);
+        return Objects.requireNonNull(broker).process();
     }
 
     /** @param part {@code namesrv} or {@code broker} */
@@ -248,13 +236,11 @@ final class RocketMqProcess implements RocketMqUnderTest.Killable {
         return folder.resolve(part + ".out");
     }
 
-    private void awaitOutput(Process process, String part) throws IOException {
-        await().atMost(PATIENCE_SECONDS, SECONDS)
-                .until(() ->
-                        !process.isAlive() || Files.readString(output(part)).contains("boot success"));
-        if (!process.isAlive()) {
-            throw new IllegalStateException(part + " did not start (exit code " + process.exitValue() + "): "
-                    + Files.readString(output(part)) + warnings(part));
+    private void awaitStart(ChildProcess process, String part) throws IOException {
+        try {
+            process.awaitReady();
+        } catch (IOException e) {
+            throw new IllegalStateException(part + " did not start: " + warnings(part), e);
         }
     }
 
@@ -288,7 +274,7 @@ final class RocketMqProcess implements RocketMqUnderTest.Killable {
 
     @Override
     public void stop() {
-        Process running = Objects.requireNonNull(broker);
+        Process running = broker();
         running.destroy();
         running.onExit().join();
         broker = null;
@@ -308,9 +294,7 @@ final class RocketMqProcess implements RocketMqUnderTest.Killable {
         nameServer = null;
     }
 
-    private static void end(@Nullable Process process) {
-        Optional.ofNullable(process)
-                .map(Process::destroyForcibly)
-                .ifPresent(killed -> killed.onExit().join());
+    private static void end(@Nullable ChildProcess process) {
+        Optional.ofNullable(process).ifPresent(ChildProcess::close);
     }
 }

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Properties;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
-import org.apache.rocketmq.mqtt.launcher.Outcome;
+import org.apache.rocketmq.mqtt.common.process.Outcome;
 import org.apache.rocketmq.mqtt.launcher.release.Build;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

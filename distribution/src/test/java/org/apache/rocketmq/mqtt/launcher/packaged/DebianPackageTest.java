@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
-import org.apache.rocketmq.mqtt.launcher.Outcome;
+import org.apache.rocketmq.mqtt.common.process.Outcome;
 import org.apache.rocketmq.mqtt.launcher.release.Build;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;

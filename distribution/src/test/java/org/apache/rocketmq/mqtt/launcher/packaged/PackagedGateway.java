@@ -7,8 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import org.apache.rocketmq.mqtt.common.process.Outcome;
 import org.apache.rocketmq.mqtt.embedded.FreePorts;
-import org.apache.rocketmq.mqtt.launcher.Outcome;
 
 /** The packaged gateway with its embedded RocketMQ, on free ports. {@link #stop} stops both. */
 record PackagedGateway(Path home, int mqttPort, Map<String, String> environment) {

@@ -6,7 +6,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -27,18 +26,24 @@ import org.apache.rocketmq.mqtt.bench.load.Options;
 import org.apache.rocketmq.mqtt.bench.load.Options.UsageException;
 import org.apache.rocketmq.mqtt.bench.mqtt.MqttServers;
 import org.apache.rocketmq.mqtt.bench.mqtt.Transport;
+import org.apache.rocketmq.mqtt.common.process.ChildProcess;
 
 /** All processes of one run and the proxies between them. Safe for any thread; the processes end with it. */
 public final class Cluster implements AutoCloseable {
+    private static final int START_SECONDS = 120;
+
+    /** Longer than a gateway waits for its clients and stores when it stops. */
+    private static final int STOP_SECONDS = 60;
+
     private final Layout layout;
     private final Commands commands;
     private final RocketMqAdmin rocketmq;
     private final Map<Link, List<Proxy>> proxies = new LinkedHashMap<>();
-    private final Map<Node, ClusterProcess> processes = new LinkedHashMap<>();
+    private final Map<Node, ChildProcess> processes = new LinkedHashMap<>();
     private final Map<Node, SmallDisk> disks = new LinkedHashMap<>();
     private final Map<Node, Stage> stages = new ConcurrentHashMap<>();
     private final AtomicInteger turns = new AtomicInteger();
-    private final Thread shutdownHook = new Thread(() -> processes.values().forEach(ClusterProcess::end));
+    private final Thread shutdownHook = new Thread(() -> processes.values().forEach(ChildProcess::close));
 
     private Cluster(Commands commands) {
         this.layout = commands.layout();
@@ -92,23 +97,22 @@ public final class Cluster implements AutoCloseable {
             }
         }
         for (Node node : layout.nodes()) {
-            Path home = commands.home(node);
             ProcessBuilder builder = commands.prepare(node, stage(node));
             if (diskBytes > 0 && (node.role() == Role.BROKER || node.role() == Role.SLAVE)) {
                 disks.put(node, SmallDisk.mount(commands.disk(node), diskBytes));
                 builder.command().addAll(0, disk(node).enter());
             }
-            processes.put(node, new ClusterProcess(home, builder, () -> isReady(node, home)));
+            processes.put(node, newProcess(node, builder));
         }
         List<List<Role>> steps = List.of(
                 List.of(Role.NAMES), List.of(Role.BROKER, Role.SLAVE, Role.META), List.of(Role.GATEWAY, Role.FRONT));
         for (List<Role> together : steps) {
-            List<ClusterProcess> starting = new ArrayList<>();
+            List<ChildProcess> starting = new ArrayList<>();
             together.forEach(role -> layout.nodes(role).forEach(node -> starting.add(process(node))));
-            for (ClusterProcess process : starting) {
-                process.start();
+            for (ChildProcess process : starting) {
+                process.begin();
             }
-            for (ClusterProcess process : starting) {
+            for (ChildProcess process : starting) {
                 process.awaitReady();
             }
         }
@@ -132,10 +136,19 @@ public final class Cluster implements AutoCloseable {
         proxies.computeIfAbsent(link, unused -> new ArrayList<>()).add(new Proxy(listener, exit));
     }
 
-    private boolean isReady(Node node, Path home) {
-        if (node.role() == Role.GATEWAY || node.role() == Role.META || node.role() == Role.FRONT) {
-            return Files.exists(home.resolve("ready"));
-        }
+    private ChildProcess newProcess(Node node, ProcessBuilder builder) {
+        ChildProcess process = new ChildProcess(node.toString(), builder, START_SECONDS, STOP_SECONDS);
+        return switch (node.role()) {
+            case GATEWAY, META, FRONT -> process.readyWhenWritten(home(node).resolve("ready"), "");
+            case NAMES, BROKER, SLAVE -> process.readyWhen(() -> isRegistered(node));
+        };
+    }
+
+    Path home(Node node) {
+        return commands.home(node);
+    }
+
+    private boolean isRegistered(Node node) {
         try {
             return rocketmq.isRegistered(node) || node.role() == Role.NAMES; // any answer shows that it runs
         } catch (IOException e) {
@@ -200,8 +213,7 @@ public final class Cluster implements AutoCloseable {
     /** Of each gateway, without links. */
     List<AdminApi> apis() {
         return layout.nodes(Role.GATEWAY).stream()
-                .map(gateway ->
-                        new AdminApi(page(gateway, ""), commands.home(gateway).resolve("data/node/admin-token")))
+                .map(gateway -> new AdminApi(page(gateway, ""), home(gateway).resolve("data/node/admin-token")))
                 .toList();
     }
 
@@ -224,7 +236,7 @@ public final class Cluster implements AutoCloseable {
         }
     }
 
-    ClusterProcess process(Node node) {
+    ChildProcess process(Node node) {
         return Objects.requireNonNull(processes.get(node), node::toString);
     }
 
@@ -240,7 +252,7 @@ public final class Cluster implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        processes.values().forEach(ClusterProcess::end);
+        processes.values().forEach(ChildProcess::close);
         rocketmq.close();
         for (Proxy proxy : proxies.values().stream().flatMap(List::stream).toList()) {
             proxy.close();

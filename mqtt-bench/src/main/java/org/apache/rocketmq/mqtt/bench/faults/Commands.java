@@ -6,7 +6,6 @@ import java.io.InputStream;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -17,6 +16,7 @@ import org.apache.rocketmq.mqtt.bench.faults.Layout.Port;
 import org.apache.rocketmq.mqtt.bench.faults.Layout.Role;
 import org.apache.rocketmq.mqtt.bench.faults.Programs.Stage;
 import org.apache.rocketmq.mqtt.bench.load.StayingDevices;
+import org.apache.rocketmq.mqtt.common.process.Jvm;
 
 /**
  * How each process is started: from the built distribution, with public configuration only.
@@ -61,7 +61,6 @@ record Commands(
         };
         ProcessBuilder process = new ProcessBuilder(command)
                 .directory(home.toFile())
-                .redirectErrorStream(true)
                 .redirectInput(Path.of("/dev/null").toFile())
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(
                         home.resolve("logs/process.out").toFile()));
@@ -123,9 +122,7 @@ record Commands(
         command.addAll(List.of("-XX:MaxDirectMemorySize=256m", "-Dtls.server.mode=disabled"));
         command.addAll(List.of("-Dtls.test.mode.enable=false", "-Duser.home=" + home(node)));
         command.addAll(List.of("-Dlogback.configurationFile=" + logging, "-Drmq.logback.configurationFile=" + logging));
-        for (String internal : List.of("java.lang", "java.nio", "sun.nio.ch", "jdk.internal.ref")) {
-            command.add("--add-opens=java.base/" + internal + "=ALL-UNNAMED");
-        }
+        command.addAll(Jvm.opensForRocketMq());
         command.addAll(List.of("-cp", libraries + "/*:" + libraries, main, "-c", settings.toString()));
         return command;
     }
@@ -173,12 +170,7 @@ record Commands(
 
     private List<String> java(Node node, String heap) {
         Path home = home(node);
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        if (Runtime.version().feature() >= 24) {
-            command.addAll(List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
-        }
-        command.addAll(List.of("-Xms64m", heap, "-XX:+UseSerialGC"));
+        List<String> command = Jvm.server("-Xms64m", heap, "-XX:+UseSerialGC");
         // Many processes on few cores switch often. With small pages, each switch costs many page-table lookups.
         command.add("-XX:+UseTransparentHugePages");
         // The optimizing compilers of ten processes would saturate a small machine.

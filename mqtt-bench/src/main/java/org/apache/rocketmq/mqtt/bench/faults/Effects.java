@@ -17,6 +17,7 @@ import org.apache.rocketmq.mqtt.bench.faults.Programs.Stage;
 import org.apache.rocketmq.mqtt.bench.faults.Proxy.Condition;
 import org.apache.rocketmq.mqtt.bench.faults.Proxy.Mode;
 import org.apache.rocketmq.mqtt.bench.load.Pacer;
+import org.apache.rocketmq.mqtt.common.process.ChildProcess;
 
 /** How each kind of fault is caused and healed. */
 record Effects(Cluster cluster) {
@@ -64,7 +65,7 @@ record Effects(Cluster cluster) {
         }
         Optional<Node> node = targets.process(fault.target());
         if (node.isPresent() && fault.kind() == Fault.Kind.FULL_DISK) {
-            cluster.process(node.get()).awaitAge(FIRST_DISK_CHECK);
+            Pacer.parkUntil(cluster.process(node.get()).readyNanos() + FIRST_DISK_CHECK.toNanos());
         }
         return node.map(one -> ofProcess(fault, one));
     }
@@ -106,14 +107,14 @@ record Effects(Cluster cluster) {
     }
 
     private Effect ofProcess(Fault fault, Node node) {
-        ClusterProcess process = cluster.process(node);
+        ChildProcess process = cluster.process(node);
         String name = node.toString();
         Step sleep = sleep(fault);
         return switch (fault.kind()) {
             case KILL -> new Effect(name, process::kill, sleep, () -> start(node));
             case STOP -> new Effect(name, process::stop, sleep, () -> start(node));
-            case PAUSE -> new Effect(name, () -> process.signal("STOP"), sleep, () -> process.signal("CONT"));
-            case STARVE -> new Effect(name, () -> {}, () -> starve(process, fault), () -> process.signal("CONT"));
+            case PAUSE -> new Effect(name, process::pause, sleep, process::resume);
+            case STARVE -> new Effect(name, () -> {}, () -> starve(process, fault), process::resume);
             case FAILOVER ->
                 new Effect(name, process::kill, then(() -> awaitOtherMaster(node), sleep), () -> start(node));
             case READ_ONLY -> new Effect(name, () -> setWritable(node, false), sleep, () -> setWritable(node, true));
@@ -124,7 +125,11 @@ record Effects(Cluster cluster) {
                         then(sleep, () -> awaitRefusal(node, true)),
                         then(cluster.disk(node)::free, () -> awaitRefusal(node, false)));
             case EMPTY_DISK ->
-                new Effect(name, then(process::kill, () -> deleteData(process)), sleep, () -> startUntilReady(node));
+                new Effect(
+                        name,
+                        then(process::kill, () -> deleteData(cluster.home(node))),
+                        sleep,
+                        () -> startUntilReady(node));
             case UPGRADE ->
                 new Effect(name, then(process::stop, () -> upgrade(node)), sleep, () -> startUntilReady(node));
             case CUT, SILENCE, SLOW, RESTART, DRAIN ->
@@ -145,7 +150,6 @@ record Effects(Cluster cluster) {
 
     private void start(Node node) throws IOException {
         cluster.process(node).start();
-        cluster.process(node).awaitReady();
     }
 
     private void startUntilReady(Node node) throws IOException {
@@ -165,12 +169,12 @@ record Effects(Cluster cluster) {
     }
 
     /** Signals take the processor away also on a host with idle cores, where a low priority would change nothing. */
-    private static void starve(ClusterProcess process, Fault fault) throws IOException {
+    private static void starve(ChildProcess process, Fault fault) throws IOException {
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(fault.lastsMillis());
         while (System.nanoTime() - end < 0) {
-            process.signal("STOP");
+            process.pause();
             Pacer.sleep(1 - STARVED_SHARE);
-            process.signal("CONT");
+            process.resume();
             Pacer.sleep(STARVED_SHARE);
         }
     }
@@ -195,8 +199,8 @@ record Effects(Cluster cluster) {
                 () -> cluster.rocketmq().refusesMessages(broker) == refuses);
     }
 
-    private static void deleteData(ClusterProcess member) throws IOException {
-        try (Stream<Path> files = Files.walk(member.home().resolve("data"))) {
+    private static void deleteData(Path home) throws IOException {
+        try (Stream<Path> files = Files.walk(home.resolve("data"))) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
             }

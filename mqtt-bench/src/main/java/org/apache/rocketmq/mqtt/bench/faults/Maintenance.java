@@ -11,7 +11,7 @@ record Maintenance(Cluster cluster) {
 
     void stop(List<Node> gateways) throws IOException {
         for (Node gateway : gateways) {
-            cluster.process(gateway).signal("TERM");
+            cluster.process(gateway).beginStop();
         }
         for (Node gateway : gateways) {
             cluster.process(gateway).awaitStopped();
@@ -20,7 +20,7 @@ record Maintenance(Cluster cluster) {
 
     void start(List<Node> gateways) throws IOException {
         for (Node gateway : gateways) {
-            cluster.process(gateway).start();
+            cluster.process(gateway).begin();
         }
         for (Node gateway : gateways) {
             cluster.process(gateway).awaitReady();

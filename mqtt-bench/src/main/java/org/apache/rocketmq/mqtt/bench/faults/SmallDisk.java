@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.apache.rocketmq.mqtt.common.process.Outcome;
 
 /**
  * A file system in memory that can be filled. It is mounted in a user namespace, which needs no root, and only processes
@@ -77,11 +78,9 @@ final class SmallDisk implements AutoCloseable {
     public void close() throws IOException {
         try {
             free();
-            Process copy = new ProcessBuilder("cp", "-R", "--sparse=always", fromOutside() + "/.", folder.toString())
-                    .redirectError(ProcessBuilder.Redirect.INHERIT)
-                    .start();
-            if (copy.onExit().join().exitValue() != 0) {
-                System.err.println("the files of " + folder + " were not kept");
+            Outcome copy = Outcome.of("cp", "-R", "--sparse=always", fromOutside() + "/.", folder.toString());
+            if (copy.exitCode() != 0) {
+                System.err.println(copy.output() + "the files of " + folder + " were not kept");
             }
         } finally {
             holder.destroyForcibly();

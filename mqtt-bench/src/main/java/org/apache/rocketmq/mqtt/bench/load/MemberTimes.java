@@ -2,7 +2,6 @@
 package org.apache.rocketmq.mqtt.bench.load;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,10 +15,7 @@ record MemberTimes(ProcessHandle process, long applyingThread) {
     /** Linux shortens the names of threads, so Java has to tell which one it is. */
     static MemberTimes of(long pid) throws IOException {
         ProcessHandle process = ProcessHandle.of(pid).orElseThrow(() -> new IOException("no process " + pid));
-        Process dump = new ProcessBuilder(ServerFigures.JCMD.toString(), Long.toString(pid), "Thread.print")
-                .redirectErrorStream(true)
-                .start();
-        Matcher thread = APPLYING.matcher(new String(dump.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
+        Matcher thread = APPLYING.matcher(ServerFigures.jcmd(pid, "Thread.print"));
         if (!thread.find()) {
             throw new IOException("process " + pid + " has no thread that applies log entries");
         }

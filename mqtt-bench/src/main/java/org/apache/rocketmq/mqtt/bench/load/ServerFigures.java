@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.bench.load;
 
 import java.io.IOException;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,12 +11,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import org.apache.rocketmq.mqtt.bench.load.Options.UsageException;
+import org.apache.rocketmq.mqtt.common.process.Jvm;
+import org.apache.rocketmq.mqtt.common.process.Outcome;
 import org.jspecify.annotations.Nullable;
 
 /** Counters, CPU time and memory of a running server. Belongs to the thread of the scenario; lives for one run. */
 public final class ServerFigures {
     private static final double MEGA = 1 << 20;
-    static final Path JCMD = Path.of(System.getProperty("java.home"), "bin", "jcmd");
+    private static final Path JCMD = Jvm.program("jcmd");
 
     /** What a gateway uses, in MB. Direct memory is that of buffers outside the heap. */
     public record Memory(double heap, double direct, double resident) {
@@ -161,10 +162,7 @@ public final class ServerFigures {
         if (!canCollect()) {
             throw new IOException("the live heap needs " + JCMD);
         }
-        Process histogram = new ProcessBuilder(JCMD.toString(), Long.toString(pid), "GC.class_histogram")
-                .redirectErrorStream(true)
-                .start();
-        String text = new String(histogram.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String text = jcmd(pid, "GC.class_histogram");
         Matcher total = Pattern.compile("(?m)^Total +\\d+ +(\\d+)").matcher(text);
         if (!total.find()) {
             throw new IOException("jcmd has counted no objects: " + text.strip());
@@ -175,12 +173,12 @@ public final class ServerFigures {
     /** Memory after a full garbage collection, if that is possible. */
     public Memory collectedMemory() throws IOException {
         if (canCollect()) {
-            Process collection = new ProcessBuilder(JCMD.toString(), Long.toString(pid), "GC.run")
-                    .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                    .start();
-            collection.onExit().join();
+            jcmd(pid, "GC.run");
         }
         return memory();
+    }
+
+    static String jcmd(long pid, String command) throws IOException {
+        return Outcome.of(JCMD.toString(), Long.toString(pid), command).output();
     }
 }

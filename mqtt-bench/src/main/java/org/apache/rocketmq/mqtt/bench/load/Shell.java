@@ -2,7 +2,7 @@
 package org.apache.rocketmq.mqtt.bench.load;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import org.apache.rocketmq.mqtt.common.process.Outcome;
 
 /** Runs the commands with which the user lets a scenario stop and start the server. */
 public final class Shell {
@@ -11,13 +11,10 @@ public final class Shell {
 
     /** @throws IOException with the output of the command, if it fails */
     public static void run(String command) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder("/bin/sh", "-c", command)
-                .redirectErrorStream(true)
-                .start();
-        process.getOutputStream().close();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (process.waitFor() != 0) {
-            throw new IOException("exit code " + process.exitValue() + " of: " + command + ": " + output.strip());
+        Outcome outcome = Outcome.of("/bin/sh", "-c", command);
+        if (outcome.exitCode() != 0) {
+            throw new IOException("exit code " + outcome.exitCode() + " of: " + command + ": "
+                    + outcome.output().strip());
         }
     }
 }

@@ -12,13 +12,28 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.bench.faults.FreePorts;
 import org.apache.rocketmq.mqtt.bench.servers.Launcher.Endpoint;
+import org.apache.rocketmq.mqtt.common.process.ChildProcess;
 
-/** Starts gateways with the script of a built distribution. Belongs to the thread of the scenario. */
+/** Starts gateways, members and fronts with the scripts of a built distribution. Belongs to the thread of the scenario. */
 final class Distribution {
-    private static final String HOST = "127.0.0.1";
+    static final String HOST = "127.0.0.1";
+
+    enum Script {
+        GATEWAY("mqtt.sh", "gateway"),
+        META("meta.sh", "meta"),
+        FRONT("front.sh", "front");
+
+        private final String file;
+        private final String role;
+
+        Script(String file, String role) {
+            this.file = file;
+            this.role = role;
+        }
+    }
 
     private final Path folder;
-    private final String script;
+
     private final Map<String, String> settings;
     private final List<Path> archives = new ArrayList<>();
 
@@ -29,7 +44,7 @@ final class Distribution {
     /** @param settings further environment variables of the gateways */
     Distribution(Path folder, Map<String, String> settings) {
         this.folder = folder;
-        this.script = folder.resolve("bin/mqtt.sh").toString();
+
         this.settings = settings;
     }
 
@@ -41,9 +56,12 @@ final class Distribution {
     boolean writeArchives(Path work) throws IOException {
         Path home = Files.createTempDirectory(work, "archives-");
         try (Processes processes = new Processes(work, "archive")) {
-            Process writer =
-                    processes.launch("archive", List.of(script, "archive"), Map.of("MQTT_HOME", home.toString()));
-            if (writer.onExit().join().exitValue() != 0) {
+            if (processes.run(
+                            "archive",
+                            List.of(path(Script.GATEWAY), "archive"),
+                            Map.of("MQTT_HOME", home.toString()),
+                            "")
+                    != 0) {
                 return false;
             }
         }
@@ -67,22 +85,19 @@ final class Distribution {
 
     private Endpoint startCluster(Processes processes, Map<String, String> broker, int count) throws IOException {
         Map<String, String> variables = new HashMap<>(broker);
-        variables.put("MQTT_META_ADDR", startMember(processes));
-        variables.put("MQTT_CLUSTER_SECRET", "of-this-run-only");
-        variables.put("MQTT_PEER_BIND_ADDRESS", HOST);
+        variables.put("MQTT_META_ADDR", startMember(processes, Map.of()));
+
         List<Endpoint> gateways = new ArrayList<>();
         List<Long> pids = new ArrayList<>();
         for (int number = 1; number <= count; number++) {
             String name = "gateway-" + number;
             List<Integer> ports = FreePorts.find(4);
-            variables.put("MQTT_NODE_NAME", name);
-            variables.put("MQTT_CS_RPC_PORT", ports.get(3).toString());
-            variables.put("MQTT_PEER_ADDRESS", HOST + ":" + ports.get(3));
+            variables.putAll(ofClusterNode(name, ports.get(3)));
             Endpoint gateway = start(processes, name, List.of(), variables, ports);
             gateways.add(gateway);
             pids.addAll(gateway.pids());
         }
-        pids.add(Processes.pidIn(processes.homeOf("meta").resolve("run/meta.pid")));
+        pids.add(pid(processes, "meta", Script.META));
         Endpoint all =
                 new Endpoint(gateways.get(0).port(), pids, gateways.get(0).arguments());
         for (String name : List.of("port", "metrics-url")) {
@@ -94,20 +109,54 @@ final class Distribution {
     }
 
     /** Starts the only metadata member of a cluster, and returns its address. */
-    String startMember(Processes processes) throws IOException {
+    String startMember(Processes processes, Map<String, String> further) throws IOException {
         List<Integer> ports = FreePorts.find(2);
         String address = HOST + ":" + ports.get(0);
-        Map<String, String> variables = Map.of(
-                "MQTT_SELF_ADDRESS",
-                address,
-                "MQTT_MEMBERS_ADDRESS",
-                address,
-                "MQTT_META_JAVA_OPTS",
-                "-Xms128m -Xmx512m" + Processes.NO_ARCHIVE,
-                "MQTT_META_EXPORTER_PORT",
-                ports.get(1).toString());
-        processes.startScript("meta", "meta", folder.resolve("bin/meta.sh"), variables);
+        Map<String, String> variables = new HashMap<>(further);
+        variables.put("MQTT_SELF_ADDRESS", address);
+        variables.put("MQTT_MEMBERS_ADDRESS", address);
+        variables.put("MQTT_META_JAVA_OPTS", "-Xms128m -Xmx512m" + Processes.NO_ARCHIVE);
+        variables.put("MQTT_META_EXPORTER_PORT", ports.get(1).toString());
+        begin(processes, "meta", Script.META, variables).awaitReady();
         return address;
+    }
+
+    /** The variables with which a gateway meets the others of its cluster. */
+    static Map<String, String> ofClusterNode(String name, int peerPort) {
+        return Map.of(
+                "MQTT_NODE_NAME",
+                name,
+                "MQTT_CLUSTER_SECRET",
+                "the-cluster-secret-of-this-run-only",
+                "MQTT_CS_RPC_PORT",
+                Integer.toString(peerPort),
+                "MQTT_PEER_BIND_ADDRESS",
+                HOST,
+                "MQTT_PEER_ADDRESS",
+                HOST + ":" + peerPort);
+    }
+
+    /** Starts a script with the home folder of this name, without waiting. */
+    ChildProcess begin(Processes processes, String name, Script what, Map<String, String> variables)
+            throws IOException {
+        Path home = processes.homeOf(name);
+        Map<String, String> all = new HashMap<>(variables);
+        all.put("MQTT_HOME", home.toString());
+        ChildProcess process =
+                processes.add(processes.numbered(name), List.of(path(what), "start", "--foreground"), all);
+        // A node also writes this file while it waits for the others, or catches up with them.
+        process.readyWhenWritten(home.resolve("run/" + what.role + ".ready"), "ready")
+                .begin();
+        return process;
+    }
+
+    String path(Script what) {
+        return folder.resolve("bin").resolve(what.file).toAbsolutePath().toString();
+    }
+
+    /** The id of the JVM that a script has started. */
+    static long pid(Processes processes, String name, Script what) throws IOException {
+        return Processes.pidIn(processes.homeOf(name).resolve("run/" + what.role + ".pid"));
     }
 
     /** A gateway with its embedded broker. */
@@ -149,10 +198,13 @@ final class Distribution {
         variables.put("MQTT_AMQP_PORT", ports.get(2).toString()); // an earlier release ignores it
         variables.put("MQTT_MAX_PENDING_CONNECTS_PER_ADDRESS", "0"); // all clients have the same address
         variables.putAll(settings);
-        List<String> command = new ArrayList<>(List.of(script, "start", "--foreground"));
+        List<String> command = new ArrayList<>(List.of(path(Script.GATEWAY), "start", "--foreground"));
         command.addAll(options);
-        processes.start(name, command, variables, () -> Files.exists(run.resolve("gateway.ready")));
-        return new Endpoint(ports.get(0), Processes.pidIn(run.resolve("gateway.pid")))
+        processes
+                .add(name, command, variables)
+                .readyWhenWritten(run.resolve("gateway.ready"), "")
+                .start();
+        return new Endpoint(ports.get(0), pid(processes, name, Script.GATEWAY))
                 .with("amqp-port", ports.get(2).toString())
                 .with("metrics-url", "http://" + HOST + ":" + ports.get(1) + "/metrics");
     }

@@ -22,6 +22,8 @@ import org.apache.rocketmq.mqtt.bench.load.Options;
 import org.apache.rocketmq.mqtt.bench.load.Options.UsageException;
 import org.apache.rocketmq.mqtt.bench.load.ServerFigures;
 import org.apache.rocketmq.mqtt.bench.load.StayingDevices;
+import org.apache.rocketmq.mqtt.bench.servers.Distribution.Script;
+import org.apache.rocketmq.mqtt.common.process.ChildProcess;
 
 /**
  * A front, up to three gateways, one metadata member and an unmodified broker on 127.0.0.1. The scripts of the distribution
@@ -34,10 +36,10 @@ final class FrontCluster implements AutoCloseable {
     /** As in the unit for systemd. */
     static final int STOP_SECONDS = 600;
 
-    private static final String HOST = "127.0.0.1";
+    private static final String HOST = Distribution.HOST;
     private static final String RULES = "allow subscribe topic=" + StayingDevices.OFFLINE_EVENTS + "\nallow both\n";
 
-    /** @param service for the links of fronts, or for requests to the member */
+    /** @param service for the links of fronts */
     private record Ports(int mqtt, int pages, int service, int peers) {
         Ports(Iterator<Integer> free) {
             this(free.next(), free.next(), free.next(), free.next());
@@ -48,29 +50,35 @@ final class FrontCluster implements AutoCloseable {
         }
     }
 
-    private final Path distribution;
+    private final Distribution distribution;
     private final Processes processes;
-    private final Ports member;
+
     private final Ports front;
     private final List<Ports> gateways = new ArrayList<>();
 
     /** The variables of all processes. */
-    private final Map<String, String> common = new HashMap<>();
+    private final Map<String, String> common;
 
-    /** The process ids of the scripts, by the number of their gateway. */
-    private final Map<Integer, Long> running = new TreeMap<>();
+    /** The scripts, by the number of their gateway. */
+    private final Map<Integer, ChildProcess> running = new TreeMap<>();
 
-    private FrontCluster(Path distribution, Processes processes, int nameServerPort) throws IOException {
-        this.distribution = distribution;
+    private FrontCluster(Path distribution, Processes processes, Map<String, String> common) throws IOException {
+        this.distribution = new Distribution(distribution);
         this.processes = processes;
-        Iterator<Integer> free = FreePorts.find(4 * (2 + MOST_GATEWAYS)).iterator();
-        this.member = new Ports(free);
+        this.common = common;
+        common.put("MQTT_META_ADDR", this.distribution.startMember(processes, common));
+        Iterator<Integer> free = FreePorts.find(4 * (1 + MOST_GATEWAYS)).iterator();
         this.front = new Ports(free);
         while (free.hasNext()) {
             gateways.add(new Ports(free));
         }
+    }
+
+    private static Map<String, String> commonVariables(Processes processes, int nameServerPort) throws IOException {
+        Map<String, String> common = new HashMap<>();
+
         common.put("MQTT_NAMESRV_ADDR", HOST + ":" + nameServerPort);
-        common.put("MQTT_META_ADDR", HOST + ":" + member.service);
+
         common.put("MQTT_BIND_ADDRESS", HOST);
         common.put("MQTT_AUTH", "anonymous");
         common.put("MQTT_STOP_TIMEOUT", Integer.toString(STOP_SECONDS));
@@ -81,6 +89,7 @@ final class FrontCluster implements AutoCloseable {
         common.put("MQTT_FRONT_SECRET", "front-of-this-run-only");
         common.put("MQTT_MAX_PENDING_CONNECTS_PER_ADDRESS", "0"); // all clients have the same address
         common.put("MQTT_JAVA_OPTS", "-Xms256m -Xmx1g" + Processes.NO_ARCHIVE);
+        return common;
     }
 
     /** Returns when the front listens. No gateway runs yet. */
@@ -90,27 +99,17 @@ final class FrontCluster implements AutoCloseable {
         RocketMqRelease rocketMq = RocketMqRelease.of(options);
         Processes processes = new Processes(options.folder("work"), "front");
         try {
-            FrontCluster cluster = new FrontCluster(
-                    distribution,
-                    processes,
-                    rocketMq.start(processes, brokerSettings).port());
-            cluster.common.put("MQTT_MOVE_AFTER_EACH_PACKET", Boolean.toString(moveAfterEachPacket));
-            cluster.common.put("MQTT_DELIVER_FROM_MEMORY", options.get("from-memory"));
-            cluster.startMember();
+            Map<String, String> common = commonVariables(
+                    processes, rocketMq.start(processes, brokerSettings).port());
+            common.put("MQTT_MOVE_AFTER_EACH_PACKET", Boolean.toString(moveAfterEachPacket));
+            common.put("MQTT_DELIVER_FROM_MEMORY", options.get("from-memory"));
+            FrontCluster cluster = new FrontCluster(distribution, processes, common);
             cluster.startFront();
             return cluster;
         } catch (IOException | RuntimeException e) {
             processes.close();
             throw e;
         }
-    }
-
-    private void startMember() throws IOException {
-        Map<String, String> variables = new HashMap<>(common);
-        variables.put("MQTT_SELF_ADDRESS", HOST + ":" + member.service);
-        variables.put("MQTT_MEMBERS_ADDRESS", HOST + ":" + member.service);
-        variables.put("MQTT_META_EXPORTER_PORT", Integer.toString(member.pages));
-        launch("meta", "meta", "meta.sh", variables);
     }
 
     private void startFront() throws IOException {
@@ -120,34 +119,27 @@ final class FrontCluster implements AutoCloseable {
         variables.put(
                 "MQTT_FRONT_GATEWAYS",
                 gateways.stream().map(one -> HOST + ":" + one.service).collect(Collectors.joining(",")));
-        launch("front", "front", "front.sh", variables);
+        distribution.begin(processes, "front", Script.FRONT, variables).awaitReady();
     }
 
     /** Returns when the front can use the gateway with this number, from 1. */
     private void startGateway(int number) throws IOException {
         Ports ports = gateways.get(number - 1);
         Map<String, String> variables = new HashMap<>(common);
-        variables.put("MQTT_NODE_NAME", "gateway-" + number);
-        variables.put("MQTT_CLUSTER_SECRET", "of-this-run-only");
+        variables.putAll(Distribution.ofClusterNode("gateway-" + number, ports.peers));
         variables.put("MQTT_MQTT_PORT", Integer.toString(ports.mqtt));
         variables.put("MQTT_EXPORTER_PORT", Integer.toString(ports.pages));
         variables.put("MQTT_FRONT_LINK_PORT", Integer.toString(ports.service));
-        variables.put("MQTT_CS_RPC_PORT", Integer.toString(ports.peers));
-        variables.put("MQTT_PEER_BIND_ADDRESS", HOST);
-        variables.put("MQTT_PEER_ADDRESS", HOST + ":" + ports.peers);
-        running.put(number, launch("gateway-" + number, "gateway", "mqtt.sh", variables));
+        ChildProcess script = distribution.begin(processes, "gateway-" + number, Script.GATEWAY, variables);
+        script.awaitReady();
+        running.put(number, script);
         Wait.until("the front has gateway " + number, () -> ofFront("mqtt_front_gateways") == running.size());
-    }
-
-    private long launch(String name, String role, String script, Map<String, String> variables) throws IOException {
-        return processes.startScript(name, role, distribution.resolve("bin/" + script), variables);
     }
 
     /** Sends SIGTERM, and returns when the gateway has ended. */
     private void stopGateway(int number) throws IOException {
-        ProcessHandle script = ProcessHandle.of(Objects.requireNonNull(running.remove(number)))
-                .orElseThrow(() -> new IOException("gateway " + number + " ended by itself"));
-        script.destroy();
+        ChildProcess script = Objects.requireNonNull(running.remove(number));
+        script.beginStop();
         Wait.within(STOP_SECONDS + 15, "gateway " + number + " has stopped", 0.2, () -> !script.isAlive());
     }
 
@@ -198,7 +190,7 @@ final class FrontCluster implements AutoCloseable {
 
     /** After a full garbage collection. */
     ServerFigures.Memory memoryOfFront() throws IOException {
-        long pid = Processes.pidIn(processes.home().resolve("front/run/front.pid"));
+        long pid = Distribution.pid(processes, "front", Script.FRONT);
         return new ServerFigures(front.metrics(), Pattern.compile(""), pid).collectedMemory();
     }
 

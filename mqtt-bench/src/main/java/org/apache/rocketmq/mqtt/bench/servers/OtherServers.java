@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.bench.faults.FreePorts;
 import org.apache.rocketmq.mqtt.bench.servers.Launcher.Endpoint;
+import org.apache.rocketmq.mqtt.common.process.ChildProcess;
+import org.apache.rocketmq.mqtt.common.process.Jvm;
 
 /**
  * Finds and starts the MQTT servers of other projects.
@@ -70,9 +72,8 @@ record OtherServers(Path libraries, List<Path> programs) {
         }
         return processes -> {
             int port = FreePorts.find(1).get(0);
-            List<String> command =
-                    List.of(Processes.JAVA, HEAP, "-cp", classes + ":" + classes + "/*", main, "" + port);
-            return new Endpoint(port, processes.start(main, command, Map.of(), () -> Processes.accepts(port)));
+            List<String> command = List.of(Jvm.JAVA, HEAP, "-cp", classes + ":" + classes + "/*", main, "" + port);
+            return new Endpoint(port, processes.start(main, command, Map.of(), port));
         };
     }
 
@@ -85,7 +86,7 @@ record OtherServers(Path libraries, List<Path> programs) {
                 "max_queued_messages 1000000"); // a full queue would discard messages
         Path file = Files.write(processes.home().resolve("mosquitto.conf"), settings);
         List<String> command = List.of(program, "-c", file.toString());
-        return new Endpoint(port, processes.start("mosquitto", command, Map.of(), () -> Processes.accepts(port)));
+        return new Endpoint(port, processes.start("mosquitto", command, Map.of(), port));
     }
 
     /** It gets its own port mapper, because Erlang would otherwise start one that never ends. */
@@ -96,7 +97,7 @@ record OtherServers(Path libraries, List<Path> programs) {
         Map<String, String> variables = new HashMap<>();
         variables.put("ERL_EPMD_ADDRESS", "127.0.0.1");
         variables.put("ERL_EPMD_PORT", "" + mapper);
-        processes.start("epmd", List.of(epmd), variables, () -> Processes.accepts(mapper));
+        processes.start("epmd", List.of(epmd), variables, mapper);
 
         Path home = processes.home();
         List<String> settings = List.of(
@@ -123,11 +124,9 @@ record OtherServers(Path libraries, List<Path> programs) {
                 "RABBITMQ_CONF_ENV_FILE", home.resolve("rabbitmq-env.conf").toString());
         variables.put(
                 "RABBITMQ_ADVANCED_CONFIG_FILE", home.resolve("advanced.config").toString());
-        processes.start(
-                "rabbitmq",
-                List.of(program),
-                variables,
-                () -> processes.hasPrinted("rabbitmq", "completed with") && Processes.accepts(port));
+        ChildProcess server = processes.add("rabbitmq", List.of(program), variables);
+        server.readyWhen(() -> server.output().contains("completed with") && Processes.accepts(port))
+                .start();
         return new Endpoint(port, Processes.pidIn(pid))
                 .with("amqp-port", ports.get(3).toString());
     }

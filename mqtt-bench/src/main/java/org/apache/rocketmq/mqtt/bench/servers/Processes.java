@@ -2,7 +2,7 @@
 package org.apache.rocketmq.mqtt.bench.servers;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -12,21 +12,18 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedDeque;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.bench.load.Pacer;
+import org.apache.rocketmq.mqtt.common.process.ChildProcess;
 
 /** The processes of one server and their folder. Belongs to the thread of the scenario; they also end with the JVM. */
 final class Processes implements AutoCloseable {
-    static final String JAVA =
-            Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
     /** With this option of the JVM, no script writes an archive of classes during the work. */
     static final String NO_ARCHIVE = " -Xshare:auto";
@@ -38,8 +35,8 @@ final class Processes implements AutoCloseable {
     private static final int CONNECT_MILLIS = 5_000;
 
     private final Path home;
-    private final Deque<Process> newestFirst = new ConcurrentLinkedDeque<>();
-    private final Set<Process> ended = new HashSet<>();
+    private final Deque<ChildProcess> newestFirst = new ConcurrentLinkedDeque<>();
+    private final Set<ChildProcess> ended = new HashSet<>();
     private final Thread shutdownHook = new Thread(() -> all().forEach(ProcessHandle::destroyForcibly));
 
     /** Makes a new folder in {@code work}. */
@@ -57,36 +54,35 @@ final class Processes implements AutoCloseable {
         return home.resolve("logs");
     }
 
-    private Path output(String name) {
-        return logs().resolve(name + ".txt");
-    }
-
-    /** Starts a process without the user's settings for gateways and RabbitMQ. */
-    Process launch(String name, List<String> command, Map<String, String> variables) throws IOException {
+    /** Prepares a process without the user's settings for gateways and RabbitMQ. The caller starts it. */
+    ChildProcess add(String name, List<String> command, Map<String, String> variables) {
         ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(home.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(output(name).toFile());
+                .redirectOutput(logs().resolve(name + ".txt").toFile());
         Map<String, String> environment = builder.environment();
         environment.keySet().removeIf(key -> key.matches("(MQTT|RABBITMQ|NAMESRV)_.*"));
         environment.putAll(variables);
         environment.put("BENCH_HOME", home.toString()); // common.sh finds processes by it if this program is killed
-        Process process = builder.start();
+        ChildProcess process = new ChildProcess(name, builder, START_SECONDS, STOP_SECONDS);
         newestFirst.addFirst(process);
         return process;
     }
 
-    /** Launches a process, and returns its id when it is ready. */
-    long start(String name, List<String> command, Map<String, String> variables, BooleanSupplier ready)
-            throws IOException {
-        return awaitReady(name, launch(name, command, variables), ready);
+    /** Starts a process, and returns its id when it accepts connections at this port. */
+    long start(String name, List<String> command, Map<String, String> variables, int port) throws IOException {
+        ChildProcess process = add(name, command, variables).readyWhen(() -> accepts(port));
+        process.start();
+        return process.pid();
     }
 
-    private long awaitReady(String name, Process process, BooleanSupplier ready) throws IOException {
-        if (!Pacer.await(START_SECONDS, () -> !process.isAlive() || ready.getAsBoolean()) || !process.isAlive()) {
-            throw new IOException(name + " did not start: see " + output(name));
+    /** Runs a process that is expected to end, and returns its exit code. */
+    int run(String name, List<String> command, Map<String, String> variables, String input) throws IOException {
+        ChildProcess process = add(name, command, variables);
+        process.begin();
+        try (OutputStream in = process.process().getOutputStream()) {
+            in.write(input.getBytes(StandardCharsets.UTF_8));
         }
-        return process.pid();
+        return awaitEnd(process);
     }
 
     /** The home folder of one process, which is made if it is missing. Its logs stay when the processes end. */
@@ -99,48 +95,20 @@ final class Processes implements AutoCloseable {
         return own;
     }
 
-    /** Starts a script of a distribution with the home folder of this name. */
-    long startScript(String name, String role, Path script, Map<String, String> variables) throws IOException {
-        return launchScript(name, role, script, variables).await();
+    /** For a script that may start several times: the name of its output has a number. */
+    String numbered(String name) {
+        return newestFirst.size() + "-" + name;
     }
 
-    /** A process that may not be ready yet. */
-    interface Starting {
-        /** Returns its id when it is ready. */
-        long await() throws IOException;
-    }
-
-    Starting launchScript(String name, String role, Path script, Map<String, String> variables) throws IOException {
-        Path own = homeOf(name);
-        Path ready = own.resolve("run/" + role + ".ready");
-        Files.deleteIfExists(ready);
-        Map<String, String> all = new HashMap<>(variables);
-        all.put("MQTT_HOME", own.toString());
-        List<String> command = List.of(script.toString(), "start", "--foreground");
-        String numbered = newestFirst.size() + "-" + name;
-        Process process = launch(numbered, command, all);
-        return () -> awaitReady(numbered, process, () -> saysReady(ready));
-    }
-
-    /** A node also writes this file while it waits for the others, or catches up with them. */
-    static boolean saysReady(Path file) {
-        try {
-            return Files.exists(file) && Files.readString(file).startsWith("ready");
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    /** Waits for a process that is expected to end, and returns its exit code. */
-    int awaitEnd(Process process) {
+    private int awaitEnd(ChildProcess process) {
         ended.add(process);
-        return process.onExit().join().exitValue();
+        return process.process().onExit().join().exitValue();
     }
 
     /** Sends SIGKILL to a process that was launched here, or to a child of it, and waits for the end of the former. */
     void kill(long pid) throws IOException {
-        for (Process process : newestFirst) {
-            Optional<ProcessHandle> found = Stream.concat(Stream.of(process.toHandle()), process.descendants())
+        for (ChildProcess process : newestFirst) {
+            Optional<ProcessHandle> found = withChildren(process)
                     .filter(one -> one.pid() == pid && one.isAlive())
                     .findFirst();
             if (found.isPresent()) {
@@ -154,14 +122,6 @@ final class Processes implements AutoCloseable {
 
     boolean areAllAlive() {
         return newestFirst.stream().allMatch(process -> process.isAlive() || ended.contains(process));
-    }
-
-    boolean hasPrinted(String name, String text) {
-        try {
-            return Files.readString(output(name), StandardCharsets.ISO_8859_1).contains(text);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     static boolean accepts(int port) {
@@ -183,10 +143,14 @@ final class Processes implements AutoCloseable {
 
     /** The running processes with their children. */
     List<ProcessHandle> all() {
-        return newestFirst.stream()
-                .filter(Process::isAlive)
-                .flatMap(process -> Stream.concat(process.descendants(), Stream.of(process.toHandle())))
-                .toList();
+        return newestFirst.stream().flatMap(Processes::withChildren).toList();
+    }
+
+    private static Stream<ProcessHandle> withChildren(ChildProcess child) {
+        return child.isAlive()
+                ? Stream.concat(
+                        child.process().descendants(), Stream.of(child.process().toHandle()))
+                : Stream.empty();
     }
 
     /** Of all running processes since their start. */
@@ -211,16 +175,16 @@ final class Processes implements AutoCloseable {
     }
 
     /** The data is not needed again, so only a script gets time to end: it has to wait for its children. */
-    private static void stop(Process process) {
+    private static void stop(ChildProcess process) {
         if (!process.isAlive()) {
             return;
         }
-        List<ProcessHandle> children = process.descendants().toList();
+        List<ProcessHandle> children = process.process().descendants().toList();
         if (!children.isEmpty()) {
-            process.destroy();
+            process.process().destroy();
             boolean unused = Pacer.await(STOP_SECONDS, () -> !process.isAlive());
             children.forEach(ProcessHandle::destroyForcibly);
         }
-        process.destroyForcibly().onExit().join();
+        process.close();
     }
 }

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.bench.faults.FreePorts;
 import org.apache.rocketmq.mqtt.bench.load.Options;
 import org.apache.rocketmq.mqtt.bench.load.Options.UsageException;
+import org.apache.rocketmq.mqtt.common.process.Jvm;
 
 /**
  * Starts a name server and an unmodified broker. All settings have RocketMQ's defaults, except ports, paths and the two
@@ -87,20 +88,14 @@ record RocketMqRelease(String version, Path libraries, Path logging) implements 
         Path conf = Files.createDirectories(home.resolve("rocketmq/conf"));
         Path logback = Files.copy(logging, conf.resolve("logback_" + part + ".xml"));
         Path file = Files.write(conf.resolve(part + ".conf"), settings);
-        List<String> command = new ArrayList<>(List.of(Processes.JAVA));
-        command.addAll(List.of(jvm.split(" ", -1)));
-        if (Runtime.version().feature() >= 24) {
-            command.addAll(List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
-        }
-        for (String internal : List.of("java.lang", "java.nio", "sun.nio.ch", "jdk.internal.ref")) {
-            command.add("--add-opens=java.base/" + internal + "=ALL-UNNAMED");
-        }
+        List<String> command = Jvm.server(jvm.split(" ", -1));
+        command.addAll(Jvm.opensForRocketMq());
         command.add("-Duser.home=" + home); // all default paths begin with it
         command.add("-Drocketmq.home.dir=" + home.resolve("rocketmq"));
         command.add("-Dmqtt.logs=" + processes.logs().resolve(part));
         command.add("-Dlogback.configurationFile=" + logback);
         command.addAll(List.of("-cp", libraries + "/*", "org.apache.rocketmq." + part + "." + main));
         command.addAll(List.of("-c", file.toString()));
-        processes.start(part, command, Map.of(), () -> processes.hasPrinted(part, "boot success"));
+        processes.add(part, command, Map.of()).readyWhenPrinted("boot success").start();
     }
 }

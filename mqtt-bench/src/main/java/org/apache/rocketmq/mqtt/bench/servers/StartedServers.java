@@ -2,10 +2,8 @@
 package org.apache.rocketmq.mqtt.bench.servers;
 
 import java.io.IOException;
-import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,11 +18,12 @@ import org.apache.rocketmq.mqtt.bench.faults.FreePorts;
 import org.apache.rocketmq.mqtt.bench.load.Options;
 import org.apache.rocketmq.mqtt.bench.load.Options.UsageException;
 import org.apache.rocketmq.mqtt.bench.load.ServerFigures;
+import org.apache.rocketmq.mqtt.bench.servers.Distribution.Script;
+import org.apache.rocketmq.mqtt.common.process.ChildProcess;
 
 /** Gateways with default settings beside an unmodified broker, or mosquitto, on free ports of 127.0.0.1. */
 final class StartedServers implements FleetServers {
-    private static final String HOST = "127.0.0.1";
-    private static final String ROLE = "gateway";
+    private static final String HOST = Distribution.HOST;
 
     private record Gateway(String name, int port, int pages, Map<String, String> variables) {}
 
@@ -98,12 +97,11 @@ final class StartedServers implements FleetServers {
         boolean areEqual = !options.hasDefaultValue("nodes");
         int count = options.number(areEqual ? "nodes" : "gateways");
         Map<String, String> variables = commonVariables();
-        if (count > 1) {
-            variables.put("MQTT_CLUSTER_SECRET", "the-cluster-secret-of-this-run-only");
-            variables.put("MQTT_PEER_BIND_ADDRESS", HOST);
-        }
+
         if (count > 1 && !areEqual) {
-            variables.put("MQTT_META_ADDR", new Distribution(options.folder("distribution")).startMember(processes));
+            variables.put(
+                    "MQTT_META_ADDR",
+                    new Distribution(options.folder("distribution")).startMember(processes, Map.of()));
         }
         List<Integer> ports = FreePorts.find(4 * count);
         if (areEqual) {
@@ -118,20 +116,19 @@ final class StartedServers implements FleetServers {
                 variables.put("MQTT_SELF_ADDRESS", HOST + ":" + ports.get(i));
             }
             if (count > 1) {
-                variables.put("MQTT_CS_RPC_PORT", ports.get(count + i).toString());
-                variables.put("MQTT_PEER_ADDRESS", HOST + ":" + ports.get(count + i));
+                variables.putAll(Distribution.ofClusterNode("gateway-" + (i + 1), ports.get(count + i)));
             }
             add("gateway-" + (i + 1), ports.get(2 * count + i), ports.get(3 * count + i), variables);
         }
         if (!options.get("user").isEmpty()) {
             addUser();
         }
-        List<Processes.Starting> starts = new ArrayList<>();
+        List<ChildProcess> starts = new ArrayList<>();
         for (Gateway gateway : gateways) { // a node is not ready before the others run
             starts.add(launch(gateway));
         }
         for (int i = 0; i < count; i++) {
-            starts.get(i).await();
+            starts.get(i).awaitReady();
             nodes.add(node(gateways.get(i)));
         }
     }
@@ -181,32 +178,28 @@ final class StartedServers implements FleetServers {
     private void addUser() throws IOException {
         Map<String, String> variables = new HashMap<>(gateways.get(0).variables);
         variables.put("MQTT_HOME", processes.homeOf(gateways.get(0).name).toString());
-        List<String> command =
-                List.of(script().toString(), "passwd", "-f", usersFile(), "--stdin", options.get("user"));
+        List<String> command = List.of(
+                distribution().path(Script.GATEWAY), "passwd", "-f", usersFile(), "--stdin", options.get("user"));
         run("passwd", command, variables, options.get("password") + "\n");
     }
 
     private void run(String name, List<String> command, Map<String, String> variables, String input)
             throws IOException {
-        Process process = processes.launch(name, command, variables);
-        try (OutputStream in = process.getOutputStream()) {
-            in.write(input.getBytes(StandardCharsets.UTF_8));
-        }
-        if (processes.awaitEnd(process) != 0) {
+        if (processes.run(name, command, variables, input) != 0) {
             throw new IOException(name + " has failed: see " + processes.logs());
         }
     }
 
-    private Path script() {
-        return Path.of(options.get("distribution"), "bin/mqtt.sh").toAbsolutePath();
+    private Distribution distribution() {
+        return new Distribution(Path.of(options.get("distribution")));
     }
 
-    private Processes.Starting launch(Gateway gateway) throws IOException {
-        return processes.launchScript(gateway.name, ROLE, script(), gateway.variables);
+    private ChildProcess launch(Gateway gateway) throws IOException {
+        return distribution().begin(processes, gateway.name, Script.GATEWAY, gateway.variables);
     }
 
     private long pid(Gateway gateway) throws IOException {
-        return Processes.pidIn(processes.homeOf(gateway.name).resolve("run/" + ROLE + ".pid"));
+        return Distribution.pid(processes, gateway.name, Script.GATEWAY);
     }
 
     private Node node(Gateway gateway) throws IOException {
@@ -224,7 +217,7 @@ final class StartedServers implements FleetServers {
 
     @Override
     public void restart(int node) throws IOException {
-        launch(gateways.get(node)).await();
+        launch(gateways.get(node)).awaitReady();
         nodes.set(node, node(gateways.get(node)));
     }
 

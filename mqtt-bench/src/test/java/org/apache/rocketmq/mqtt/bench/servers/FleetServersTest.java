@@ -8,9 +8,11 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.apache.rocketmq.mqtt.bench.faults.FreePorts;
 import org.apache.rocketmq.mqtt.bench.load.Options;
 import org.apache.rocketmq.mqtt.bench.load.Options.UsageException;
+import org.apache.rocketmq.mqtt.common.process.ChildProcess;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,12 +44,19 @@ final class FleetServersTest {
 
     @Test
     void aNodeThatCatchesUpIsNotBack(@TempDir Path work) throws Exception {
-        Path file = work.resolve("gateway.ready");
-        assertThat(Processes.saysReady(file)).isFalse();
-        assertThat(Processes.saysReady(Files.writeString(file, "waiting: behind the leader\n")))
-                .isFalse();
-        assertThat(Processes.saysReady(Files.writeString(file, "ready: mqtt tcp://127.0.0.1:1883\n")))
+        Path script = Files.createDirectory(work.resolve("bin")).resolve("mqtt.sh");
+        assertThat(Files.writeString(script, "#!/bin/sh\nread line\n").toFile().setExecutable(true))
                 .isTrue();
+        try (Processes processes = new Processes(work, "servers")) {
+            ChildProcess node = new Distribution(work).begin(processes, "node", Distribution.Script.GATEWAY, Map.of());
+            Path file = Files.createDirectory(processes.homeOf("node").resolve("run"))
+                    .resolve("gateway.ready");
+            assertThat(node.saysReady()).isFalse();
+            Files.writeString(file, "waiting: behind the leader\n");
+            assertThat(node.saysReady()).isFalse();
+            Files.writeString(file, "ready: mqtt tcp://127.0.0.1:1883\n");
+            assertThat(node.saysReady()).isTrue();
+        }
     }
 
     @Test

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.rocketmq;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -18,7 +16,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +26,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.rocketmq.common.constant.PermName;
+import org.apache.rocketmq.mqtt.common.process.ChildProcess;
+import org.apache.rocketmq.mqtt.common.process.Jvm;
 import org.apache.rocketmq.mqtt.embedded.EmbeddedProcess;
 import org.apache.rocketmq.mqtt.embedded.FreePorts;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
@@ -40,7 +39,7 @@ final class RealServers implements Servers {
 
     private final Path folder;
     private final String classPath;
-    private final Map<String, Process> processes = new LinkedHashMap<>();
+    private final Map<String, ChildProcess> processes = new LinkedHashMap<>();
     private final BrokerSetup setup;
     private final int controllerPort = FreePorts.one();
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
@@ -116,14 +115,10 @@ final class RealServers implements Servers {
     private void launch(String name, String main, String settings) throws IOException {
         Path conf = Files.writeString(folder.resolve(name + ".conf"), settings + "\nbindAddress=" + LOOPBACK);
         Path output = folder.resolve(name + ".out");
-        List<String> command = new ArrayList<>(EmbeddedProcess.SHORT_LIVED);
-        command.add(0, Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        List<String> command = Jvm.server("-Xmx256m");
+        command.addAll(EmbeddedProcess.SHORT_LIVED);
+        command.addAll(Jvm.opensForRocketMq());
         command.addAll(List.of(
-                "-Xmx256m",
-                "--add-opens=java.base/java.lang=ALL-UNNAMED",
-                "--add-opens=java.base/java.nio=ALL-UNNAMED",
-                "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
-                "--add-opens=java.base/jdk.internal.ref=ALL-UNNAMED",
                 "-Djava.net.preferIPv4Stack=true",
                 "-Dtls.server.mode=disabled",
                 "-Dlogback.configurationFile=" + folder.resolve("conf/logback_broker.xml"),
@@ -135,17 +130,11 @@ final class RealServers implements Servers {
                 "org.apache.rocketmq." + main,
                 "-c",
                 conf.toString()));
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
+        int seconds = (int) PATIENCE.toSeconds();
+        ChildProcess process =
+                new ChildProcess(name, new ProcessBuilder(command).redirectOutput(output.toFile()), seconds, seconds);
         processes.put(name, process);
-        Awaitility.await()
-                .atMost(PATIENCE)
-                .until(() -> !process.isAlive() || Files.readString(output).contains("boot success"));
-        assertThat(process.isAlive())
-                .as("%s runs: %s", name, Files.readString(output))
-                .isTrue();
+        process.readyWhenPrinted("boot success").start();
     }
 
     @Override
@@ -190,15 +179,7 @@ final class RealServers implements Servers {
     @Override
     public void stopReplication() {
         try {
-            assertThat(new ProcessBuilder(
-                                    "sh",
-                                    "-c",
-                                    "kill -STOP " + processes.get("slave").pid())
-                            .start()
-                            .onExit()
-                            .join()
-                            .exitValue())
-                    .isZero();
+            processes.get("slave").pause();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -207,8 +188,7 @@ final class RealServers implements Servers {
     /** The slave is killed too, or it would read the last messages from its socket. */
     @Override
     public void failOver(BooleanSupplier isElected) {
-        Stream.of("master", "slave")
-                .forEach(name -> processes.get(name).destroyForcibly().onExit().join());
+        Stream.of("master", "slave").forEach(name -> processes.get(name).kill());
         try {
             launch("slave", "broker.BrokerStartup", brokerSettings(setup, 1, slavePort));
             awaitUntil(isElected);
@@ -220,7 +200,7 @@ final class RealServers implements Servers {
 
     @Override
     public void close() {
-        processes.values().forEach(process -> process.destroyForcibly().onExit().join());
+        processes.values().forEach(ChildProcess::close);
         loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).syncUninterruptibly();
     }
 }
