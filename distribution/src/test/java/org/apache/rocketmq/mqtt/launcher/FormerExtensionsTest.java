@@ -6,20 +6,15 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
-import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
+import org.apache.rocketmq.mqtt.launcher.e2e.RestApi;
 import org.eclipse.paho.client.mqttv3.MqttClient;
 import org.eclipse.paho.client.mqttv3.MqttConnectOptions;
 import org.eclipse.paho.client.mqttv3.MqttException;
@@ -73,17 +68,8 @@ final class FormerExtensionsTest {
     }
 
     private static void ban(Gateway gateway, Path home, String client) throws IOException, InterruptedException {
-        URI uri = URI.create("http://127.0.0.1:" + gateway.adminAddress().getPort() + "/api/v1/bans/client/" + client);
-        HttpRequest request = HttpRequest.newBuilder(uri)
-                .header(
-                        "Authorization",
-                        "Bearer "
-                                + Files.readString(home.resolve("data/node/admin-token"))
-                                        .strip())
-                .PUT(BodyPublishers.ofString("{}"))
-                .build();
-        assertThat(HttpClient.newHttpClient()
-                        .send(request, BodyHandlers.discarding())
+        assertThat(RestApi.of(gateway, home)
+                        .send("PUT", "/bans/client/" + client, "{}")
                         .statusCode())
                 .isBetween(200, 201);
     }

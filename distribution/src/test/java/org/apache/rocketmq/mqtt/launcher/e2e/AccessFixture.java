@@ -9,10 +9,7 @@ import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
-import com.rabbitmq.client.ConnectionFactory;
 import java.io.IOException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +38,6 @@ abstract class AccessFixture {
     static final String SERVICE = "service";
 
     private static final String PARENT = GatewayUnderTest.fresh();
-    private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     static FrontUnderTest front;
     static GatewayUnderTest gateway;
@@ -126,19 +122,11 @@ abstract class AccessFixture {
     }
 
     static CompletableFuture<HttpResponse<String>> request(String token, String method, String path, String body) {
-        return HTTP.sendAsync(
-                HttpRequest.newBuilder(gateway.adminUri("/api/v1" + path))
-                        .header("Authorization", "Bearer " + token)
-                        .method(method, HttpRequest.BodyPublishers.ofString(body))
-                        .build(),
-                HttpResponse.BodyHandlers.ofString());
+        return gateway.api(token).start(method, path, body);
     }
 
     static JsonObject admin(String method, String path, String body) {
-        HttpResponse<String> answer =
-                request(gateway.localToken(), method, path, body).join();
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-        return JsonParser.parseString(answer.body()).getAsJsonObject();
+        return JsonParser.parseString(gateway.api().done(method, path, body)).getAsJsonObject();
     }
 
     /** The rules of {@link #denySecret} apply to it. */
@@ -191,13 +179,7 @@ abstract class AccessFixture {
     }
 
     Channel amqp(String user) throws Exception {
-        ConnectionFactory factory = new ConnectionFactory();
-        factory.setHost("127.0.0.1");
-        factory.setPort(gateway.address("amqp").getPort());
-        factory.setUsername(user);
-        factory.setPassword(PASSWORD);
-        factory.setAutomaticRecoveryEnabled(false);
-        Connection connection = factory.newConnection();
+        Connection connection = gateway.amqp(user, PASSWORD).newConnection();
         clients.add(connection::abort);
         return connection.createChannel();
     }

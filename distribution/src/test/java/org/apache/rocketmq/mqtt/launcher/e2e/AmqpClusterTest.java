@@ -85,9 +85,7 @@ final class AmqpClusterTest {
     }
 
     private static Channel open(GatewayUnderTest gateway) throws Exception {
-        ConnectionFactory factory = new ConnectionFactory();
-        factory.setUri("amqp://127.0.0.1:" + gateway.address("amqp").getPort());
-        factory.setAutomaticRecoveryEnabled(false);
+        ConnectionFactory factory = gateway.amqp();
         factory.setChannelRpcTimeout(AmqpFixture.PATIENCE_SECONDS * 1_000);
         Channel channel = factory.newConnection().createChannel();
         OPEN.push(channel.getConnection()::abort);

@@ -2,7 +2,6 @@
 package org.apache.rocketmq.mqtt.launcher.e2e;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.alibaba.mqtt.server.util.Tools;
@@ -16,11 +15,6 @@ import com.rabbitmq.client.Delivery;
 import com.rabbitmq.client.GetResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -124,12 +118,7 @@ abstract class AmqpFixture {
     }
 
     static ConnectionFactory factory() throws GeneralSecurityException {
-        ConnectionFactory factory = new ConnectionFactory();
-        factory.setHost("127.0.0.1");
-        factory.setPort(gateway.address("amqp").getPort());
-        factory.setUsername(USER);
-        factory.setPassword(Tools.macSignature("amqp", SECRET));
-        factory.setAutomaticRecoveryEnabled(false);
+        ConnectionFactory factory = gateway.amqp(USER, Tools.macSignature("amqp", SECRET));
         factory.setChannelRpcTimeout(PATIENCE_SECONDS * 1_000);
         return factory;
     }
@@ -199,13 +188,6 @@ abstract class AmqpFixture {
     }
 
     static JsonObject api(String method, String path, String json) throws Exception {
-        HttpRequest request = HttpRequest.newBuilder(gateway.adminUri("/api/v1" + path))
-                .header("Authorization", "Bearer " + gateway.localToken())
-                .method(method, BodyPublishers.ofString(json))
-                .build();
-        HttpResponse<byte[]> response = HttpClient.newHttpClient().send(request, BodyHandlers.ofByteArray());
-        JsonObject body = json(response.body());
-        assertThat(response.statusCode()).as("%s", body).isEqualTo(200);
-        return body;
+        return JsonParser.parseString(gateway.api().done(method, path, json)).getAsJsonObject();
     }
 }

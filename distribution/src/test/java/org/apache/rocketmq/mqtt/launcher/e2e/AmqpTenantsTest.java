@@ -20,11 +20,7 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +39,6 @@ import org.junit.jupiter.api.Test;
 @SuppressWarnings("NullAway.Init") // the methods before the tests set the fields
 final class AmqpTenantsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(AmqpFixture.PATIENCE_SECONDS);
-    private static final HttpClient HTTP = HttpClient.newHttpClient();
     private static GatewayUnderTest gateway;
 
     private final String name = GatewayUnderTest.fresh();
@@ -134,11 +129,8 @@ final class AmqpTenantsTest {
     }
 
     private Channel open(String virtualHost) throws Exception {
-        ConnectionFactory factory = new ConnectionFactory();
-        factory.setHost("127.0.0.1");
-        factory.setPort(gateway.address("amqp").getPort());
+        ConnectionFactory factory = gateway.amqp();
         factory.setVirtualHost(virtualHost);
-        factory.setAutomaticRecoveryEnabled(false);
         factory.setChannelRpcTimeout((int) PATIENCE.toMillis());
         Connection connection = factory.newConnection();
         connections.add(connection);
@@ -148,12 +140,7 @@ final class AmqpTenantsTest {
     }
 
     private static HttpResponse<String> call(String method, String path, String json) throws Exception {
-        return HTTP.send(
-                HttpRequest.newBuilder(gateway.adminUri("/api/v1" + path))
-                        .header("Authorization", "Bearer " + gateway.localToken())
-                        .method(method, BodyPublishers.ofString(json.replace('\'', '"')))
-                        .build(),
-                BodyHandlers.ofString());
+        return gateway.api().send(method, path, json.replace('\'', '"'));
     }
 
     private static void api(String method, String path, String json) throws Exception {

@@ -11,10 +11,6 @@ import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt3.Mqtt3AsyncClient;
 import com.hivemq.client.mqtt.mqtt3.Mqtt3BlockingClient;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -29,8 +25,6 @@ abstract class ApiFixture {
     static final int PATIENCE_SECONDS = 30;
 
     static GatewayUnderTest gateway;
-
-    final HttpClient http = HttpClient.newHttpClient();
 
     @BeforeAll
     static void start() {
@@ -48,12 +42,7 @@ abstract class ApiFixture {
     }
 
     JsonObject send(String method, String path, String body) throws Exception {
-        HttpRequest request = HttpRequest.newBuilder(gateway.adminUri("/api/v1" + path))
-                .header("Authorization", "Bearer " + gateway.localToken())
-                .method(method, BodyPublishers.ofString(body))
-                .build();
-        return JsonParser.parseString(
-                        http.send(request, BodyHandlers.ofString()).body())
+        return JsonParser.parseString(gateway.api().send(method, path, body).body())
                 .getAsJsonObject();
     }
 

@@ -13,9 +13,6 @@ import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt3.Mqtt3BlockingClient;
 import com.hivemq.client.mqtt.mqtt3.message.publish.Mqtt3Publish;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -326,11 +323,7 @@ final class ApiTest extends ApiFixture {
     }
 
     private int statusWithAdminToken(String method, String path) throws Exception {
-        HttpRequest request = HttpRequest.newBuilder(gateway.adminUri("/api/v1" + path))
-                .header("Authorization", "Bearer " + TOKEN)
-                .method(method, BodyPublishers.ofString(""))
-                .build();
-        return http.send(request, BodyHandlers.discarding()).statusCode();
+        return gateway.api(TOKEN).send(method, path, "").statusCode();
     }
 
     @Test

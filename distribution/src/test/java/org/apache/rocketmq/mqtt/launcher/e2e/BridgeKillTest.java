@@ -5,10 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -63,13 +59,8 @@ final class BridgeKillTest {
     private void save(int adminPort, String token, Mosquitto server) throws Exception {
         String body = "{'url':'mqtt://127.0.0.1:" + server.address().getPort() + "','filters':['" + out
                 + "'],'bridge':{'inbound':['" + in + "']}}";
-        HttpRequest request = HttpRequest.newBuilder(
-                        URI.create("http://127.0.0.1:" + adminPort + "/api/v1/forwards/old"))
-                .header("Authorization", "Bearer " + token)
-                .PUT(HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')))
-                .build();
-        assertThat(HttpClient.newHttpClient()
-                        .send(request, HttpResponse.BodyHandlers.ofString())
+        assertThat(new RestApi(adminPort, token)
+                        .send("PUT", "/forwards/old", body.replace('\'', '"'))
                         .body())
                 .contains("\"connected\"");
     }

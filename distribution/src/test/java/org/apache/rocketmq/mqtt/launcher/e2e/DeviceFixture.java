@@ -9,10 +9,6 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -47,7 +43,6 @@ abstract class DeviceFixture {
     private static DefaultMQProducer service;
 
     final String first = GatewayUnderTest.fresh();
-    private final HttpClient http = HttpClient.newHttpClient();
 
     static final class Start implements BeforeAllCallback {
         @Override
@@ -101,11 +96,8 @@ abstract class DeviceFixture {
 
     /** @param body with single quotes for double ones */
     CompletableFuture<Answer> start(String method, String path, String body, String... headers) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(gateway.adminUri("/api/v1" + path))
-                .header("Authorization", "Bearer " + gateway.localToken())
-                .method(method, BodyPublishers.ofString(body.replace('\'', '"')));
-        return http.sendAsync(
-                        (headers.length == 0 ? request : request.headers(headers)).build(), BodyHandlers.ofString())
+        return gateway.api()
+                .start(method, path, body.replace('\'', '"'), headers)
                 .thenApply(response -> new Answer(
                         response.statusCode(),
                         JsonParser.parseString(response.body()).getAsJsonObject()));

@@ -6,9 +6,6 @@ import static org.apache.rocketmq.mqtt.launcher.e2e.PacketClient.properties;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -279,13 +276,7 @@ final class FormerDataTest {
 
     private static HttpResponse<String> get(Gateway gateway, String path, String token)
             throws IOException, InterruptedException {
-        URI uri = URI.create("http://127.0.0.1:" + gateway.adminAddress().getPort() + "/api/v1" + path);
-        return HttpClient.newHttpClient()
-                .send(
-                        HttpRequest.newBuilder(uri)
-                                .header("Authorization", "Bearer " + token)
-                                .build(),
-                        HttpResponse.BodyHandlers.ofString());
+        return new RestApi(gateway.adminAddress().getPort(), token).send("GET", path, "");
     }
 
     private PacketClient resumed5(String clientId) throws IOException {

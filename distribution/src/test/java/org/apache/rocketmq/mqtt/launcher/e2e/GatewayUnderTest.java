@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.launcher.e2e;
 
 import com.hivemq.client.mqtt.mqtt3.Mqtt3BlockingClient;
 import com.hivemq.client.mqtt.mqtt3.Mqtt3Client;
+import com.rabbitmq.client.ConnectionFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -22,6 +23,7 @@ import org.eclipse.paho.client.mqttv3.MqttClient;
 import org.eclipse.paho.client.mqttv3.MqttConnectOptions;
 import org.eclipse.paho.client.mqttv3.MqttException;
 import org.eclipse.paho.client.mqttv3.persist.MemoryPersistence;
+import org.jspecify.annotations.Nullable;
 
 /** A gateway, and three kinds of clients for it. */
 public final class GatewayUnderTest implements AutoCloseable {
@@ -31,6 +33,7 @@ public final class GatewayUnderTest implements AutoCloseable {
     private final Gateway gateway;
     private final String nameServer;
     private final Path home;
+    private @Nullable RestApi api;
 
     private GatewayUnderTest(Gateway gateway, String nameServer, Path home) {
         this.gateway = gateway;
@@ -130,6 +133,34 @@ public final class GatewayUnderTest implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** With the {@link #localToken}. */
+    synchronized RestApi api() {
+        if (api == null) {
+            api = api(localToken());
+        }
+        return api;
+    }
+
+    RestApi api(String token) {
+        return new RestApi(gateway.adminAddress().getPort(), token);
+    }
+
+    /** Makes AMQP connections that do not recover by themselves. */
+    ConnectionFactory amqp() {
+        ConnectionFactory factory = new ConnectionFactory();
+        factory.setHost("127.0.0.1");
+        factory.setPort(address("amqp").getPort());
+        factory.setAutomaticRecoveryEnabled(false);
+        return factory;
+    }
+
+    ConnectionFactory amqp(String user, String password) {
+        ConnectionFactory factory = amqp();
+        factory.setUsername(user);
+        factory.setPassword(password);
+        return factory;
     }
 
     URI adminUri(String path) {

@@ -3,11 +3,7 @@ package org.apache.rocketmq.mqtt.launcher.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -20,8 +16,6 @@ final class IdempotencyKeyTest {
 
     private static GatewayUnderTest first;
     private static GatewayUnderTest second;
-
-    private final HttpClient http = HttpClient.newHttpClient();
 
     @BeforeAll
     static void start() {
@@ -36,12 +30,7 @@ final class IdempotencyKeyTest {
     }
 
     private HttpResponse<String> publish(GatewayUnderTest gateway, String json) throws Exception {
-        HttpRequest request = HttpRequest.newBuilder(gateway.adminUri("/api/v1/publish"))
-                .header("Authorization", "Bearer " + gateway.localToken())
-                .header("Idempotency-Key", "order-7")
-                .POST(BodyPublishers.ofString(json))
-                .build();
-        return http.send(request, BodyHandlers.ofString());
+        return gateway.api().send("POST", "/publish", json, "Idempotency-Key", "order-7");
     }
 
     @ParameterizedTest

@@ -7,9 +7,6 @@ import static org.awaitility.Awaitility.await;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,8 +28,6 @@ final class OperatorTest {
     private static final String PASSWORD = "of-this-test";
 
     private static GatewayUnderTest gateway;
-
-    private final HttpClient http = HttpClient.newHttpClient();
 
     @BeforeAll
     static void start(@TempDir Path folder) throws IOException {
@@ -68,11 +63,7 @@ final class OperatorTest {
     }
 
     private String send(String method, String path, String body) throws Exception {
-        HttpRequest request = HttpRequest.newBuilder(gateway.adminUri("/api/v1" + path))
-                .header("Authorization", "Bearer " + gateway.localToken())
-                .method(method, HttpRequest.BodyPublishers.ofString(body))
-                .build();
-        return http.send(request, BodyHandlers.ofString()).body();
+        return gateway.api().send(method, path, body).body();
     }
 
     private String get(String path) throws Exception {

@@ -10,8 +10,6 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import java.io.IOException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,12 +59,7 @@ final class OwnStoreTest {
 
     /** The status, a blank and the body. */
     private String api(String method, String path, String body) throws Exception {
-        HttpRequest request = HttpRequest.newBuilder(gateway.adminUri("/api/v1" + path))
-                .header("Authorization", "Bearer " + gateway.localToken())
-                .header("Idempotency-Key", first)
-                .method(method, HttpRequest.BodyPublishers.ofString(body))
-                .build();
-        HttpResponse<String> response = HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+        HttpResponse<String> response = gateway.api().send(method, path, body, "Idempotency-Key", first);
         return response.statusCode() + " " + response.body();
     }
 

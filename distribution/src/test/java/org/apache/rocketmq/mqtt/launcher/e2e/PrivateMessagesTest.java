@@ -8,11 +8,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt3.Mqtt3BlockingClient;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -65,13 +60,8 @@ final class PrivateMessagesTest {
     }
 
     private static void publishByHttp(GatewayUnderTest gateway, String topic) throws Exception {
-        HttpRequest request = HttpRequest.newBuilder(gateway.adminUri("/api/v1/publish"))
-                .header("Authorization", "Bearer " + gateway.localToken())
-                .header("Content-Type", "application/json")
-                .POST(BodyPublishers.ofString("{\"topic\":\"" + topic + "\",\"payload\":\"http\",\"qos\":1}"))
-                .build();
-        HttpResponse<String> answer = HttpClient.newHttpClient().send(request, BodyHandlers.ofString());
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+        String json = "{\"topic\":\"" + topic + "\",\"payload\":\"http\",\"qos\":1}";
+        gateway.api().done("POST", "/publish", json, "Content-Type", "application/json");
     }
 
     /** The gateway publishes the will when another connection takes the client id. */

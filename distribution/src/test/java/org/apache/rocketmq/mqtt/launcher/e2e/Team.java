@@ -2,7 +2,6 @@
 package org.apache.rocketmq.mqtt.launcher.e2e;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
@@ -11,9 +10,6 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import java.io.IOException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -40,7 +36,6 @@ final class Team {
     static final String PASSWORD = "password";
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     final String name;
     private final GatewayUnderTest gateway;
@@ -79,14 +74,7 @@ final class Team {
     }
 
     private CompletableFuture<String> send(String method, String path, String body) {
-        HttpRequest request = HttpRequest.newBuilder(gateway.adminUri("/api/v1" + path))
-                .header("Authorization", "Bearer " + gateway.localToken())
-                .method(method, HttpRequest.BodyPublishers.ofString(body))
-                .build();
-        return HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofString()).thenApply(answer -> {
-            assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-            return answer.body();
-        });
+        return gateway.api().start(method, path, body).thenApply(RestApi::bodyOf);
     }
 
     private Mqtt5ClientBuilder builder(String id) {
@@ -128,13 +116,8 @@ final class Team {
     }
 
     Channel amqp() throws Exception {
-        ConnectionFactory factory = new ConnectionFactory();
-        factory.setHost("127.0.0.1");
-        factory.setPort(gateway.address("amqp").getPort());
+        ConnectionFactory factory = gateway.amqp(USER, PASSWORD);
         factory.setVirtualHost(isDefault() ? "/" : name);
-        factory.setUsername(USER);
-        factory.setPassword(PASSWORD);
-        factory.setAutomaticRecoveryEnabled(false);
         Connection connection = factory.newConnection();
         clients.add(connection::abort);
         return connection.createChannel();

@@ -13,9 +13,6 @@ import io.netty.handler.ssl.OpenSsl;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -45,7 +42,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // start sets the fields
 final class TenantAccessTest {
-    private final HttpClient http = HttpClient.newHttpClient();
     private final List<AutoCloseable> clients = new ArrayList<>();
     private TestAuthority authority;
     private MetaGroup metadata;
@@ -108,14 +104,7 @@ final class TenantAccessTest {
     }
 
     private String admin(String method, String path, String body) throws Exception {
-        HttpResponse<String> answer = http.send(
-                HttpRequest.newBuilder(gateway.adminUri("/api/v1" + path))
-                        .header("Authorization", "Bearer " + gateway.localToken())
-                        .method(method, HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')))
-                        .build(),
-                HttpResponse.BodyHandlers.ofString());
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-        return answer.body();
+        return gateway.api().done(method, path, body.replace('\'', '"'));
     }
 
     private PacketClient socket(InetSocketAddress address) throws IOException {
@@ -146,13 +135,8 @@ final class TenantAccessTest {
     }
 
     private Connection amqp(String host, String user, String password) throws Exception {
-        ConnectionFactory factory = new ConnectionFactory();
-        factory.setHost("127.0.0.1");
-        factory.setPort(other.address("amqp").getPort());
+        ConnectionFactory factory = other.amqp(user, password);
         factory.setVirtualHost(host);
-        factory.setUsername(user);
-        factory.setPassword(password);
-        factory.setAutomaticRecoveryEnabled(false);
         Connection connection = factory.newConnection();
         clients.add(connection::abort);
         return connection;
@@ -263,12 +247,8 @@ final class TenantAccessTest {
     }
 
     private int publishByApi(String topic) throws Exception {
-        return http.send(
-                        HttpRequest.newBuilder(gateway.adminUri("/api/v1/publish?tenant=small&topic=" + topic))
-                                .header("Authorization", "Bearer " + gateway.localToken())
-                                .POST(HttpRequest.BodyPublishers.ofString("x"))
-                                .build(),
-                        HttpResponse.BodyHandlers.ofString())
+        return gateway.api()
+                .send("POST", "/publish?tenant=small&topic=" + topic, "x")
                 .statusCode();
     }
 
