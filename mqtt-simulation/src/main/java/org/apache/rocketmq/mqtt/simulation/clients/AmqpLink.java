@@ -17,6 +17,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -25,7 +26,6 @@ import java.util.Queue;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
-import org.apache.rocketmq.mqtt.simulation.history.Profile;
 import org.apache.rocketmq.mqtt.simulation.history.Request;
 
 /** One AMQP connection with one channel in confirm mode or with transactions. It uses the codec of RabbitMQ's client. */
@@ -55,20 +55,8 @@ final class AmqpLink extends Link<ByteBuf> {
         this.onCommand = onCommand;
     }
 
-    /** @param choice chooses the gateway */
-    static AmqpLink open(
-            Environment environment,
-            Profile client,
-            int choice,
-            Consumer<AmqpLink> onOpen,
-            BiConsumer<AmqpLink, AMQCommand> onCommand,
-            Runnable onLost) {
-        int gateway = choice % environment.endpoints().amqp().size();
-        AmqpLink link = new AmqpLink(
-                environment, environment.history().newConnection(client, gateway), onOpen, onCommand, onLost);
-        link.open(
-                environment.endpoints().amqp().get(gateway), new LengthFieldBasedFrameDecoder(FRAME_BYTES, 3, 4, 1, 0));
-        return link;
+    void open(InetSocketAddress gateway) {
+        open(gateway, new LengthFieldBasedFrameDecoder(FRAME_BYTES, 3, 4, 1, 0));
     }
 
     @Override

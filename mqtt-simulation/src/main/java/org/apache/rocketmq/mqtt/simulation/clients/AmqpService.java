@@ -1,15 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.clients;
 
+import static org.apache.rocketmq.mqtt.simulation.clients.AmqpMethods.binding;
+import static org.apache.rocketmq.mqtt.simulation.clients.AmqpMethods.consumer;
+import static org.apache.rocketmq.mqtt.simulation.clients.AmqpMethods.exchange;
+import static org.apache.rocketmq.mqtt.simulation.clients.AmqpMethods.link;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
 
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Method;
 import com.rabbitmq.client.impl.AMQCommand;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -18,9 +21,7 @@ import org.apache.rocketmq.mqtt.simulation.history.Delivery;
 import org.apache.rocketmq.mqtt.simulation.history.Message;
 import org.apache.rocketmq.mqtt.simulation.history.Profile;
 import org.apache.rocketmq.mqtt.simulation.history.Request;
-import org.apache.rocketmq.mqtt.simulation.history.Session;
 import org.apache.rocketmq.mqtt.simulation.history.Subscription;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A service that publishes with confirms, and consumes durable queues. The filter {@code $share/QUEUE/FILTER} stands for
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * through further exchanges. The service does not repeat
  * unconfirmed messages.
  */
-final class AmqpService extends Client<AmqpLink> {
+final class AmqpService extends AmqpClient {
     private static final String EXCHANGE = "amq.topic";
 
     private record Unconfirmed(Message message, Request request) {}
@@ -37,23 +38,14 @@ final class AmqpService extends Client<AmqpLink> {
     // valid for connection
     private final SortedMap<Long, Unconfirmed> unconfirmed = new TreeMap<>();
     private long published;
-    private @Nullable Session session;
 
     AmqpService(Environment environment, Profile profile) {
         super(environment, profile);
     }
 
     @Override
-    AmqpLink open(int choice) {
-        return AmqpLink.open(environment, profile, choice, this::opened, this::receive, this::lost);
-    }
-
-    @Override
     void ended(AmqpLink link) {
-        if (session != null) {
-            session.ended = environment.now();
-            session = null;
-        }
+        super.ended(link);
         unconfirmed.clear();
         published = 0;
     }
@@ -83,29 +75,20 @@ final class AmqpService extends Client<AmqpLink> {
         });
     }
 
-    private void opened(AmqpLink link) {
-        link.connection.accepted = environment.now();
-        session = environment.history().newSession(profile);
-        session.attach(link.connection);
+    @Override
+    void opened(AmqpLink link) {
         wanted.forEach(filter -> consume(link, filter, () -> {}));
         proceed();
     }
 
     private void consume(AmqpLink link, String filter, Runnable onBound) {
-        Subscription subscription =
-                Objects.requireNonNull(session).subscribe(filter, 1, link.connection, environment.now());
+        Subscription subscription = session().subscribe(filter, 1, link.connection, environment.now());
         String[] parts = filter.split("/", 3);
         boolean isTemporary = parts[1].startsWith("temporary");
         Runnable bound = () -> {
             subscription.granted = environment.now();
             onBound.run();
-            link.call(
-                    new AMQP.Basic.Consume.Builder()
-                            .queue(parts[1])
-                            .consumerTag(Integer.toString(subscription.id))
-                            .build(),
-                    true,
-                    () -> {});
+            link.call(consumer(parts[1], Integer.toString(subscription.id)), true, () -> {});
         };
         link.call(
                 new AMQP.Queue.Declare.Builder()
@@ -118,40 +101,21 @@ final class AmqpService extends Client<AmqpLink> {
     }
 
     private static void bind(AmqpLink link, String queue, String key, Runnable then) {
-        List<Method> calls = new ArrayList<>();
-        if (queue.startsWith("linked")) {
-            String headers = queue + "-headers";
-            calls.add(new AMQP.Exchange.Declare.Builder()
-                    .exchange(queue)
-                    .type("fanout")
-                    .build());
-            calls.add(new AMQP.Exchange.Declare.Builder()
-                    .exchange(headers)
-                    .type("headers")
-                    .build());
-            calls.add(exchangeBind(EXCHANGE, headers, key));
-            calls.add(new AMQP.Queue.Bind.Builder().queue(queue).exchange(queue).build());
-            calls.add(exchangeBind(headers, queue, ""));
-            calls.add(exchangeBind(EXCHANGE, queue, key));
-        } else {
-            calls.add(new AMQP.Queue.Bind.Builder()
-                    .queue(queue)
-                    .exchange(EXCHANGE)
-                    .routingKey(key)
-                    .build());
-        }
+        String headers = queue + "-headers";
+        List<Method> calls = queue.startsWith("linked")
+                ? List.of(
+                        exchange(queue, "fanout", Map.of()),
+                        exchange(headers, "headers", Map.of()),
+                        link(true, EXCHANGE, headers, key),
+                        binding(true, queue, queue, ""),
+                        link(true, headers, queue, ""),
+                        link(true, EXCHANGE, queue, key))
+                : List.of(binding(true, EXCHANGE, queue, key));
         link.callAll(calls, then);
     }
 
-    private static Method exchangeBind(String source, String destination, String key) {
-        return new AMQP.Exchange.Bind.Builder()
-                .source(source)
-                .destination(destination)
-                .routingKey(key)
-                .build();
-    }
-
-    private void receive(AmqpLink link, AMQCommand command) {
+    @Override
+    void receive(AmqpLink link, AMQCommand command) {
         if (command.getMethod() instanceof AMQP.Basic.Ack ack) {
             confirm(ack.getDeliveryTag(), ack.getMultiple(), true);
         } else if (command.getMethod() instanceof AMQP.Basic.Nack nack) {
@@ -178,7 +142,7 @@ final class AmqpService extends Client<AmqpLink> {
         delivery.ifPresent(arrival -> {
             arrival.dup = deliver.getRedelivered();
             environment.note(profile, "has m" + arrival.message.number + (arrival.dup ? "; redelivered" : ";"));
-            Objects.requireNonNull(session).add(arrival);
+            session().add(arrival);
         });
         acknowledgements.send(deliver.getDeliveryTag(), 1, () -> {
             if (delivery.filter(Delivery::isRequeued).isPresent()) {

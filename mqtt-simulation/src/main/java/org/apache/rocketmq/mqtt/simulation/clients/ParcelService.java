@@ -1,22 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.clients;
 
+import static org.apache.rocketmq.mqtt.simulation.clients.AmqpMethods.binding;
+import static org.apache.rocketmq.mqtt.simulation.clients.AmqpMethods.consumer;
+import static org.apache.rocketmq.mqtt.simulation.clients.AmqpMethods.exchange;
+import static org.apache.rocketmq.mqtt.simulation.clients.AmqpMethods.link;
+import static org.apache.rocketmq.mqtt.simulation.clients.AmqpMethods.queue;
+
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Method;
 import com.rabbitmq.client.impl.AMQCommand;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.simulation.history.Parcel;
 import org.apache.rocketmq.mqtt.simulation.history.Profile;
 import org.apache.rocketmq.mqtt.simulation.history.Request;
-import org.apache.rocketmq.mqtt.simulation.history.Session;
-import org.jspecify.annotations.Nullable;
 
 /** An AMQP service that publishes and consumes {@linkplain Parcel parcels}, and changes their bindings. */
-final class ParcelService extends Client<AmqpLink> {
+final class ParcelService extends AmqpClient {
     /** The beginning of the names of these services. */
     static final String NAME = "parcels";
 
@@ -33,15 +35,10 @@ final class ParcelService extends Client<AmqpLink> {
 
     private final boolean isTransacted;
 
-    /** They wait until the queues are declared. */
-    private final ArrayDeque<Consumer<AmqpLink>> waiting = new ArrayDeque<>();
-
     private boolean consumesLateQueue;
 
     // valid for connection
     private final List<Parcel> published = new ArrayList<>();
-    private @Nullable Session session;
-    private boolean isDeclared;
 
     ParcelService(Environment environment, Profile profile) {
         super(environment, profile);
@@ -50,23 +47,21 @@ final class ParcelService extends Client<AmqpLink> {
 
     @Override
     AmqpLink open(int choice) {
-        AmqpLink link = AmqpLink.open(environment, profile, choice, this::opened, this::receive, this::lost);
+        AmqpLink link = super.open(choice);
         link.hasTransactions = isTransacted;
         return link;
     }
 
-    private void opened(AmqpLink link) {
-        link.connection.accepted = environment.now();
-        session = environment.history().newSession(profile);
-        session.attach(link.connection);
+    @Override
+    void opened(AmqpLink link) {
         List<Method> methods = new ArrayList<>(List.of(
                 exchange(ALTERNATE, "fanout", Map.of()),
                 exchange(FIRST, "direct", WITH_ALTERNATE),
                 exchange(INNER, "fanout", WITH_ALTERNATE),
                 exchange(PLAIN, "fanout", Map.of()),
-                JobService.queue(Parcel.MAIN, Map.of()),
-                JobService.queue(Parcel.SPARE, Map.of("x-max-priority", 2)),
-                JobService.queue(
+                queue(Parcel.MAIN, Map.of()),
+                queue(Parcel.SPARE, Map.of("x-max-priority", 2)),
+                queue(
                         UNREAD,
                         Map.of(
                                 "x-dead-letter-exchange",
@@ -78,83 +73,33 @@ final class ParcelService extends Client<AmqpLink> {
                                 "x-message-ttl",
                                 50)),
                 binding(true, ALTERNATE, Parcel.SPARE, ""),
-                JobService.consumer(Parcel.MAIN),
-                JobService.consumer(Parcel.SPARE)));
+                consumer(Parcel.MAIN, Parcel.MAIN),
+                consumer(Parcel.SPARE, Parcel.SPARE)));
         if (consumesLateQueue) {
             methods.addAll(methodsFor(Parcel.Part.QUEUE, true));
-            methods.add(JobService.consumer(Parcel.LATE));
+            methods.add(consumer(Parcel.LATE, Parcel.LATE));
         }
-        link.callAll(methods, () -> {
-            isDeclared = true;
-            runWaiting(link);
-        });
+        link.callAll(methods, () -> declared(link));
         proceed();
-    }
-
-    private static Method exchange(String name, String type, Map<String, Object> arguments) {
-        return new AMQP.Exchange.Declare.Builder()
-                .exchange(name)
-                .type(type)
-                .arguments(arguments)
-                .build();
-    }
-
-    private static Method binding(boolean adds, String exchange, String queue, String key) {
-        return adds
-                ? new AMQP.Queue.Bind.Builder()
-                        .exchange(exchange)
-                        .queue(queue)
-                        .routingKey(key)
-                        .build()
-                : new AMQP.Queue.Unbind.Builder()
-                        .exchange(exchange)
-                        .queue(queue)
-                        .routingKey(key)
-                        .build();
-    }
-
-    private static Method link(boolean adds, String destination, Parcel.Way way) {
-        return adds
-                ? new AMQP.Exchange.Bind.Builder()
-                        .source(FIRST)
-                        .destination(destination)
-                        .routingKey(way.name())
-                        .build()
-                : new AMQP.Exchange.Unbind.Builder()
-                        .source(FIRST)
-                        .destination(destination)
-                        .routingKey(way.name())
-                        .build();
     }
 
     private static List<Method> methodsFor(Parcel.Part part, boolean adds) {
         return switch (part) {
             case BINDING -> List.of(binding(adds, FIRST, Parcel.MAIN, Parcel.Way.DIRECT.name()));
-            case LINK -> List.of(link(adds, INNER, Parcel.Way.LINKED));
+            case LINK -> List.of(link(adds, FIRST, INNER, Parcel.Way.LINKED.name()));
             case INNER_BINDING -> List.of(binding(adds, INNER, Parcel.MAIN, ""));
             case PLAIN_BINDING -> List.of(binding(adds, PLAIN, Parcel.MAIN, ""));
-            case QUEUE -> List.of(JobService.queue(Parcel.LATE, Map.of()));
+            case QUEUE -> List.of(queue(Parcel.LATE, Map.of()));
             case EXCHANGE ->
                 adds
                         ? List.of(
                                 exchange(MIDDLE, "fanout", Map.of()),
                                 binding(true, MIDDLE, Parcel.MAIN, ""),
-                                link(true, MIDDLE, Parcel.Way.CHAINED))
+                                link(true, FIRST, MIDDLE, Parcel.Way.CHAINED.name()))
                         : List.of(new AMQP.Exchange.Delete.Builder()
                                 .exchange(MIDDLE)
                                 .build());
         };
-    }
-
-    private void whenDeclared(Consumer<AmqpLink> action) {
-        waiting.add(action);
-        whenReady(this::runWaiting);
-    }
-
-    private void runWaiting(AmqpLink link) {
-        while (isDeclared && !waiting.isEmpty()) {
-            waiting.remove().accept(link);
-        }
     }
 
     void change(Action.Rebind change) {
@@ -167,7 +112,7 @@ final class ParcelService extends Client<AmqpLink> {
                     .add(new Parcel.Change(change.part(), change.adds(), requests.get(requests.size() - 1)));
             if (change.part() == Parcel.Part.QUEUE && !consumesLateQueue) {
                 consumesLateQueue = true;
-                link.call(JobService.consumer(Parcel.LATE), true, () -> {});
+                link.call(consumer(Parcel.LATE, Parcel.LATE), true, () -> {});
             }
         });
     }
@@ -210,7 +155,8 @@ final class ParcelService extends Client<AmqpLink> {
         return parcel;
     }
 
-    private void receive(AmqpLink link, AMQCommand command) {
+    @Override
+    void receive(AmqpLink link, AMQCommand command) {
         if (command.getMethod() instanceof AMQP.Basic.Ack ack) {
             published.get((int) ack.getDeliveryTag() - 1).confirmed = environment.now();
         } else if (command.getMethod() instanceof AMQP.Basic.Return) {
@@ -237,21 +183,7 @@ final class ParcelService extends Client<AmqpLink> {
 
     @Override
     void ended(AmqpLink link) {
-        if (session != null) {
-            session.ended = environment.now();
-            session = null;
-        }
-        isDeclared = false;
+        super.ended(link);
         published.clear();
-    }
-
-    @Override
-    void publish(Content content) {
-        throw new IllegalArgumentException(profile + " publishes only parcels");
-    }
-
-    @Override
-    void subscribe(String filter, int qos, Runnable onGranted) {
-        throw new IllegalArgumentException(profile + " consumes only parcels");
     }
 }

@@ -4,10 +4,8 @@ package org.apache.rocketmq.mqtt.simulation.run;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
 import java.util.random.RandomGenerator;
 import org.apache.rocketmq.mqtt.common.internal.Forward;
-import org.apache.rocketmq.mqtt.common.internal.Forwarding;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.simulation.cluster.Cluster;
 import org.apache.rocketmq.mqtt.simulation.history.History;
@@ -15,7 +13,7 @@ import org.apache.rocketmq.mqtt.simulation.kernel.Step;
 
 /** An operator adds a forward, with the calls of the REST API. */
 record AddForward(Duration at, int batchSize, int maxRequests, ForwardReceiver.Habits habits) implements Step {
-    private static final Duration CHECK = Duration.ofMillis(200);
+
     private static final TopicFilter FILTER = new TopicFilter("a/x/#");
     private static final int BATCH_SIZE = 3;
 
@@ -46,37 +44,19 @@ record AddForward(Duration at, int batchSize, int maxRequests, ForwardReceiver.H
     void perform(Cluster cluster, History history) {
         ForwardReceiver receiver = new ForwardReceiver(cluster.world(), history, FILTER, habits);
         cluster.forwardTo(receiver::targetIn);
-        cluster.gateway(0).tell(gateway -> {
-            CompletionStage<Void> unused = gateway.devices()
-                    .forwards()
-                    .put(version -> new Forward(
-                            "all",
-                            URI.create("http://receiver.invalid/"),
-                            List.of(FILTER),
-                            batchSize,
-                            "",
-                            "",
-                            version,
-                            Forward.Mode.LEGACY,
-                            maxRequests))
-                    .thenRun(() -> awaitRunning(cluster, receiver));
-        });
-    }
-
-    private static void awaitRunning(Cluster cluster, ForwardReceiver receiver) {
-        if (receiver.isGranted()) {
-            return;
-        }
-        for (int i = 0; i < cluster.gatewayCount(); i++) {
-            cluster.gateway(i).tell(gateway -> {
-                Forwarding forwarding = gateway.devices().forwarding().get();
-                CompletionStage<Void> unused = forwarding
-                        .reload()
-                        .thenCompose(loaded -> forwarding.running())
-                        .thenAccept(running -> running.forEach(forward -> receiver.grant()));
-            });
-        }
-        cluster.world().after(CHECK, () -> awaitRunning(cluster, receiver));
+        receiver.member.add(
+                cluster,
+                version -> new Forward(
+                        "all",
+                        URI.create("http://receiver.invalid/"),
+                        List.of(FILTER),
+                        batchSize,
+                        "",
+                        "",
+                        version,
+                        Forward.Mode.LEGACY,
+                        maxRequests),
+                status -> true);
     }
 
     @Override

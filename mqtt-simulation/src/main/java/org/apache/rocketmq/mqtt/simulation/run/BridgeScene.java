@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
@@ -15,7 +14,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.Bridge;
 import org.apache.rocketmq.mqtt.common.internal.Forward;
-import org.apache.rocketmq.mqtt.common.internal.Forwarding;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -26,13 +24,7 @@ import org.apache.rocketmq.mqtt.simulation.bridge.OtherServer;
 import org.apache.rocketmq.mqtt.simulation.checks.Disturbance;
 import org.apache.rocketmq.mqtt.simulation.checks.Finding;
 import org.apache.rocketmq.mqtt.simulation.cluster.Cluster;
-import org.apache.rocketmq.mqtt.simulation.history.Connection;
-import org.apache.rocketmq.mqtt.simulation.history.Delivery;
 import org.apache.rocketmq.mqtt.simulation.history.History;
-import org.apache.rocketmq.mqtt.simulation.history.Profile;
-import org.apache.rocketmq.mqtt.simulation.history.Session;
-import org.apache.rocketmq.mqtt.simulation.history.Subscription;
-import org.apache.rocketmq.mqtt.simulation.history.Times;
 import org.apache.rocketmq.mqtt.simulation.kernel.Machine;
 import org.apache.rocketmq.mqtt.simulation.kernel.World;
 
@@ -41,12 +33,12 @@ import org.apache.rocketmq.mqtt.simulation.kernel.World;
  * inbound ones have a topic that no client reads, and this class judges them.
  */
 final class BridgeScene {
-    private static final Profile PROFILE = Profile.of("other server", Profile.Protocol.HTTP, 0, Profile.LASTING);
+
     private static final TopicFilter OUTBOUND = new TopicFilter("a/x/#");
     private static final TopicFilter BOTH = new TopicFilter("$old/#");
     private static final TopicName INBOUND = new TopicName("$old/device");
     private static final Pattern NUMBER = Pattern.compile("inbound (\\d+)");
-    private static final Duration CHECK = Duration.ofMillis(200);
+
     private static final int MEAN_PAUSE_MILLIS = 400;
 
     private final AddBridge step;
@@ -56,7 +48,7 @@ final class BridgeScene {
     private final Supplier<List<Disturbance>> faults;
     private final Machine machine;
     private final OtherServer server;
-    private final Subscription subscription;
+    private final ForwardMember member;
     private final List<Finding> findings = new ArrayList<>();
     private final BitSet stored = new BitSet();
     private int published;
@@ -71,12 +63,7 @@ final class BridgeScene {
         this.faults = faults;
         this.machine = world.newMachine("other-server", "10.0.0.4");
         this.server = new OtherServer(cluster.network(), machine);
-        Connection connection = history.newConnection(PROFILE, Connection.UNKNOWN_GATEWAY);
-        history.connections.remove(connection); // the rules for the connections of clients do not apply
-        connection.accepted = history.now();
-        Session session = history.newSession(PROFILE);
-        session.attach(connection);
-        subscription = session.subscribe("$oshare/bridge/" + OUTBOUND.value(), 1, connection, history.now());
+        this.member = new ForwardMember(history, "other server", "bridge", OUTBOUND);
     }
 
     void begin() {
@@ -94,35 +81,13 @@ final class BridgeScene {
                 Bridge.Credentials.NONE,
                 true,
                 false);
-        cluster.gateway(0).tell(gateway -> {
-            CompletionStage<Void> unused = gateway.devices()
-                    .forwards()
-                    .put(version -> Forward.ofBridge(
-                            "bridge", URI.create("mqtt://other.invalid"), List.of(OUTBOUND, BOTH), version, bridge))
-                    .thenRun(this::awaitRunning);
-        });
+        member.add(
+                cluster,
+                version -> Forward.ofBridge(
+                        "bridge", URI.create("mqtt://other.invalid"), List.of(OUTBOUND, BOTH), version, bridge),
+                status -> status.bridge() != null);
         step.outages().forEach(outage -> world.after(outage.after(), () -> disturb(outage)));
         publish();
-    }
-
-    private void awaitRunning() {
-        if (subscription.granted != Times.NEVER) {
-            return;
-        }
-        for (int i = 0; i < cluster.gatewayCount(); i++) {
-            cluster.gateway(i).tell(gateway -> {
-                Forwarding forwarding = gateway.devices().forwarding().get();
-                CompletionStage<Void> unused = forwarding
-                        .reload()
-                        .thenCompose(loaded -> forwarding.running())
-                        .thenAccept(running -> {
-                            if (running.stream().anyMatch(status -> status.bridge() != null)) {
-                                subscription.granted = Math.min(subscription.granted, history.now());
-                            }
-                        });
-            });
-        }
-        world.after(CHECK, this::awaitRunning);
     }
 
     private void disturb(AddBridge.Outage outage) {
@@ -157,17 +122,12 @@ final class BridgeScene {
         }
         history.find(outbound.payload().bytes())
                 // A server without a session also gets the values that were retained before the bridge.
-                .filter(message -> !message.retain || message.sent >= subscription.granted)
+                .filter(message -> !message.retain || message.sent >= member.subscription.granted)
                 // The other server's outages are unknown to the checks, and excuse a repetition.
-                .filter(message -> !hadOutage || message.deliveries.stream().noneMatch(subscription::explains))
+                .filter(message -> !hadOutage || message.deliveries.stream().noneMatch(member.subscription::explains))
                 .ifPresent(message -> {
                     world.note("the bridge sends m" + message.number + ";");
-                    Delivery delivery =
-                            new Delivery(message, subscription.connection, Math.min(message.qos, 1), history.now());
-                    delivery.acknowledged = history.now();
-                    subscription.connection.heard = history.now();
-                    subscription.connection.heardByGateway = subscription.connection.heard;
-                    subscription.session.add(delivery);
+                    member.receive(message, Duration.ZERO);
                 });
     }
 

@@ -10,26 +10,20 @@ import org.apache.rocketmq.mqtt.common.internal.Answer;
 import org.apache.rocketmq.mqtt.common.internal.ForwardTarget;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
-import org.apache.rocketmq.mqtt.simulation.history.Delivery;
 import org.apache.rocketmq.mqtt.simulation.history.History;
 import org.apache.rocketmq.mqtt.simulation.history.Message;
-import org.apache.rocketmq.mqtt.simulation.history.Profile;
-import org.apache.rocketmq.mqtt.simulation.history.Session;
-import org.apache.rocketmq.mqtt.simulation.history.Subscription;
-import org.apache.rocketmq.mqtt.simulation.history.Times;
 import org.apache.rocketmq.mqtt.simulation.kernel.SimProcess;
 import org.apache.rocketmq.mqtt.simulation.kernel.World;
 
 /**
- * The HTTP service behind a forward. Requests overtake each other on their way to it, and it sometimes answers late. The
- * checks see it as the member of a group.
+ * The HTTP service behind a forward. Requests overtake each other on their way to it, and it sometimes answers late.
  */
 final class ForwardReceiver {
-    private static final Profile PROFILE = Profile.of("receiver", Profile.Protocol.HTTP, 0, Profile.LASTING);
+    final ForwardMember member;
 
     private final World world;
     private final History history;
-    private final Subscription subscription;
+
     private final Habits habits;
     private final long createdAt;
 
@@ -54,25 +48,12 @@ final class ForwardReceiver {
         this.world = world;
         this.history = history;
         this.habits = habits;
-        Connection connection = history.newConnection(PROFILE, Connection.UNKNOWN_GATEWAY);
-        history.connections.remove(connection); // the rules for the connections of clients do not apply
+        member = new ForwardMember(history, "receiver", "forward", filter);
         createdAt = history.now();
-        connection.accepted = createdAt;
         if (!habits.silence.isZero()) {
-            connection.stalls.add(new Connection.Stall(createdAt, createdAt + habits.silence.toNanos(), true));
+            member.subscription.connection.stalls.add(
+                    new Connection.Stall(createdAt, createdAt + habits.silence.toNanos(), true));
         }
-        Session session = history.newSession(PROFILE);
-        session.attach(connection);
-        subscription = session.subscribe("$oshare/forward/" + filter.value(), 1, connection, history.now());
-    }
-
-    /** The operator may rely on the forward from now on. */
-    void grant() {
-        subscription.granted = Math.min(subscription.granted, history.now());
-    }
-
-    boolean isGranted() {
-        return subscription.granted != Times.NEVER;
     }
 
     ForwardTarget targetIn(SimProcess gateway) {
@@ -126,10 +107,6 @@ final class ForwardReceiver {
 
     private void receive(Message message, Duration untilAnswer) {
         world.note("the forward sends m" + message.number + ";");
-        Delivery delivery = new Delivery(message, subscription.connection, Math.min(message.qos, 1), history.now());
-        delivery.acknowledged = history.now() + untilAnswer.toNanos();
-        subscription.connection.heard = history.now();
-        subscription.connection.heardByGateway = subscription.connection.heard;
-        subscription.session.add(delivery);
+        member.receive(message, untilAnswer);
     }
 }
