@@ -5,7 +5,7 @@ import io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
+import java.util.function.IntFunction;
 import org.apache.rocketmq.mqtt.bench.load.SessionChecker;
 import org.apache.rocketmq.mqtt.bench.mqtt.Connect;
 import org.apache.rocketmq.mqtt.bench.mqtt.MqttClient;
@@ -32,21 +32,26 @@ class RovingClient implements SessionClient.Listener {
     final String name;
     final MqttClient mqtt;
     private final Scene scene;
-    private final SessionChecker session;
-    private final AtomicInteger attempts = new AtomicInteger();
+    final SessionChecker session;
+    final AtomicInteger attempts = new AtomicInteger();
     private volatile boolean lacksSubscription;
 
     /** @param name its client id */
     RovingClient(Scene scene, String name, boolean clean, Version version) {
+        this(scene, name, clean, WINDOW, attempt -> {
+            Connect connect = scene.gateways.connect(name, Scene.KEEP_ALIVE_SECONDS, clean);
+            boolean isMqtt5 = version == Version.MQTT_5 || (version == Version.BOTH && attempt / 2 % 2 == 0);
+            return isMqtt5 ? connect.mqtt5(Versions.RECEIVE_MAXIMUM) : connect;
+        });
+    }
+
+    /** @param connects gives the CONNECT for the attempt with a number */
+    RovingClient(Scene scene, String name, boolean clean, int window, IntFunction<Connect> connects) {
         this.scene = scene;
         this.name = name;
         this.session = new SessionChecker(name, clean);
-        Connect connect = scene.gateways.connect(name, Scene.KEEP_ALIVE_SECONDS, clean);
-        Supplier<Connect> connects =
-                () -> version == Version.MQTT_5 || (version == Version.BOTH && attempts.get() / 2 % 2 == 0)
-                        ? connect.mqtt5(Versions.RECEIVE_MAXIMUM)
-                        : connect;
-        this.mqtt = new MqttClient(scene.gateways, 0, attempts::incrementAndGet, connects, WINDOW, this);
+        this.mqtt = new MqttClient(
+                scene.gateways, 0, attempts::incrementAndGet, () -> connects.apply(attempts.get()), window, this);
     }
 
     /** Before the first connection, or between two of a clean session. */
@@ -121,7 +126,7 @@ class RovingClient implements SessionClient.Listener {
 
     /** A clean session subscribes again with its next connection. */
     @Override
-    public final void subscribed(String filter, int code) {
+    public void subscribed(String filter, int code) {
         lacksSubscription = code >= SessionChecker.REFUSED;
         session.subscribed(filter, scene.mayRefuse() ? 0 : code);
         log(lacksSubscription ? "refused" : "subscribed", "filter", filter);

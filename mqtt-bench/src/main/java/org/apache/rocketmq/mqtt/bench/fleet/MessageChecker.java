@@ -60,8 +60,7 @@ final class MessageChecker {
     synchronized void expect(String name, int flow) {
         DeliveryChecker.Receiver receiver =
                 receivers.computeIfAbsent(name, unused -> deliveries.addReceiver(name, false));
-        receiver.allow(flow, flows.get(flow).qos);
-        receiver.expect(flow, true);
+        receiver.expectAll(flow, flows.get(flow).qos);
         nextSequences.put(new Subscription(name, flow), 0L);
     }
 

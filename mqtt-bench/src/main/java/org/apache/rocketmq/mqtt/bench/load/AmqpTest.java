@@ -57,8 +57,7 @@ public final class AmqpTest implements Scenario {
         QueueConsumer.Listener of(String queue) {
             DeliveryChecker.Receiver receiver = checker.addReceiver(queue, false);
             for (int flow = 0; flow < topics; flow++) {
-                receiver.allow(flow, QOS);
-                receiver.expect(flow, true);
+                receiver.expectAll(flow, QOS);
             }
             return (stamp, bytes, redelivered) -> {
                 if (bytes != size) {

@@ -64,8 +64,7 @@ final class Batch implements ClientObserver, AutoCloseable {
     Reader addReader(int qos) {
         DeliveryChecker.Receiver receiver = clients.checker().addReceiver("reader", false);
         for (int flow = 0; flow < topology.topics().size(); flow++) {
-            receiver.allow(flow, qos);
-            receiver.expect(flow, true);
+            receiver.expectAll(flow, qos);
         }
         return new Reader(receiver);
     }

@@ -167,6 +167,13 @@ public final class DeliveryChecker {
             }
         }
 
+        /** All messages of the flow must arrive, from the first one. */
+        public Receiver expectAll(int flow, int subscribeQos) {
+            allow(flow, subscribeQos);
+            expect(flow, true);
+            return this;
+        }
+
         /** @return whether this is an expected message that arrived for the first time */
         public boolean arrived(int flow, long sequence, int qos, boolean dup) {
             synchronized (DeliveryChecker.this) {

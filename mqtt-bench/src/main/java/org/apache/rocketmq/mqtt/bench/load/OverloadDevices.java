@@ -4,7 +4,6 @@ package org.apache.rocketmq.mqtt.bench.load;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -12,10 +11,8 @@ import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
 import org.apache.rocketmq.mqtt.bench.load.DeliveryChecker.Receiver;
 import org.apache.rocketmq.mqtt.bench.mqtt.Connect;
-import org.apache.rocketmq.mqtt.bench.mqtt.MqttClient;
 import org.apache.rocketmq.mqtt.bench.mqtt.MqttServers;
 import org.apache.rocketmq.mqtt.bench.mqtt.Publish;
-import org.apache.rocketmq.mqtt.bench.mqtt.SessionClient;
 import org.apache.rocketmq.mqtt.bench.mqtt.Stamp;
 
 /**
@@ -28,21 +25,31 @@ final class OverloadDevices implements AutoCloseable {
 
     final LongAdder delivered = new LongAdder();
     final LongAdder failedConnects = new LongAdder();
-    final LongAdder lostConnections = new LongAdder();
+
     private final LongAdder returned = new LongAdder();
     private final LongAccumulator latest = new LongAccumulator(Math::max, 0);
     private final int run = ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);
     private final ContinuityChecker checker = new ContinuityChecker();
     private final List<Device> devices = new ArrayList<>();
     private final int qos;
+    private int disconnectsTaken;
     private volatile Semaphore connecting = new Semaphore(0);
 
     OverloadDevices(MqttServers servers, Options options) {
         qos = options.number("qos");
         String prefix = options.get("first") + "/" + options.fleetName() + "/";
         for (int i = 0; i < options.number("n"); i++) {
-            devices.add(new Device(servers, options, prefix, i));
+            Publish will = new Publish(prefix + i + "/will", 1, false, new Stamp(run, 0, 0, 0), Stamp.BYTES);
+            Connect connect = servers.connect(prefix.replace('/', '-') + i, options.number("keep-alive"), false);
+            devices.add(new Device(servers, connect.withWill(will), options.number("inflight"), prefix + i + "/cmd"));
         }
+    }
+
+    /** Since the last call. */
+    long takeLostConnections() {
+        int before = disconnectsTaken;
+        disconnectsTaken = checker.disconnects();
+        return disconnectsTaken - before;
     }
 
     int size() {
@@ -57,7 +64,7 @@ final class OverloadDevices implements AutoCloseable {
             if (!connecting.tryAcquire(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
                 break;
             }
-            device.isAway = true;
+            device.leaving = true;
             device.mqtt.subscribe(device.topic, qos); // most firmware subscribes after each CONNACK
             device.mqtt.connect();
         }
@@ -68,16 +75,7 @@ final class OverloadDevices implements AutoCloseable {
 
     /** Closes the sockets of the devices from this index on, without DISCONNECT. */
     void breakLinks(int first) {
-        leave(first, false);
-    }
-
-    private void leave(int first, boolean withDisconnect) {
-        List<Device> leaving = devices.subList(first, size());
-        leaving.forEach(device -> device.isAway = true);
-        leaving.stream()
-                .map(device -> device.mqtt.leave(withDisconnect))
-                .toList()
-                .forEach(CompletableFuture::join);
+        StayingClient.leave(devices.subList(first, size()), false);
     }
 
     /** The first devices take turns; their number is even. */
@@ -103,28 +101,19 @@ final class OverloadDevices implements AutoCloseable {
 
     @Override
     public void close() {
-        leave(0, true);
+        StayingClient.leave(devices, true);
     }
 
-    private final class Device implements SessionClient.Listener {
-        private final String id;
+    private final class Device extends StayingClient {
         private final String topic;
         private final int flow;
         private final Receiver receiver;
-        private final MqttClient mqtt;
-        private volatile boolean isAway;
 
-        Device(MqttServers servers, Options options, String prefix, int index) {
-            id = prefix.replace('/', '-') + index;
-            topic = prefix + index + "/cmd";
+        Device(MqttServers servers, Connect connect, int window, String topic) {
+            super(servers, devices.size(), connect, window, checker);
+            this.topic = topic;
             flow = checker.deliveries.addFlow(qos, true);
-            receiver = checker.deliveries.addReceiver(id, false);
-            receiver.allow(flow, qos);
-            receiver.expect(flow, true);
-            Publish will = new Publish(prefix + index + "/will", 1, false, new Stamp(run, 0, 0, 0), Stamp.BYTES);
-            Connect connect =
-                    servers.connect(id, options.number("keep-alive"), false).withWill(will);
-            mqtt = new MqttClient(servers, index, () -> index, () -> connect, options.number("inflight"), this);
+            receiver = checker.deliveries.addReceiver(id, false).expectAll(flow, qos);
         }
 
         Publish next(long dueNanos) {
@@ -134,11 +123,9 @@ final class OverloadDevices implements AutoCloseable {
 
         @Override
         public void subscribed(String filter, int granted) {
-            if (granted >= SessionChecker.REFUSED) {
-                checker.found("subscriptions refused", id);
-            }
-            if (isAway) {
-                isAway = false;
+            super.subscribed(filter, granted);
+            if (leaving) {
+                leaving = false;
                 returned.increment();
                 connecting.release();
             }
@@ -150,14 +137,6 @@ final class OverloadDevices implements AutoCloseable {
         }
 
         @Override
-        public void disconnected(String reason) {
-            if (!isAway) {
-                lostConnections.increment();
-                checker.disconnected(id, reason);
-            }
-        }
-
-        @Override
         public void received(int packetId, int receivedQos, boolean dup, boolean retained, ByteBuf payload) {
             Stamp stamp = payload.readableBytes() == PAYLOAD_BYTES ? Stamp.ofRun(payload, run) : null;
             if (stamp == null) {
@@ -166,23 +145,6 @@ final class OverloadDevices implements AutoCloseable {
                 latest.accumulate(System.nanoTime() - stamp.dueNanos());
                 delivered.increment();
             }
-        }
-
-        @Override
-        public void acknowledged(Publish message) {
-            checker.deliveries.acknowledged(
-                    message.stamp().flow(), message.stamp().sequence());
-        }
-
-        @Override
-        public void withdrawn(Publish message, String reason) {
-            checker.deliveries.withdrawn(message.stamp().flow());
-            checker.found("messages " + reason, id);
-        }
-
-        @Override
-        public void violated(String how) {
-            checker.found("times " + how, id);
         }
     }
 }

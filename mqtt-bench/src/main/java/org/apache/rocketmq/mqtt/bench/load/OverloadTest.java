@@ -143,7 +143,7 @@ public record OverloadTest() implements Scenario {
             var row = Report.map("step", step, "offered", offered, "per_second", Math.round(perSecond));
             row.put("longest_ms", longestMillis);
             row.put("failed_connects", devices.failedConnects.sumThenReset());
-            row.put("lost_connections", devices.lostConnections.sumThenReset());
+            row.put("lost_connections", devices.takeLostConnections());
             report.row("steps", row);
             if (isVerbose) {
                 System.err.println(row);

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.bench.load;
 
-import io.netty.buffer.Unpooled;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
@@ -113,34 +111,20 @@ public final class RocketMqClients implements AutoCloseable {
 
     /** A message of one byte tests the queue. */
     private void received(MessageExt message) {
-        SessionClient.Listener subscriber = subscribers.get(message.getQueueId());
+
         if (message.getBody().length == 1) {
             ready.add(message.getQueueId());
-        } else if (subscriber != null) {
-            subscriber.received(0, 1, false, false, Unpooled.wrappedBuffer(message.getBody()));
+        } else {
+            SdkClient.deliver(message, subscribers.get(message.getQueueId()));
         }
     }
 
-    private final class Client implements SessionClient {
+    private final class Client extends SdkClient {
         private final MessageQueue queue;
-        private final SessionClient.Listener events;
-        private final Map<String, Integer> filters = new ConcurrentHashMap<>();
 
         Client(MessageQueue queue, SessionClient.Listener events) {
+            super(events, filter -> subscribers.put(queue.getQueueId(), events));
             this.queue = queue;
-            this.events = events;
-        }
-
-        @Override
-        public void connect() {
-            events.connected(false);
-            filters.forEach(events::subscribed);
-        }
-
-        @Override
-        public void subscribe(String filter, int qos) {
-            filters.put(filter, qos);
-            subscribers.put(queue.getQueueId(), events);
         }
 
         @Override
@@ -163,8 +147,7 @@ public final class RocketMqClients implements AutoCloseable {
 
                 @Override
                 public void onException(Throwable e) {
-                    events.withdrawn(message, e.toString());
-                    events.violated("failed to send: " + e);
+                    failed(message, e);
                 }
             };
             try {
@@ -172,11 +155,6 @@ public final class RocketMqClients implements AutoCloseable {
             } catch (Exception e) {
                 callback.onException(e);
             }
-        }
-
-        @Override
-        public CompletableFuture<Void> disconnect() {
-            return CompletableFuture.completedFuture(null);
         }
     }
 

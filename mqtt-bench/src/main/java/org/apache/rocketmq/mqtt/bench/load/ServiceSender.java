@@ -7,11 +7,10 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.bench.mqtt.Publish;
-import org.apache.rocketmq.mqtt.bench.mqtt.SessionClient;
 import org.jspecify.annotations.Nullable;
 
 /** One thread of a backend service. It sends a message when the send of the previous one has returned. */
-final class ServiceSender implements SessionClient {
+final class ServiceSender extends SdkClient {
 
     /** Returns when the message is stored. */
     interface Send {
@@ -19,7 +18,7 @@ final class ServiceSender implements SessionClient {
     }
 
     private final Send send;
-    private final Listener events;
+
     private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
             1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), new ThreadPoolExecutor.DiscardPolicy());
 
@@ -27,18 +26,10 @@ final class ServiceSender implements SessionClient {
     private volatile @Nullable Thread publishing;
 
     ServiceSender(Send send, Listener events) {
+        super(events, filter -> {
+            throw new UnsupportedOperationException("a service only sends");
+        });
         this.send = send;
-        this.events = events;
-    }
-
-    @Override
-    public void connect() {
-        events.connected(false);
-    }
-
-    @Override
-    public void subscribe(String filter, int qos) {
-        throw new UnsupportedOperationException("a service only sends");
     }
 
     @Override
@@ -59,8 +50,7 @@ final class ServiceSender implements SessionClient {
                 send.send(message);
                 events.acknowledged(message);
             } catch (Exception e) {
-                events.withdrawn(message, e.toString());
-                events.violated("failed to send: " + e);
+                failed(message, e);
             }
         }
         publishing = null;

@@ -1,12 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.bench.load;
 
-import io.netty.buffer.Unpooled;
-import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
@@ -17,7 +13,6 @@ import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.bench.mqtt.Publish;
 import org.apache.rocketmq.mqtt.bench.mqtt.SessionClient;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The RocketMQ topic of a backend service, with a producer and a push consumer that have the SDK's default settings, except
@@ -69,54 +64,18 @@ final class ServiceTopic implements AutoCloseable {
         consumer.registerMessageListener((MessageListenerConcurrently) (messages, context) -> {
             for (MessageExt message : messages) {
                 if (message.getBornTimestamp() >= startMillis) { // the others are of earlier runs
-                    received(message);
+                    SdkClient.deliver(message, byMqttTopic.get(String.valueOf(message.getProperty(MQTT_TOPIC))));
                 }
             }
             return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
         });
         consumer.start();
-        return (index, node, id, clean, events) -> new Subscriber(events);
-    }
-
-    private void received(MessageExt message) {
-        SessionClient.Listener subscriber = byMqttTopic.get(String.valueOf(message.getProperty(MQTT_TOPIC)));
-        if (subscriber != null) {
-            subscriber.received(0, 1, false, false, Unpooled.wrappedBuffer(message.getBody()));
-        }
+        return (index, node, id, clean, events) -> new SdkClient(events, filter -> byMqttTopic.put(filter, events));
     }
 
     @Override
     public void close() {
         consumer.shutdown();
         producer.shutdown();
-    }
-
-    private final class Subscriber implements SessionClient {
-        private final Listener events;
-        private final Map<String, Integer> filters = new HashMap<>();
-
-        Subscriber(Listener events) {
-            this.events = events;
-        }
-
-        @Override
-        public void connect() {
-            events.connected(false);
-            filters.forEach(events::subscribed);
-        }
-
-        @Override
-        public void subscribe(String filter, int qos) {
-            filters.put(filter, qos);
-            byMqttTopic.put(filter, events);
-        }
-
-        @Override
-        public void publish(Supplier<@Nullable Publish> next, int most) {}
-
-        @Override
-        public CompletableFuture<Void> disconnect() {
-            return CompletableFuture.completedFuture(null);
-        }
     }
 }

@@ -50,10 +50,7 @@ final class SharedLoad implements AutoCloseable {
                 checker);
         window = new DeliveryWindow(publishers, topics, 1, options.number("inflight"));
         receiver = checker.addReceiver(name, false);
-        IntStream.range(0, topics).forEach(flow -> {
-            receiver.allow(flow, qos);
-            receiver.expect(flow, true);
-        });
+        IntStream.range(0, topics).forEach(flow -> receiver.expectAll(flow, qos));
         members = IntStream.range(0, Math.max(1, group))
                 .mapToObj(i -> new Member(servers, i, clean))
                 .toList();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.bench.load;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.rocketmq.mqtt.bench.mqtt.Connect;
@@ -18,12 +19,14 @@ abstract class StayingClient implements SessionClient.Listener {
     private final ContinuityChecker checker;
     private final AtomicInteger unanswered = new AtomicInteger();
     private volatile String failure = "no answer";
-    private volatile boolean leaving;
 
-    StayingClient(MqttServers servers, int index, Connect connect, ContinuityChecker checker) {
+    /** The end of its connection is no fault meanwhile. */
+    volatile boolean leaving;
+
+    StayingClient(MqttServers servers, int index, Connect connect, int window, ContinuityChecker checker) {
         this.id = connect.clientId();
         this.checker = checker;
-        this.mqtt = new MqttClient(servers, index, () -> index, () -> connect, LoadClients.UNLIMITED, this);
+        this.mqtt = new MqttClient(servers, index, () -> index, () -> connect, window, this);
     }
 
     /** At least once, before it connects. */
@@ -40,18 +43,22 @@ abstract class StayingClient implements SessionClient.Listener {
         return failure;
     }
 
-    final CompletableFuture<Void> leave(boolean withDisconnect) {
-        leaving = true;
-        return mqtt.leave(withDisconnect);
+    /** Returns when their connections have ended. */
+    static void leave(List<? extends StayingClient> clients, boolean withDisconnect) {
+        clients.forEach(client -> client.leaving = true);
+        clients.stream()
+                .map(client -> client.mqtt.leave(withDisconnect))
+                .toList()
+                .forEach(CompletableFuture::join);
     }
 
     @Override
-    public final void failed(String reason) {
+    public void failed(String reason) {
         failure = reason;
     }
 
     @Override
-    public final void subscribed(String filter, int granted) {
+    public void subscribed(String filter, int granted) {
         if (granted >= SessionChecker.REFUSED) {
             checker.found("subscriptions refused", filter);
         }

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -119,7 +118,11 @@ public final class StayingDevices implements AutoCloseable {
         Flow flow = new Flow(checker.deliveries.addFlow(qos, true), topics + "cmd", qos, publisher);
         flows.add(flow);
         StayingClient device = new Subscriber(
-                connect, receiver(connect.clientId(), connect.clean(), flow), busy ? Step::ofBusy : Step::ofOthers);
+                connect,
+                checker.deliveries
+                        .addReceiver(connect.clientId(), connect.clean())
+                        .expectAll(flow.number, 2),
+                busy ? Step::ofBusy : Step::ofOthers);
         device.subscribe(busy && kind % 5 == 0 ? topics + "+" : flow.topic);
         device.mqtt.handlingFor(busy && kind % 2 == 0 ? DEVICE_HANDLING_MILLIS : 0);
         clients.add(device);
@@ -130,7 +133,8 @@ public final class StayingDevices implements AutoCloseable {
         Flow flow = new Flow(
                 checker.deliveries.addFlow(qos, ordered), "stay/" + prefix + name, qos, 2 * ofGroups.size() + 1);
         ofGroups.add(flow);
-        Receiver group = receiver("group " + prefix + name, false, flow);
+        Receiver group =
+                checker.deliveries.addReceiver("group " + prefix + name, false).expectAll(flow.number, 2);
         for (int i = 0; i < MEMBERS; i++) {
             StayingClient member = new Subscriber(connectOf(name + "-" + i, i), group, Step::ofMembers);
             member.subscribe((ordered ? "$oshare/" : "$share/") + prefix + name + "/" + flow.topic);
@@ -149,13 +153,6 @@ public final class StayingDevices implements AutoCloseable {
 
     private String wills() {
         return "stay/" + prefix + "wills/";
-    }
-
-    private Receiver receiver(String name, boolean clean, Flow flow) {
-        Receiver receiver = checker.deliveries.addReceiver(name, clean);
-        receiver.allow(flow.number, 2);
-        receiver.expect(flow.number, true);
-        return receiver;
     }
 
     /** Returns when all have subscribed. The watcher is last, since an attempt to connect that times out has a will. */
@@ -277,7 +274,7 @@ public final class StayingDevices implements AutoCloseable {
         for (Flow flow : ofBusy) {
             StayingClient device = clients.get(flow.publisher);
             checker.dropped(device.id);
-            device.leave(false).join();
+            StayingClient.leave(List.of(device), false);
         }
         unused = Pacer.await(quietSeconds, checker::noticesDue, () -> checker.noticesDue() == 0);
     }
@@ -297,8 +294,8 @@ public final class StayingDevices implements AutoCloseable {
 
     @Override
     public void close() {
-        watcher.leave(true).join();
-        clients.stream().map(client -> client.leave(true)).toList().forEach(CompletableFuture::join);
+        StayingClient.leave(List.of(watcher), true);
+        StayingClient.leave(clients, true);
     }
 
     private final class Subscriber extends StayingClient {
@@ -306,7 +303,7 @@ public final class StayingDevices implements AutoCloseable {
         private final Function<Step, Pauses> pauses;
 
         Subscriber(Connect connect, Receiver receiver, Function<Step, Pauses> pauses) {
-            super(servers, clients.size(), connect, checker);
+            super(servers, clients.size(), connect, LoadClients.UNLIMITED, checker);
             this.receiver = receiver;
             this.pauses = pauses;
         }
@@ -327,7 +324,12 @@ public final class StayingDevices implements AutoCloseable {
     /** It speaks MQTT 3.1.1, so that each message has its topic. */
     private final class Watcher extends StayingClient {
         Watcher() {
-            super(servers, 0, servers.connect(prefix + "watcher", keepAliveSeconds, true), checker);
+            super(
+                    servers,
+                    0,
+                    servers.connect(prefix + "watcher", keepAliveSeconds, true),
+                    LoadClients.UNLIMITED,
+                    checker);
         }
 
         @Override
