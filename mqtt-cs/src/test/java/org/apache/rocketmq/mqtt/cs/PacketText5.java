@@ -7,8 +7,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.Objects;
+import org.apache.rocketmq.mqtt.common.wire.ServerPacket;
 
 /**
  * Describes the packets that the gateway sends to an MQTT 5.0 client as text, such as {@code CONNACK 0x00 present},
@@ -17,14 +17,9 @@ import java.util.TreeMap;
  */
 public final class PacketText5 {
 
-    private static final String[] TYPES = {
-        "RESERVED", "CONNECT", "CONNACK", "PUBLISH", "PUBACK", "PUBREC", "PUBREL", "PUBCOMP",
-        "SUBSCRIBE", "SUBACK", "UNSUBSCRIBE", "UNSUBACK", "PINGREQ", "PINGRESP", "DISCONNECT", "AUTH"
-    };
+    private final ServerPacket in;
 
-    private final ByteBuffer in;
-
-    private PacketText5(ByteBuffer in) {
+    private PacketText5(ServerPacket in) {
         this.in = in;
     }
 
@@ -52,139 +47,93 @@ public final class PacketText5 {
         ByteBuffer all = ByteBuffer.wrap(packets);
         List<String> described = new ArrayList<>();
         while (all.hasRemaining()) {
-            int first = all.get() & 0xFF;
-            int length = variable(all);
-            described.add(new PacketText5(all.slice(all.position(), length)).describe(first));
-            all.position(all.position() + length);
+            described.add(
+                    new PacketText5(Objects.requireNonNull(ServerPacket.take(all), "a partial packet")).describe());
         }
         return described;
     }
 
-    private String describe(int first) {
-        String type = TYPES[first >> 4];
+    private String describe() {
+        String type = ServerPacket.name(in.type());
         String described = type
                 + switch (type) {
                     case "CONNACK" -> connAck();
-                    case "PUBLISH" -> publish(first & 0x0F);
-                    case "PUBACK", "PUBREC", "PUBREL", "PUBCOMP" -> " " + twoBytes() + reasonCode() + properties();
+                    case "PUBLISH" -> publish(in.flags());
+                    case "PUBACK", "PUBREC", "PUBREL", "PUBCOMP" -> " " + in.u16() + reasonCode() + properties();
                     case "SUBACK", "UNSUBACK" -> codes();
                     case "DISCONNECT", "AUTH" -> reasonCode() + properties();
                     case "PINGRESP" -> "";
                     default -> throw new AssertionError(type + " from the gateway");
                 };
-        assertThat(in.remaining()).as("bytes behind " + described).isZero();
+        assertThat(in.body().remaining()).as("bytes behind " + described).isZero();
         return described;
     }
 
     private String connAck() {
-        int flags = oneByte();
+        int flags = in.u8();
         assertThat(flags).as("flags of CONNACK").isBetween(0, 1);
         return reasonCode() + (flags == 1 ? " present" : "") + properties();
     }
 
     private String publish(int flags) {
         int qos = flags >> 1 & 3;
-        String topic = text();
-        String id = qos == 0 ? "" : " id=" + twoBytes();
+        String topic = in.text();
+        String id = qos == 0 ? "" : " id=" + in.u16();
         String properties = properties();
         return " q" + qos + id + ((flags & 8) == 0 ? "" : " dup") + ((flags & 1) == 0 ? "" : " retain") + " " + topic
-                + " " + rest() + properties;
+                + " " + new String(in.rest(), StandardCharsets.UTF_8) + properties;
     }
 
     private String codes() {
-        String id = " " + twoBytes();
+        String id = " " + in.u16();
         String properties = properties();
         List<String> codes = new ArrayList<>();
-        while (in.hasRemaining()) {
+        while (in.body().hasRemaining()) {
             codes.add(reasonCode().trim());
         }
         return id + " " + codes + properties;
     }
 
     private String reasonCode() {
-        return String.format(" 0x%02X", in.hasRemaining() ? oneByte() : 0);
+        return String.format(" 0x%02X", in.reasonCode());
     }
 
     private String properties() {
-        if (!in.hasRemaining()) {
+        if (!in.body().hasRemaining()) {
             return "";
         }
-        int length = variable(in);
-        int end = in.position() + length;
-        Map<Integer, List<String>> byIdentifier = new TreeMap<>();
-        while (in.position() < end) {
-            int identifier = variable(in);
-            byIdentifier.computeIfAbsent(identifier, i -> new ArrayList<>()).add(property(identifier));
-        }
-        assertThat(in.position()).as("end of the properties").isEqualTo(end);
-        List<String> inOrder =
-                byIdentifier.values().stream().flatMap(List::stream).toList();
+        List<String> inOrder = new ArrayList<>();
+        in.propertiesAsText().forEach((id, values) -> values.forEach(value -> inOrder.add(nameOf(id) + "=" + value)));
         return inOrder.isEmpty() ? "" : " {" + String.join(", ", inOrder) + "}";
     }
 
-    private String property(int identifier) {
+    private static String nameOf(int identifier) {
         return switch (identifier) {
-            case 0x01 -> "payloadFormat=" + oneByte();
-            case 0x02 -> "messageExpiry=" + fourBytes();
-            case 0x03 -> "contentType=" + text();
-            case 0x08 -> "responseTopic=" + text();
-            case 0x09 -> "correlationData=" + text();
-            case 0x0B -> "subscriptionIdentifier=" + variable(in);
-            case 0x11 -> "sessionExpiry=" + fourBytes();
-            case 0x12 -> "assignedClientIdentifier=" + text();
-            case 0x13 -> "serverKeepAlive=" + twoBytes();
-            case 0x15 -> "authenticationMethod=" + text();
-            case 0x16 -> "authenticationData=" + text();
-            case 0x1A -> "responseInformation=" + text();
-            case 0x1C -> "serverReference=" + text();
-            case 0x1F -> "reasonString=" + text();
-            case 0x21 -> "receiveMaximum=" + twoBytes();
-            case 0x22 -> "topicAliasMaximum=" + twoBytes();
-            case 0x23 -> "topicAlias=" + twoBytes();
-            case 0x24 -> "maximumQos=" + oneByte();
-            case 0x25 -> "retainAvailable=" + oneByte();
-            case 0x26 -> "user=" + text() + ":" + text();
-            case 0x27 -> "maximumPacketSize=" + fourBytes();
-            case 0x28 -> "wildcardSubscriptionAvailable=" + oneByte();
-            case 0x29 -> "subscriptionIdentifiersAvailable=" + oneByte();
-            case 0x2A -> "sharedSubscriptionAvailable=" + oneByte();
+            case 0x01 -> "payloadFormat";
+            case 0x02 -> "messageExpiry";
+            case 0x03 -> "contentType";
+            case 0x08 -> "responseTopic";
+            case 0x09 -> "correlationData";
+            case 0x0B -> "subscriptionIdentifier";
+            case 0x11 -> "sessionExpiry";
+            case 0x12 -> "assignedClientIdentifier";
+            case 0x13 -> "serverKeepAlive";
+            case 0x15 -> "authenticationMethod";
+            case 0x16 -> "authenticationData";
+            case 0x1A -> "responseInformation";
+            case 0x1C -> "serverReference";
+            case 0x1F -> "reasonString";
+            case 0x21 -> "receiveMaximum";
+            case 0x22 -> "topicAliasMaximum";
+            case 0x23 -> "topicAlias";
+            case 0x24 -> "maximumQos";
+            case 0x25 -> "retainAvailable";
+            case 0x26 -> "user";
+            case 0x27 -> "maximumPacketSize";
+            case 0x28 -> "wildcardSubscriptionAvailable";
+            case 0x29 -> "subscriptionIdentifiersAvailable";
+            case 0x2A -> "sharedSubscriptionAvailable";
             default -> throw new AssertionError("property " + identifier + " from the gateway");
         };
-    }
-
-    private int oneByte() {
-        return in.get() & 0xFF;
-    }
-
-    private int twoBytes() {
-        return in.getShort() & 0xFFFF;
-    }
-
-    private long fourBytes() {
-        return in.getInt() & 0xFFFF_FFFFL;
-    }
-
-    private String text() {
-        byte[] text = new byte[twoBytes()];
-        in.get(text);
-        return new String(text, StandardCharsets.UTF_8);
-    }
-
-    private String rest() {
-        byte[] rest = new byte[in.remaining()];
-        in.get(rest);
-        return new String(rest, StandardCharsets.UTF_8);
-    }
-
-    private static int variable(ByteBuffer in) {
-        int value = 0;
-        int shift = 0;
-        int next;
-        do {
-            next = in.get();
-            value |= (next & 0x7F) << shift;
-            shift += 7;
-        } while (next < 0);
-        return value;
     }
 }

@@ -1,7 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher.e2e;
 
-import java.io.ByteArrayInputStream;
+import static org.apache.rocketmq.mqtt.common.wire.ServerPacket.AUTH;
+import static org.apache.rocketmq.mqtt.common.wire.ServerPacket.CONNACK;
+import static org.apache.rocketmq.mqtt.common.wire.ServerPacket.PUBACK;
+import static org.apache.rocketmq.mqtt.common.wire.ServerPacket.PUBCOMP;
+import static org.apache.rocketmq.mqtt.common.wire.ServerPacket.PUBLISH;
+import static org.apache.rocketmq.mqtt.common.wire.ServerPacket.PUBREC;
+import static org.apache.rocketmq.mqtt.common.wire.ServerPacket.PUBREL;
+import static org.apache.rocketmq.mqtt.common.wire.ServerPacket.SUBACK;
+
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -15,6 +23,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.apache.rocketmq.mqtt.common.wire.ServerPacket;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 
 /** An MQTT client that reads one packet at a time, and only acknowledges when the test says so. For one thread. */
@@ -24,11 +33,6 @@ final class PacketClient implements Closeable {
     private static final int USER_AND_PASSWORD = 0xC0;
     private static final int CLEAN_SESSION = 0x02;
     private static final int WILL_OF_QOS_1 = 0x0C;
-
-    private static final int PUBLISH = 3;
-    private static final int PUBREC = 5;
-    private static final int PUBREL = 6;
-    private static final int AUTH = 15;
 
     private final Socket socket;
     private final OutputStream out;
@@ -110,65 +114,43 @@ final class PacketClient implements Closeable {
 
     /** Returns the next packet. */
     Packet receive() throws IOException {
-        int first = in.readUnsignedByte();
-        int length = readVariable(in);
-        byte[] body = new byte[length];
-        in.readFully(body);
-        int type = first >> 4;
-        if (type == AUTH) {
-            return new Packet(
-                    AUTH,
-                    0,
-                    0,
-                    "AUTH" + readProperties(new DataInputStream(new ByteArrayInputStream(body, 1, length - 1))));
+        ServerPacket packet = ServerPacket.read(in);
+        if (packet.type() == AUTH) {
+            int unused = packet.reasonCode();
+            return new Packet(AUTH, 0, 0, "AUTH" + readProperties(packet));
         }
-        return type == PUBLISH ? publish(first, body) : other(type, body);
+        return packet.type() == PUBLISH ? publish(packet) : other(packet.type(), packet.rest());
     }
 
-    private Packet publish(int first, byte[] body) throws IOException {
-        DataInputStream fields = new DataInputStream(new ByteArrayInputStream(body));
-        int qos = (first >> 1) & 3;
-        String topic = fields.readUTF();
-        int id = qos == 0 ? 0 : fields.readUnsignedShort();
-        String properties = isMqtt5 ? readProperties(fields) : "";
-        String payload = new String(fields.readAllBytes(), StandardCharsets.UTF_8);
-        String flags = ((first & 8) == 0 ? "" : "again ") + ((first & 1) == 0 ? "" : "retained ");
+    private Packet publish(ServerPacket packet) {
+        int qos = (packet.flags() >> 1) & 3;
+        String topic = packet.text();
+        int id = qos == 0 ? 0 : packet.u16();
+        String properties = isMqtt5 ? readProperties(packet) : "";
+        String payload = new String(packet.rest(), StandardCharsets.UTF_8);
+        String flags = ((packet.flags() & 8) == 0 ? "" : "again ") + ((packet.flags() & 1) == 0 ? "" : "retained ");
         return new Packet(PUBLISH, qos, id, "PUBLISH qos=" + qos + " " + flags + topic + properties + " " + payload);
     }
 
     /** Shows the properties of a PUBLISH or AUTH, sorted by name, and user properties in their order. */
-    private static String readProperties(DataInputStream fields) throws IOException {
-        int length = readVariable(fields);
-        DataInputStream all = new DataInputStream(new ByteArrayInputStream(fields.readNBytes(length)));
+    private static String readProperties(ServerPacket packet) {
         Map<String, String> shown = new TreeMap<>();
-        while (all.available() > 0) {
-            int id = all.readUnsignedByte();
+        packet.propertiesAsText().forEach((id, values) -> {
+            String last = values.get(values.size() - 1);
             switch (id) {
-                case 0x01 -> shown.put("format", "" + all.readUnsignedByte());
-                case 0x02 -> shown.put("expires", "" + (all.readInt() != 0)); // the number depends on the time
-                case 0x03 -> shown.put("type", all.readUTF());
-                case 0x08 -> shown.put("response", all.readUTF());
-                case 0x09 -> shown.put("correlation", all.readUTF());
-                case 0x0B -> shown.put("subscription", "" + readVariable(all));
-                case 0x15 -> shown.put("method", all.readUTF());
-                case 0x16 -> shown.put("data", all.readUTF());
-                case 0x26 -> shown.merge("user", all.readUTF() + ":" + all.readUTF(), (one, next) -> one + "," + next);
-                default -> throw new IOException("property " + id + " (expected: one of PUBLISH or AUTH)");
+                case 0x01 -> shown.put("format", last);
+                case 0x02 -> shown.put("expires", "" + !last.equals("0")); // the number depends on the time
+                case 0x03 -> shown.put("type", last);
+                case 0x08 -> shown.put("response", last);
+                case 0x09 -> shown.put("correlation", last);
+                case 0x0B -> shown.put("subscription", last);
+                case 0x15 -> shown.put("method", last);
+                case 0x16 -> shown.put("data", last);
+                case 0x26 -> shown.put("user", String.join(",", values));
+                default -> throw new AssertionError("property " + id + " (expected: one of PUBLISH or AUTH)");
             }
-        }
+        });
         return shown.entrySet().stream().map(property -> " " + property).collect(Collectors.joining());
-    }
-
-    private static int readVariable(DataInputStream from) throws IOException {
-        int value = 0;
-        int shift = 0;
-        int digit;
-        do {
-            digit = from.readUnsignedByte();
-            value |= (digit & 0x7F) << shift;
-            shift += 7;
-        } while (digit >= 0x80);
-        return value;
     }
 
     /** All other packets begin with a packet id or, for CONNACK, two bytes. */
@@ -176,12 +158,9 @@ final class PacketClient implements Closeable {
         int first = body[0] & 0xFF;
         int second = body[1] & 0xFF;
         String text = switch (type) {
-            case 2 -> "CONNACK " + (first == 1 ? "session present " : "") + second;
-            case 4 -> "PUBACK";
-            case PUBREC -> "PUBREC";
-            case PUBREL -> "PUBREL";
-            case 7 -> "PUBCOMP";
-            case 9 -> "SUBACK " + body[body.length - 1];
+            case CONNACK -> "CONNACK " + (first == 1 ? "session present " : "") + second;
+            case PUBACK, PUBREC, PUBREL, PUBCOMP -> ServerPacket.name(type);
+            case SUBACK -> "SUBACK " + body[body.length - 1];
             default -> "packet of type " + type;
         };
         return new Packet(type, 0, (first << 8) | second, text);

@@ -46,7 +46,7 @@ final class OverloadDevices implements AutoCloseable {
     }
 
     /** Since the last call. */
-    long takeLostConnections() {
+    int takeLostConnections() {
         int before = disconnectsTaken;
         disconnectsTaken = checker.disconnects();
         return disconnectsTaken - before;

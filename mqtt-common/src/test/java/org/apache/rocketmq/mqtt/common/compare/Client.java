@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.compare.Action.Option;
 import org.apache.rocketmq.mqtt.common.compare.Action.Verb;
 import org.apache.rocketmq.mqtt.common.compare.Connection.Request;
+import org.apache.rocketmq.mqtt.common.wire.ServerPacket;
 import org.jspecify.annotations.Nullable;
 
 /** One client of a run: it turns actions into packets, and knows the session that the server has to keep for it. */

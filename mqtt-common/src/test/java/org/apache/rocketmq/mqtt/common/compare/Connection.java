@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.apache.rocketmq.mqtt.common.wire.ServerPacket;
 
 /** One connection of a client: its open requests, and the events that it has received. Its run's thread owns it. */
 final class Connection {

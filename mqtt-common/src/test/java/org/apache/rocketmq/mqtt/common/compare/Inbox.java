@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.rocketmq.mqtt.common.compare.Action.Option;
+import org.apache.rocketmq.mqtt.common.wire.ServerPacket;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import jdk.net.ExtendedSocketOptions;
+import org.apache.rocketmq.mqtt.common.wire.ServerPacket;
 
 /** The socket of one connection, with the bytes that are not yet sent or parsed. The thread of its run owns it. */
 final class Link {

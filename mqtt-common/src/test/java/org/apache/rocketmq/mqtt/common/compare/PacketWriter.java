@@ -5,6 +5,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.compare.Action.Option;
+import org.apache.rocketmq.mqtt.common.wire.ServerPacket;
 import org.jspecify.annotations.Nullable;
 
 /** Builds one packet of a client. It shares no code with the gateway, whose mistakes it would repeat. */

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.wire.ServerPacket;
 import org.jspecify.annotations.Nullable;
 
 /** One connection of a script. It reads only while a method waits for a packet. One thread uses it at a time. */
