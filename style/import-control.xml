@@ -168,8 +168,8 @@
     <allow pkg="org.apache.rocketmq.mqtt.common"/>
     <allow pkg="org.apache.rocketmq.mqtt.meta"/>
 
-    <!-- The tables: the only room that knows what they are kept in. -->
-    <subpackage name="state">
+    <!-- The only room that knows what the tables are kept in. -->
+    <subpackage name="state.storage">
       <allow pkg="org.rocksdb"/>
     </subpackage>
 
@@ -178,7 +178,7 @@
       <allow pkg="org.apache.ratis"/>
     </subpackage>
     <subpackage name="client">
-      <allow pkg="org.apache.ratis"/>
+      <allow pkg="org.apache.ratis" local-only="true"/>
     </subpackage>
   </subpackage>
 

@@ -10,11 +10,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.file.WatchedFiles;
-import org.apache.rocketmq.mqtt.common.internal.AccessCopy;
-import org.apache.rocketmq.mqtt.common.internal.AccessFeed;
-import org.apache.rocketmq.mqtt.common.internal.AccessStore;
-import org.apache.rocketmq.mqtt.common.internal.Host;
-import org.apache.rocketmq.mqtt.common.internal.Tenants;
+import org.apache.rocketmq.mqtt.common.internal.access.AccessCopy;
+import org.apache.rocketmq.mqtt.common.internal.access.AccessFeed;
+import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
+import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.model.Network;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
@@ -36,6 +36,8 @@ import org.apache.rocketmq.mqtt.launcher.config.AccessSettings.Method;
 import org.apache.rocketmq.mqtt.launcher.config.AclChoice;
 import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
+import org.apache.rocketmq.mqtt.launcher.process.Launch;
+import org.apache.rocketmq.mqtt.launcher.process.StartException;
 
 /** Creates the configured authenticators and the configured authorizer. */
 final class AccessControl {

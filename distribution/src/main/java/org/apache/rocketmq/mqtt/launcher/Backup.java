@@ -18,6 +18,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.apache.rocketmq.mqtt.common.file.AtomicFile;
 import org.apache.rocketmq.mqtt.launcher.config.HomeFiles;
+import org.apache.rocketmq.mqtt.launcher.process.Folders;
 import org.apache.rocketmq.mqtt.meta.member.MemberFiles;
 
 /**

@@ -4,7 +4,9 @@ package org.apache.rocketmq.mqtt.launcher;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.launcher.process.Launch;
+import org.apache.rocketmq.mqtt.launcher.process.StartException;
 
 /**
  * Waits for the embedded RocketMQ, which starts at the same time as the gateway. Before it is ready, its port may belong

@@ -7,7 +7,7 @@ import java.util.function.Function;
 import org.apache.rocketmq.mqtt.api.access.Bans;
 import org.apache.rocketmq.mqtt.api.history.History;
 import org.apache.rocketmq.mqtt.api.history.Traces;
-import org.apache.rocketmq.mqtt.common.internal.Tenants;
+import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.port.ClientEvents;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.ds.DataServer;

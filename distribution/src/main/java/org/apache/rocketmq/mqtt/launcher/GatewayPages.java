@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.rocketmq.mqtt.common.internal.AccessFeed;
+import org.apache.rocketmq.mqtt.common.internal.access.AccessFeed;
 import org.apache.rocketmq.mqtt.common.port.Peers;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.capability.Finding;
@@ -16,6 +16,8 @@ import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
 import org.apache.rocketmq.mqtt.launcher.admin.MetadataQueries;
 import org.apache.rocketmq.mqtt.launcher.admin.Readiness;
 import org.apache.rocketmq.mqtt.launcher.admin.StatusPage;
+import org.apache.rocketmq.mqtt.launcher.reports.GatewayState;
+import org.apache.rocketmq.mqtt.launcher.storage.StorageHealth;
 import org.apache.rocketmq.mqtt.meta.client.Metadata;
 
 /** Texts of the pages {@code /readyz} and {@code /status} of a gateway, created for each request. */

@@ -12,6 +12,8 @@ import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.launcher.config.BrokerDefaults;
 import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
+import org.apache.rocketmq.mqtt.launcher.process.Launch;
+import org.apache.rocketmq.mqtt.launcher.process.StopSignals;
 import org.apache.rocketmq.mqtt.meta.member.RaftExits;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -4,10 +4,15 @@ package org.apache.rocketmq.mqtt.launcher;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.launcher.admin.AdminServer;
 import org.apache.rocketmq.mqtt.launcher.config.MemberSettings;
 import org.apache.rocketmq.mqtt.launcher.meters.PrometheusMeters;
+import org.apache.rocketmq.mqtt.launcher.process.CommonPool;
+import org.apache.rocketmq.mqtt.launcher.process.Launch;
+import org.apache.rocketmq.mqtt.launcher.process.Listening;
+import org.apache.rocketmq.mqtt.launcher.process.OwnName;
+import org.apache.rocketmq.mqtt.launcher.process.StartException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

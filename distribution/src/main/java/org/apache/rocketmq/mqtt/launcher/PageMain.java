@@ -15,6 +15,8 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.tls.PinnedCertificate;
 import org.apache.rocketmq.mqtt.launcher.config.AdminSettings;
 import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
+import org.apache.rocketmq.mqtt.launcher.process.Commands;
+import org.apache.rocketmq.mqtt.launcher.process.Folders;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;

@@ -11,11 +11,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.concurrent.Callable;
-import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.cs.auth.PasswordHash;
 import org.apache.rocketmq.mqtt.cs.auth.Users;
 import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
 import org.apache.rocketmq.mqtt.launcher.config.HomeFiles;
+import org.apache.rocketmq.mqtt.launcher.process.Commands;
+import org.apache.rocketmq.mqtt.launcher.users.PasswdRequests;
+import org.apache.rocketmq.mqtt.launcher.users.UsersFile;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -27,7 +30,7 @@ import picocli.CommandLine.Parameters;
  * see the arguments of a process. Exit codes: 64 wrong usage, 1 other errors.
  */
 @Command(name = "passwd")
-final class PasswdMain implements Callable<Integer> {
+public final class PasswdMain implements Callable<Integer> {
 
     @Option(names = "-f", paramLabel = "FILE")
     Path path = Path.of("conf/users");

@@ -2,7 +2,7 @@
 package org.apache.rocketmq.mqtt.launcher;
 
 import java.net.InetSocketAddress;
-import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.NoPeers;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
@@ -12,6 +12,7 @@ import org.apache.rocketmq.mqtt.cs.Network;
 import org.apache.rocketmq.mqtt.cs.peer.PeerConnections;
 import org.apache.rocketmq.mqtt.cs.peer.PeerSettings;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
+import org.apache.rocketmq.mqtt.launcher.process.StartException;
 import org.jspecify.annotations.Nullable;
 
 /** The connections to the other gateways of a cluster, if there is one. Only the launcher thread uses it. */

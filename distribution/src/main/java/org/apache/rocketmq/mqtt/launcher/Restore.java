@@ -27,6 +27,8 @@ import java.util.zip.ZipFile;
 import org.apache.rocketmq.mqtt.common.file.AtomicFile;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.launcher.config.HomeFiles;
+import org.apache.rocketmq.mqtt.launcher.process.DataFolder;
+import org.apache.rocketmq.mqtt.launcher.process.Folders;
 import org.apache.rocketmq.mqtt.meta.member.MemberFiles;
 import org.springframework.util.FileSystemUtils;
 

@@ -4,6 +4,8 @@ package org.apache.rocketmq.mqtt.launcher;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
+import org.apache.rocketmq.mqtt.launcher.process.Commands;
+import org.apache.rocketmq.mqtt.launcher.process.Folders;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

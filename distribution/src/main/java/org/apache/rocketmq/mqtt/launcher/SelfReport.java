@@ -10,6 +10,10 @@ import org.apache.rocketmq.mqtt.ds.capability.Finding;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
 import org.apache.rocketmq.mqtt.launcher.admin.Readiness;
 import org.apache.rocketmq.mqtt.launcher.meters.PrometheusMeters;
+import org.apache.rocketmq.mqtt.launcher.reports.AccessReport;
+import org.apache.rocketmq.mqtt.launcher.reports.GatewayState;
+import org.apache.rocketmq.mqtt.launcher.reports.SystemReport;
+import org.apache.rocketmq.mqtt.launcher.storage.StorageHealth;
 import org.slf4j.event.Level;
 
 /** Describes this gateway for the REST API, anew for each request. */

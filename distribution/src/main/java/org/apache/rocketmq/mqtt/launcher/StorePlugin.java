@@ -6,6 +6,8 @@ import java.nio.file.Files;
 import org.apache.rocketmq.mqtt.common.port.Store;
 import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
+import org.apache.rocketmq.mqtt.launcher.process.Launch;
+import org.apache.rocketmq.mqtt.launcher.process.StartException;
 
 /** Creates and starts the class in {@code storeClass}. */
 public final class StorePlugin {

@@ -7,9 +7,10 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.Map;
-import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.ds.broker.memory.MemoryRocketMq;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
+import org.apache.rocketmq.mqtt.launcher.process.Launch;
 import org.apache.rocketmq.mqtt.launcher.warmup.WarmUp;
 
 /**

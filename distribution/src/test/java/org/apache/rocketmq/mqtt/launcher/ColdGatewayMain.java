@@ -2,6 +2,8 @@
 package org.apache.rocketmq.mqtt.launcher;
 
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
+import org.apache.rocketmq.mqtt.launcher.process.CommonPool;
+import org.apache.rocketmq.mqtt.launcher.process.Launch;
 
 /**
  * {@link Gateway#main} without the warm-up, which costs seconds of processor time at each start. The tests of the

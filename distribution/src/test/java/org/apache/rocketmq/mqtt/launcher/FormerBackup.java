@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.apache.rocketmq.mqtt.launcher.process.Folders;
 
 /** Lets the end-to-end tests restore a backup that an earlier release made. */
 public final class FormerBackup {

@@ -14,6 +14,7 @@ import java.util.Set;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.launcher.NameWait.Service;
+import org.apache.rocketmq.mqtt.launcher.process.StartException;
 import org.junit.jupiter.api.Test;
 
 final class NameWaitTest {

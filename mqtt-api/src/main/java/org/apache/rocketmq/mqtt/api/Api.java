@@ -17,8 +17,8 @@ import org.apache.rocketmq.mqtt.api.http.Dispatcher;
 import org.apache.rocketmq.mqtt.api.http.HttpPipeline;
 import org.apache.rocketmq.mqtt.api.http.Route;
 import org.apache.rocketmq.mqtt.api.signin.People;
-import org.apache.rocketmq.mqtt.common.internal.Host;
-import org.apache.rocketmq.mqtt.common.internal.Tenants;
+import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.jspecify.annotations.Nullable;
 
 /**

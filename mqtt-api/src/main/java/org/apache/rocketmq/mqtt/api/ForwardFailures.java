@@ -7,9 +7,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
 import org.apache.rocketmq.mqtt.api.cluster.Operation;
-import org.apache.rocketmq.mqtt.common.internal.Forward;
-import org.apache.rocketmq.mqtt.common.internal.StoredForwards;
-import org.apache.rocketmq.mqtt.common.internal.Tenants;
+import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
+import org.apache.rocketmq.mqtt.common.internal.state.Forward;
+import org.apache.rocketmq.mqtt.common.internal.state.StoredForwards;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the forwards that fail or do not run. Unlike the list of forwards, it asks no broker. */

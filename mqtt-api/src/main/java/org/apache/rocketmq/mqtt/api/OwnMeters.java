@@ -6,8 +6,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.mqtt.api.chart.Reading;
 import org.apache.rocketmq.mqtt.api.report.SystemSource.Counters;
-import org.apache.rocketmq.mqtt.common.internal.BacklogCounter;
-import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.backlog.BacklogCounter;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
 
 /** Reads the meters of this gateway for the charts. Safe for any thread. */
 final class OwnMeters {

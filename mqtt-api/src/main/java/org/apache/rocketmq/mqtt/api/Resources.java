@@ -74,10 +74,10 @@ import org.apache.rocketmq.mqtt.api.resource.system.FrontResource;
 import org.apache.rocketmq.mqtt.api.resource.system.SystemResource;
 import org.apache.rocketmq.mqtt.api.signin.People;
 import org.apache.rocketmq.mqtt.api.subscription.Waits;
-import org.apache.rocketmq.mqtt.common.internal.AccessStore;
-import org.apache.rocketmq.mqtt.common.internal.Host;
-import org.apache.rocketmq.mqtt.common.internal.PublishStore;
-import org.apache.rocketmq.mqtt.common.internal.Tenants;
+import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
+import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.store.PublishStore;
 import org.jspecify.annotations.Nullable;
 
 /** Creates all resources, some of which share their questions to other gateways. */

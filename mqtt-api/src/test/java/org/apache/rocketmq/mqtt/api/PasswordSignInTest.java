@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import org.apache.rocketmq.mqtt.api.access.Operator;
 import org.apache.rocketmq.mqtt.api.ctl.Ctl;
-import org.apache.rocketmq.mqtt.common.internal.AccessFeed;
+import org.apache.rocketmq.mqtt.common.internal.access.AccessFeed;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs;
 
-import org.apache.rocketmq.mqtt.common.internal.PlainText;
+import org.apache.rocketmq.mqtt.common.internal.codec.PlainText;
 
 /** Makes names from clients safe for the log: limits their length and replaces line breaks and control characters. */
 public final class LogText {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs;
 
-import org.apache.rocketmq.mqtt.common.internal.RefusedConnection;
-import org.apache.rocketmq.mqtt.common.internal.TrafficObserver;
+import org.apache.rocketmq.mqtt.common.internal.port.RefusedConnection;
+import org.apache.rocketmq.mqtt.common.internal.port.TrafficObserver;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 

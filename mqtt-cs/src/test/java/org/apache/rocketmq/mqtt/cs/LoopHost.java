@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
-import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
 
 /** The system's host, but its timers run on an event loop whose clock the test moves. */
 record LoopHost(ScheduledExecutorService loop, LongSupplier skewMillis) implements Host {

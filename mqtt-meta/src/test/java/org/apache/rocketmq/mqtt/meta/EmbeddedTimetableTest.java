@@ -3,7 +3,7 @@ package org.apache.rocketmq.mqtt.meta;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import org.apache.rocketmq.mqtt.common.internal.Timetable;
+import org.apache.rocketmq.mqtt.common.internal.timetable.Timetable;
 import org.apache.rocketmq.mqtt.common.port.TimetableContract;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;

@@ -7,7 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.Meters;
@@ -20,7 +20,6 @@ import org.apache.rocketmq.mqtt.cs.auth.AuthFiles;
 import org.apache.rocketmq.mqtt.cs.peer.PeerSettings;
 import org.apache.rocketmq.mqtt.cs.transport.Transports;
 import org.apache.rocketmq.mqtt.ds.broker.trial.ClusterInspection;
-import org.apache.rocketmq.mqtt.launcher.NodeSearch;
 import org.apache.rocketmq.mqtt.launcher.Plugin;
 import org.apache.rocketmq.mqtt.launcher.config.AccessSettings;
 import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
@@ -29,6 +28,7 @@ import org.apache.rocketmq.mqtt.launcher.config.FrontProcessSettings;
 import org.apache.rocketmq.mqtt.launcher.config.MemberSettings;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
 import org.apache.rocketmq.mqtt.launcher.meters.PrometheusMeters;
+import org.apache.rocketmq.mqtt.launcher.process.NodeSearch;
 
 /**
  * Reads each file that the configuration names and that can stop a start, with the code of the start. Writes nothing, and

@@ -3,9 +3,9 @@ package org.apache.rocketmq.mqtt.launcher.config;
 
 import java.util.List;
 import java.util.function.Function;
-import org.apache.rocketmq.mqtt.common.internal.BacklogLimits;
-import org.apache.rocketmq.mqtt.common.internal.FilterLimits;
-import org.apache.rocketmq.mqtt.common.internal.Timetable;
+import org.apache.rocketmq.mqtt.common.internal.backlog.BacklogLimits;
+import org.apache.rocketmq.mqtt.common.internal.backlog.FilterLimits;
+import org.apache.rocketmq.mqtt.common.internal.timetable.Timetable;
 import org.apache.rocketmq.mqtt.cs.access.AutoSubscriptions;
 import org.apache.rocketmq.mqtt.ds.event.ReceiptDesk;
 import org.apache.rocketmq.mqtt.ds.replay.ReplaySettings;

@@ -9,7 +9,7 @@ import org.apache.rocketmq.mqtt.amqp.mapping.Addresses;
 import org.apache.rocketmq.mqtt.amqp.mapping.HeaderValues;
 import org.apache.rocketmq.mqtt.amqp.topology.Exchange;
 import org.apache.rocketmq.mqtt.amqp.topology.Topology;
-import org.apache.rocketmq.mqtt.common.internal.Binding;
+import org.apache.rocketmq.mqtt.common.internal.queue.Binding;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the key and the arguments of a method that adds or removes a binding. */

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import org.apache.rocketmq.mqtt.amqp.codec.ReplyCode;
 import org.apache.rocketmq.mqtt.amqp.mapping.AmqpMessage;
 import org.apache.rocketmq.mqtt.amqp.mapping.DeathHeaders;
-import org.apache.rocketmq.mqtt.common.internal.TenantMessages;
+import org.apache.rocketmq.mqtt.common.internal.topic.TenantMessages;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 import org.apache.rocketmq.mqtt.cs.group.QueueMember;

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.amqp.codec.ReplyCode;
 import org.apache.rocketmq.mqtt.amqp.topology.Exchange;
 import org.apache.rocketmq.mqtt.amqp.topology.Topology;
-import org.apache.rocketmq.mqtt.common.internal.Binding;
-import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
+import org.apache.rocketmq.mqtt.common.internal.access.QuotaKind;
+import org.apache.rocketmq.mqtt.common.internal.queue.Binding;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.QueueAction;
 import org.apache.rocketmq.mqtt.cs.compat.Formats;
 

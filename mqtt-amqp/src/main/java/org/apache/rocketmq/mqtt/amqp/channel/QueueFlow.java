@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.amqp.codec.ReplyCode;
-import org.apache.rocketmq.mqtt.common.internal.Binding;
-import org.apache.rocketmq.mqtt.common.internal.NamedQueues;
+import org.apache.rocketmq.mqtt.common.internal.queue.Binding;
+import org.apache.rocketmq.mqtt.common.internal.queue.NamedQueues;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.QueueAction;
 import org.apache.rocketmq.mqtt.cs.group.QueueRequest;
 

@@ -12,9 +12,9 @@ import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.amqp.topology.Exchange;
 import org.apache.rocketmq.mqtt.amqp.topology.Exchanges;
 import org.apache.rocketmq.mqtt.amqp.topology.Topology;
-import org.apache.rocketmq.mqtt.common.internal.Binding;
-import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
-import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
+import org.apache.rocketmq.mqtt.common.internal.queue.Binding;
+import org.apache.rocketmq.mqtt.common.internal.queue.QueueDefinition;
 
 /**
  * Changes exchanges and their links for one connection, and lets the queues follow. If a gateway fails in between, the

@@ -2,8 +2,8 @@
 package org.apache.rocketmq.mqtt.amqp.channel;
 
 import org.apache.rocketmq.mqtt.amqp.codec.ReplyCode;
-import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
-import org.apache.rocketmq.mqtt.common.internal.MemoryBudget.Use;
+import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
+import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget.Use;
 
 /** Counts the uncommitted messages of one connection in the gateway's memory budget. Event loop only. */
 public final class TransactionMemory {

@@ -3,7 +3,7 @@ package org.apache.rocketmq.mqtt.amqp.codec;
 
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.amqp.mapping.ShortStrings;
-import org.apache.rocketmq.mqtt.common.internal.PlainText;
+import org.apache.rocketmq.mqtt.common.internal.codec.PlainText;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 
 /** An error that the client is told when its channel or connection is closed. Has no stack trace. */

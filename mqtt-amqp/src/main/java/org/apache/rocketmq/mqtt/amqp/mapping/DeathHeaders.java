@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.apache.rocketmq.mqtt.common.internal.QueuePolicy;
+import org.apache.rocketmq.mqtt.common.internal.queue.QueuePolicy;
 
 /** Makes the dead letter of a message, with the headers in which RabbitMQ records why and where it was given up. */
 public final class DeathHeaders {

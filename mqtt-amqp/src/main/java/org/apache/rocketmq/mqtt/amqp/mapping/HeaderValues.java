@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.apache.rocketmq.mqtt.common.internal.Binding;
-import org.apache.rocketmq.mqtt.common.internal.Codec;
-import org.apache.rocketmq.mqtt.common.internal.RoutedMessage;
+import org.apache.rocketmq.mqtt.common.internal.codec.Codec;
+import org.apache.rocketmq.mqtt.common.internal.queue.Binding;
+import org.apache.rocketmq.mqtt.common.internal.queue.RoutedMessage;
 import org.apache.rocketmq.mqtt.common.runtime.Sha256;
 import org.jspecify.annotations.Nullable;
 

@@ -4,8 +4,8 @@ package org.apache.rocketmq.mqtt.amqp.mapping;
 import com.rabbitmq.client.AMQP.BasicProperties;
 import java.util.Map;
 import java.util.Set;
-import org.apache.rocketmq.mqtt.common.internal.AmqpProperty;
-import org.apache.rocketmq.mqtt.common.internal.RoutedMessage;
+import org.apache.rocketmq.mqtt.common.internal.queue.RoutedMessage;
+import org.apache.rocketmq.mqtt.common.internal.topic.AmqpProperty;
 
 /** The headers that have a meaning for the gateway. They never become user properties, or the reverse. */
 final class Headers {

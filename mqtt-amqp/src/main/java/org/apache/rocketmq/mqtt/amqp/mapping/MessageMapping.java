@@ -3,9 +3,9 @@ package org.apache.rocketmq.mqtt.amqp.mapping;
 
 import com.rabbitmq.client.AMQP.BasicProperties;
 import java.util.List;
-import org.apache.rocketmq.mqtt.common.internal.ExchangeTopics;
-import org.apache.rocketmq.mqtt.common.internal.RoutingNote;
-import org.apache.rocketmq.mqtt.common.internal.ServiceIds;
+import org.apache.rocketmq.mqtt.common.internal.host.ServiceIds;
+import org.apache.rocketmq.mqtt.common.internal.queue.RoutingNote;
+import org.apache.rocketmq.mqtt.common.internal.topic.ExchangeTopics;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;

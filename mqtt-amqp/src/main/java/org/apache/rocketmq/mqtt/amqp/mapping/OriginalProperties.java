@@ -10,7 +10,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Base64;
-import org.apache.rocketmq.mqtt.common.internal.AmqpProperty;
+import org.apache.rocketmq.mqtt.common.internal.topic.AmqpProperty;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

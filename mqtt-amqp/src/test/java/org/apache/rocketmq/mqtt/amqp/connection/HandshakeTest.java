@@ -16,7 +16,7 @@ import com.rabbitmq.client.impl.AMQImpl.Connection;
 import com.rabbitmq.client.impl.Method;
 import java.util.List;
 import java.util.stream.Stream;
-import org.apache.rocketmq.mqtt.common.internal.RefusalReason;
+import org.apache.rocketmq.mqtt.common.internal.port.RefusalReason;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.PortControl;
 import org.junit.jupiter.api.Test;

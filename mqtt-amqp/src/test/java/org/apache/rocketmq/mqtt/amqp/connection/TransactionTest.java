@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
-import org.apache.rocketmq.mqtt.common.internal.MemoryBudget.Use;
+import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
+import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget.Use;
 import org.junit.jupiter.api.Test;
 
 /** Channel 2 has the transactions; channel 1 has confirms. */

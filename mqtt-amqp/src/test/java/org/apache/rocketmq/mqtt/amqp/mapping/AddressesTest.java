@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
-import org.apache.rocketmq.mqtt.common.internal.ExchangeTopics;
+import org.apache.rocketmq.mqtt.common.internal.topic.ExchangeTopics;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.junit.jupiter.api.Test;

@@ -3,12 +3,12 @@ package org.apache.rocketmq.mqtt.api.access;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.rocketmq.mqtt.common.internal.BanRules;
-import org.apache.rocketmq.mqtt.common.internal.LoginAttempt;
-import org.apache.rocketmq.mqtt.common.internal.LoginCheck;
-import org.apache.rocketmq.mqtt.common.internal.QueuingAuthenticator;
-import org.apache.rocketmq.mqtt.common.internal.RefusalReason;
-import org.apache.rocketmq.mqtt.common.internal.Tenants;
+import org.apache.rocketmq.mqtt.common.internal.access.BanRules;
+import org.apache.rocketmq.mqtt.common.internal.access.LoginAttempt;
+import org.apache.rocketmq.mqtt.common.internal.access.LoginCheck;
+import org.apache.rocketmq.mqtt.common.internal.access.QueuingAuthenticator;
+import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
+import org.apache.rocketmq.mqtt.common.internal.port.RefusalReason;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;

@@ -12,10 +12,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
-import org.apache.rocketmq.mqtt.common.internal.AccessCopy;
-import org.apache.rocketmq.mqtt.common.internal.AccessFeed;
-import org.apache.rocketmq.mqtt.common.internal.AccessStore.Edit;
-import org.apache.rocketmq.mqtt.common.internal.AccessStore.Row;
+import org.apache.rocketmq.mqtt.common.internal.access.AccessCopy;
+import org.apache.rocketmq.mqtt.common.internal.access.AccessFeed;
+import org.apache.rocketmq.mqtt.common.internal.access.AccessStore.Edit;
+import org.apache.rocketmq.mqtt.common.internal.access.AccessStore.Row;
 import org.jspecify.annotations.Nullable;
 
 /** The accounts of people in the metadata, and this gateway's copy of them. Safe for any thread. */

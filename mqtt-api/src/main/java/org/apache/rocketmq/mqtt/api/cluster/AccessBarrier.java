@@ -4,7 +4,7 @@ package org.apache.rocketmq.mqtt.api.cluster;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
-import org.apache.rocketmq.mqtt.common.internal.AccessFeed;
+import org.apache.rocketmq.mqtt.common.internal.access.AccessFeed;
 
 /**
  * Delays the answer to a change of users, rules or tokens until the gateways obey it. They read it from the metadata, also

@@ -16,9 +16,9 @@ import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.api.cluster.Fronts.Front;
 import org.apache.rocketmq.mqtt.api.cluster.Operation.Answers;
 import org.apache.rocketmq.mqtt.api.cluster.StoredFronts.Row;
-import org.apache.rocketmq.mqtt.common.internal.FrontLinks.Linked;
-import org.apache.rocketmq.mqtt.common.internal.FrontLinks.Run;
-import org.apache.rocketmq.mqtt.common.internal.FrontLinks.Survey;
+import org.apache.rocketmq.mqtt.common.internal.port.FrontLinks.Linked;
+import org.apache.rocketmq.mqtt.common.internal.port.FrontLinks.Run;
+import org.apache.rocketmq.mqtt.common.internal.port.FrontLinks.Survey;
 
 /** Joins what the gateways say of their links, and decides which of the stored fronts are lost. Immutable. */
 final class FrontCensus {

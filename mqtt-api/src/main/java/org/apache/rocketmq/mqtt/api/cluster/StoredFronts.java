@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
-import org.apache.rocketmq.mqtt.common.internal.Codec;
-import org.apache.rocketmq.mqtt.common.internal.FrontLinks.Run;
+import org.apache.rocketmq.mqtt.common.internal.codec.Codec;
+import org.apache.rocketmq.mqtt.common.internal.port.FrontLinks.Run;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 
 /** Keeps the fronts that have not announced a stop in the metadata: each is the name of a bookmark. Any thread. */

@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.apache.rocketmq.mqtt.common.internal.Count;
-import org.apache.rocketmq.mqtt.common.internal.PlainText;
+import org.apache.rocketmq.mqtt.common.internal.backlog.Count;
+import org.apache.rocketmq.mqtt.common.internal.codec.PlainText;
 import org.jspecify.annotations.Nullable;
 
 /** Prints answers for people. */

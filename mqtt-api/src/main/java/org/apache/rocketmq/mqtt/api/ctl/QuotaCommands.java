@@ -3,7 +3,7 @@ package org.apache.rocketmq.mqtt.api.ctl;
 
 import java.util.List;
 import java.util.stream.Stream;
-import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
+import org.apache.rocketmq.mqtt.common.internal.access.QuotaKind;
 
 /** The commands for the quotas of users. */
 final class QuotaCommands {

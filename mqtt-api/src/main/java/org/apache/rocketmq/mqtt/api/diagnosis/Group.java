@@ -2,7 +2,7 @@
 package org.apache.rocketmq.mqtt.api.diagnosis;
 
 import java.util.Objects;
-import org.apache.rocketmq.mqtt.common.internal.GroupIds;
+import org.apache.rocketmq.mqtt.common.internal.topic.GroupIds;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.jspecify.annotations.Nullable;

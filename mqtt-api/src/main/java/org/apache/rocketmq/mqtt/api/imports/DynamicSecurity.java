@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
-import org.apache.rocketmq.mqtt.common.internal.EmqxRule;
-import org.apache.rocketmq.mqtt.common.internal.RuleText;
+import org.apache.rocketmq.mqtt.common.internal.access.EmqxRule;
+import org.apache.rocketmq.mqtt.common.internal.access.RuleText;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 
 /** Reads mosquitto's {@code dynamic-security.json}: its users, and the roles of each in the order in which it asks them. */

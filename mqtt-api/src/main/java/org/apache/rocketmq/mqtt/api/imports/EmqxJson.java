@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.rocketmq.mqtt.common.internal.EmqxClients;
-import org.apache.rocketmq.mqtt.common.internal.EmqxRule;
+import org.apache.rocketmq.mqtt.common.internal.access.EmqxClients;
+import org.apache.rocketmq.mqtt.common.internal.access.EmqxRule;
 
 /**
  * Reads the list of users of EMQX 5, or the data export of EMQX 4, one entry at a time. It passes the members of mosquitto's

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.rocketmq.mqtt.api.imports.Erlang.Atom;
 import org.apache.rocketmq.mqtt.api.imports.Erlang.Tuple;
-import org.apache.rocketmq.mqtt.common.internal.EmqxClients;
-import org.apache.rocketmq.mqtt.common.internal.EmqxRule;
+import org.apache.rocketmq.mqtt.common.internal.access.EmqxClients;
+import org.apache.rocketmq.mqtt.common.internal.access.EmqxRule;
 
 /** Translates the rules of EMQX 4 and 5 that are written as terms of Erlang, as in its {@code acl.conf}. */
 final class EmqxRules {

@@ -6,7 +6,7 @@ import java.io.LineNumberReader;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import org.apache.rocketmq.mqtt.common.internal.RuleText;
+import org.apache.rocketmq.mqtt.common.internal.access.RuleText;
 import org.apache.rocketmq.mqtt.common.model.SystemTopics;
 import org.jspecify.annotations.Nullable;
 

@@ -9,9 +9,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.apache.rocketmq.mqtt.common.internal.EmqxRule;
-import org.apache.rocketmq.mqtt.common.internal.FilterComparison;
-import org.apache.rocketmq.mqtt.common.internal.RuleText;
+import org.apache.rocketmq.mqtt.common.internal.access.EmqxRule;
+import org.apache.rocketmq.mqtt.common.internal.access.RuleText;
+import org.apache.rocketmq.mqtt.common.internal.topic.FilterComparison;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 
 /**

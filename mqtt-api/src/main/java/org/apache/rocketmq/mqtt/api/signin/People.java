@@ -5,8 +5,8 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import org.apache.rocketmq.mqtt.api.access.Operators;
-import org.apache.rocketmq.mqtt.common.internal.AccessFeed;
-import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.access.AccessFeed;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
 
 /**
  * The accounts of people, and their ways to sign in. Owns the threads {@code mqtt-sign-in-*}, which end when idle.

@@ -3,7 +3,7 @@ package org.apache.rocketmq.mqtt.api.cluster;
 
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.apache.rocketmq.mqtt.common.internal.FrontLinks;
+import org.apache.rocketmq.mqtt.common.internal.port.FrontLinks;
 
 /** The links of a gateway without MQTT ports that has run for a while. It reports no changes by itself. */
 public final class FakeFrontLinks implements FrontLinks {

@@ -4,10 +4,10 @@ package org.apache.rocketmq.mqtt.common.kit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import org.apache.rocketmq.mqtt.common.internal.Host;
-import org.apache.rocketmq.mqtt.common.internal.StoreArchive;
-import org.apache.rocketmq.mqtt.common.internal.StoreQueues;
-import org.apache.rocketmq.mqtt.common.internal.StoreWriter;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.store.StoreArchive;
+import org.apache.rocketmq.mqtt.common.internal.store.StoreQueues;
+import org.apache.rocketmq.mqtt.common.internal.store.StoreWriter;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.port.MessageArchive;

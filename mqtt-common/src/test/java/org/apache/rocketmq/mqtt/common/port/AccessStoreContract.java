@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
-import org.apache.rocketmq.mqtt.common.internal.AccessStore;
-import org.apache.rocketmq.mqtt.common.internal.AccessStore.Edit;
-import org.apache.rocketmq.mqtt.common.internal.AccessStore.Log;
-import org.apache.rocketmq.mqtt.common.internal.AccessStore.Row;
-import org.apache.rocketmq.mqtt.common.internal.AccessStore.Write;
+import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
+import org.apache.rocketmq.mqtt.common.internal.access.AccessStore.Edit;
+import org.apache.rocketmq.mqtt.common.internal.access.AccessStore.Log;
+import org.apache.rocketmq.mqtt.common.internal.access.AccessStore.Row;
+import org.apache.rocketmq.mqtt.common.internal.access.AccessStore.Write;
 import org.junit.jupiter.api.Test;
 
 public abstract class AccessStoreContract {

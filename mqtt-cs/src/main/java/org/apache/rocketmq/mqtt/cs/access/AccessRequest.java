@@ -4,7 +4,7 @@ package org.apache.rocketmq.mqtt.cs.access;
 import java.net.InetAddress;
 import java.util.Locale;
 import java.util.function.Predicate;
-import org.apache.rocketmq.mqtt.common.internal.FilterComparison;
+import org.apache.rocketmq.mqtt.common.internal.topic.FilterComparison;
 import org.apache.rocketmq.mqtt.common.model.Network;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SystemTopics;

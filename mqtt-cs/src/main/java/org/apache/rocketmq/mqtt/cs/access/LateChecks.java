@@ -3,9 +3,9 @@ package org.apache.rocketmq.mqtt.cs.access;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.rocketmq.mqtt.common.internal.LoginCheck;
-import org.apache.rocketmq.mqtt.common.internal.LoginCheck.Standing;
-import org.apache.rocketmq.mqtt.common.internal.Tenants;
+import org.apache.rocketmq.mqtt.common.internal.access.LoginCheck;
+import org.apache.rocketmq.mqtt.common.internal.access.LoginCheck.Standing;
+import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;

@@ -4,7 +4,7 @@ package org.apache.rocketmq.mqtt.cs.access;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CancellationException;
 import java.util.regex.Pattern;
-import org.apache.rocketmq.mqtt.common.internal.RuleText;
+import org.apache.rocketmq.mqtt.common.internal.access.RuleText;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 
 /** A regular expression that is searched in the user name or the client id. As in EMQX, it works on bytes. */

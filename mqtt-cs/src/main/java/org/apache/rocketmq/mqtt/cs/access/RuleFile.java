@@ -11,7 +11,7 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.file.EncodingException;
 import org.apache.rocketmq.mqtt.common.file.FileText;
-import org.apache.rocketmq.mqtt.common.internal.RuleText;
+import org.apache.rocketmq.mqtt.common.internal.access.RuleText;
 import org.apache.rocketmq.mqtt.cs.access.RuleListing.Line;
 
 /** A valid text of rules: of a file, of the metadata or of a login. */

@@ -2,7 +2,7 @@
 package org.apache.rocketmq.mqtt.cs.auth;
 
 import java.nio.ByteBuffer;
-import org.apache.rocketmq.mqtt.common.internal.LoginCheck.Standing;
+import org.apache.rocketmq.mqtt.common.internal.access.LoginCheck.Standing;
 import org.apache.rocketmq.mqtt.common.runtime.Sha256;
 
 /** The hash that counts for a user, from the metadata or from the file. */

@@ -4,7 +4,7 @@ package org.apache.rocketmq.mqtt.cs.bridge;
 import java.net.URI;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.rocketmq.mqtt.common.internal.Bridge;
+import org.apache.rocketmq.mqtt.common.internal.state.Bridge;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.jspecify.annotations.Nullable;
 

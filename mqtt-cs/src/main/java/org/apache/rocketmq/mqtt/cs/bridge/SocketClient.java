@@ -4,8 +4,8 @@ package org.apache.rocketmq.mqtt.cs.bridge;
 import java.net.URI;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.apache.rocketmq.mqtt.common.internal.Bridge;
-import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.state.Bridge;
 import org.apache.rocketmq.mqtt.cs.Network;
 
 /** The real {@link RemoteClient}. Safe for any thread. */

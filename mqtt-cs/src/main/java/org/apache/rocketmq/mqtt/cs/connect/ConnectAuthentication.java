@@ -3,8 +3,8 @@ package org.apache.rocketmq.mqtt.cs.connect;
 
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.apache.rocketmq.mqtt.common.internal.LoginAttempt;
-import org.apache.rocketmq.mqtt.common.internal.QueuingAuthenticator;
+import org.apache.rocketmq.mqtt.common.internal.access.LoginAttempt;
+import org.apache.rocketmq.mqtt.common.internal.access.QueuingAuthenticator;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Credentials;
@@ -16,7 +16,7 @@ import org.apache.rocketmq.mqtt.cs.codec.Packet;
 import org.apache.rocketmq.mqtt.cs.codec.PacketProperties;
 import org.apache.rocketmq.mqtt.cs.codec.Property;
 import org.apache.rocketmq.mqtt.cs.codec.ReasonCode;
-import org.apache.rocketmq.mqtt.cs.session.AuthExchange;
+import org.apache.rocketmq.mqtt.cs.session.connection.AuthExchange;
 import org.jspecify.annotations.Nullable;
 
 /**

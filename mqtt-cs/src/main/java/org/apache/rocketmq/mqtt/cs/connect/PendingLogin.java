@@ -3,7 +3,7 @@ package org.apache.rocketmq.mqtt.cs.connect;
 
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
-import org.apache.rocketmq.mqtt.common.internal.LoginAttempt;
+import org.apache.rocketmq.mqtt.common.internal.access.LoginAttempt;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Tenant;

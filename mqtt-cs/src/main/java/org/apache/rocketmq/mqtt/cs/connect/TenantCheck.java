@@ -3,8 +3,8 @@ package org.apache.rocketmq.mqtt.cs.connect;
 
 import io.netty.channel.Channel;
 import java.util.Objects;
-import org.apache.rocketmq.mqtt.common.internal.RefusalReason;
-import org.apache.rocketmq.mqtt.common.internal.Tenants;
+import org.apache.rocketmq.mqtt.common.internal.access.Tenants;
+import org.apache.rocketmq.mqtt.common.internal.port.RefusalReason;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Accepted;

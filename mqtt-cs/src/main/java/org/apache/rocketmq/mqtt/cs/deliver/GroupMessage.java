@@ -3,7 +3,7 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 
 import java.time.InstantSource;
 import java.util.Objects;
-import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;

@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Future;
 import org.apache.rocketmq.mqtt.common.model.MessageWindow;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
+import org.apache.rocketmq.mqtt.cs.deliver.position.SentAhead;
 import org.jspecify.annotations.Nullable;
 
 /**

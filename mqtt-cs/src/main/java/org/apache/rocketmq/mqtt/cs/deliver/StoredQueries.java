@@ -3,7 +3,7 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 
 import java.util.HashMap;
 import java.util.Map;
-import org.apache.rocketmq.mqtt.common.internal.SessionField;
+import org.apache.rocketmq.mqtt.common.internal.state.SessionField;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 
 /**

@@ -5,9 +5,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import org.apache.rocketmq.mqtt.common.internal.Answer;
-import org.apache.rocketmq.mqtt.common.internal.OrderedRequests;
-import org.apache.rocketmq.mqtt.common.internal.Requests;
+import org.apache.rocketmq.mqtt.common.internal.forward.Answer;
+import org.apache.rocketmq.mqtt.common.internal.forward.OrderedRequests;
+import org.apache.rocketmq.mqtt.common.internal.forward.Requests;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.apache.rocketmq.mqtt.common.internal.FrontLinks.Run;
+import org.apache.rocketmq.mqtt.common.internal.port.FrontLinks.Run;
 import org.apache.rocketmq.mqtt.cs.DrainPace;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.link.LinkFrame;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.group;
 
-import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
-import org.apache.rocketmq.mqtt.common.internal.MemoryBudget.Use;
+import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
+import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget.Use;
 
 /** Limits the bytes that one group gives to its members. One message may exceed each limit. Event loop only. */
 final class GroupMemory {

@@ -1,23 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.group;
 
-import static org.apache.rocketmq.mqtt.common.internal.Codec.FLAG;
-import static org.apache.rocketmq.mqtt.common.internal.Codec.I32;
-import static org.apache.rocketmq.mqtt.common.internal.Codec.I64;
-import static org.apache.rocketmq.mqtt.common.internal.PeerCodecs.QOS;
-import static org.apache.rocketmq.mqtt.common.internal.PeerCodecs.TEXT;
-import static org.apache.rocketmq.mqtt.common.internal.PeerCodecs.listOf;
+import static org.apache.rocketmq.mqtt.common.internal.codec.Codec.FLAG;
+import static org.apache.rocketmq.mqtt.common.internal.codec.Codec.I32;
+import static org.apache.rocketmq.mqtt.common.internal.codec.Codec.I64;
+import static org.apache.rocketmq.mqtt.common.internal.codec.PeerCodecs.QOS;
+import static org.apache.rocketmq.mqtt.common.internal.codec.PeerCodecs.TEXT;
+import static org.apache.rocketmq.mqtt.common.internal.codec.PeerCodecs.listOf;
 
 import java.util.Arrays;
 import java.util.List;
-import org.apache.rocketmq.mqtt.common.internal.Binding;
-import org.apache.rocketmq.mqtt.common.internal.Codec;
-import org.apache.rocketmq.mqtt.common.internal.NamedQueues;
-import org.apache.rocketmq.mqtt.common.internal.PeerCodecs;
-import org.apache.rocketmq.mqtt.common.internal.PeerService;
-import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
-import org.apache.rocketmq.mqtt.common.internal.QueueSettings;
-import org.apache.rocketmq.mqtt.common.internal.Union;
+import org.apache.rocketmq.mqtt.common.internal.codec.Codec;
+import org.apache.rocketmq.mqtt.common.internal.codec.PeerCodecs;
+import org.apache.rocketmq.mqtt.common.internal.codec.Union;
+import org.apache.rocketmq.mqtt.common.internal.port.PeerService;
+import org.apache.rocketmq.mqtt.common.internal.queue.Binding;
+import org.apache.rocketmq.mqtt.common.internal.queue.NamedQueues;
+import org.apache.rocketmq.mqtt.common.internal.queue.QueueDefinition;
+import org.apache.rocketmq.mqtt.common.internal.queue.QueueSettings;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.port.Peers;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMove;

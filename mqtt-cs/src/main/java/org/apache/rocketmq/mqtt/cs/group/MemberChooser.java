@@ -3,7 +3,7 @@ package org.apache.rocketmq.mqtt.cs.group;
 
 import java.util.Comparator;
 import java.util.List;
-import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.cs.share.Distribution;
 import org.jspecify.annotations.Nullable;

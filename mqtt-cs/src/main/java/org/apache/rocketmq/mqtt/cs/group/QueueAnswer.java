@@ -3,7 +3,7 @@ package org.apache.rocketmq.mqtt.cs.group;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.rocketmq.mqtt.common.internal.NamedQueues;
+import org.apache.rocketmq.mqtt.common.internal.queue.NamedQueues;
 import org.jspecify.annotations.Nullable;
 
 /**

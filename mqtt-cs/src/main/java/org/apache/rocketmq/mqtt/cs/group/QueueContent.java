@@ -2,11 +2,11 @@
 package org.apache.rocketmq.mqtt.cs.group;
 
 import java.util.Map;
-import org.apache.rocketmq.mqtt.common.internal.BindingGraph;
-import org.apache.rocketmq.mqtt.common.internal.MessageRule.Verdict;
-import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
-import org.apache.rocketmq.mqtt.common.internal.QueueIds;
-import org.apache.rocketmq.mqtt.common.internal.RoutingNote;
+import org.apache.rocketmq.mqtt.common.internal.queue.BindingGraph;
+import org.apache.rocketmq.mqtt.common.internal.queue.MessageRule.Verdict;
+import org.apache.rocketmq.mqtt.common.internal.queue.QueueDefinition;
+import org.apache.rocketmq.mqtt.common.internal.queue.RoutingNote;
+import org.apache.rocketmq.mqtt.common.internal.topic.QueueIds;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.DottedFilters;

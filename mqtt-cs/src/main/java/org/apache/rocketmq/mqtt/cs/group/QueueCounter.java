@@ -2,10 +2,10 @@
 package org.apache.rocketmq.mqtt.cs.group;
 
 import java.util.concurrent.CompletionStage;
-import org.apache.rocketmq.mqtt.common.internal.BacklogCounter;
-import org.apache.rocketmq.mqtt.common.internal.Count;
-import org.apache.rocketmq.mqtt.common.internal.QueueBacklog;
-import org.apache.rocketmq.mqtt.common.internal.Unread;
+import org.apache.rocketmq.mqtt.common.internal.backlog.BacklogCounter;
+import org.apache.rocketmq.mqtt.common.internal.backlog.Count;
+import org.apache.rocketmq.mqtt.common.internal.backlog.QueueBacklog;
+import org.apache.rocketmq.mqtt.common.internal.backlog.Unread;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryReport;
 import org.apache.rocketmq.mqtt.cs.deliver.Expiry;
 import org.apache.rocketmq.mqtt.cs.deliver.OutgoingMessage;

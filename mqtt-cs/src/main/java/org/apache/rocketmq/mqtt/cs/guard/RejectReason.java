@@ -2,8 +2,8 @@
 package org.apache.rocketmq.mqtt.cs.guard;
 
 import java.util.Locale;
-import org.apache.rocketmq.mqtt.common.internal.RefusalReason;
-import org.apache.rocketmq.mqtt.common.internal.RefusedConnection;
+import org.apache.rocketmq.mqtt.common.internal.port.RefusalReason;
+import org.apache.rocketmq.mqtt.common.internal.port.RefusedConnection;
 
 /** Why the {@link ConnectionLimiter} rejects a connection or a CONNECT. */
 public enum RejectReason {

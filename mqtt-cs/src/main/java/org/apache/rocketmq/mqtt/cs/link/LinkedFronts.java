@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.apache.rocketmq.mqtt.common.internal.FrontLinks;
-import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.port.FrontLinks;
 import org.jspecify.annotations.Nullable;
 
 /** The fronts at the links of a gateway, for operators. Thread-safe. */

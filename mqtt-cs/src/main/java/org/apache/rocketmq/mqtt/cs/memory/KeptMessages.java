@@ -3,7 +3,7 @@ package org.apache.rocketmq.mqtt.cs.memory;
 
 import java.util.HashMap;
 import java.util.Map;
-import org.apache.rocketmq.mqtt.common.internal.MemoryBudget.Use;
+import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget.Use;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
 

@@ -2,7 +2,7 @@
 package org.apache.rocketmq.mqtt.cs.net;
 
 import io.netty.channel.EventLoopGroup;
-import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.cs.Blocking;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.Network;

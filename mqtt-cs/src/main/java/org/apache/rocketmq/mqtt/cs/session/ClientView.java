@@ -6,11 +6,12 @@ import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.Collection;
 import java.util.List;
-import org.apache.rocketmq.mqtt.common.internal.Count;
-import org.apache.rocketmq.mqtt.common.internal.Unread;
+import org.apache.rocketmq.mqtt.common.internal.backlog.Count;
+import org.apache.rocketmq.mqtt.common.internal.backlog.Unread;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
+import org.apache.rocketmq.mqtt.cs.session.publish.PublishRate;
 import org.jspecify.annotations.Nullable;
 
 /** What operators see of a connected client, in any protocol. Its event loop only, except for {@link #person}. */

@@ -10,8 +10,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
-import org.apache.rocketmq.mqtt.common.internal.Host;
-import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Successor;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
@@ -20,6 +20,8 @@ import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.SessionOwner;
+import org.apache.rocketmq.mqtt.cs.session.publish.MessageHold;
+import org.apache.rocketmq.mqtt.cs.session.publish.PublishPermit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +35,7 @@ public final class ConnectionRegistry {
     private final Host host;
     private final ConcurrentHashMap<ClientId, ConnectionSlot> slots = new ConcurrentHashMap<>();
 
-    /** Closed connections until the store has finished their last messages, which {@link PendingRequests} limits. */
+    /** Closed connections until the store has finished their last messages, which {@code PendingRequests} limits. */
     private final ConcurrentNavigableMap<Claim, ConnectionSlot> storing =
             new ConcurrentSkipListMap<>(UnwrittenChanges.BY_CLIENT_AND_EPOCH);
 

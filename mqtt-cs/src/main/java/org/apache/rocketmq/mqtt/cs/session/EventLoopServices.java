@@ -2,7 +2,7 @@
 package org.apache.rocketmq.mqtt.cs.session;
 
 import io.netty.util.concurrent.EventExecutor;
-import org.apache.rocketmq.mqtt.common.internal.LeaseRenewals;
+import org.apache.rocketmq.mqtt.common.internal.port.LeaseRenewals;
 import org.apache.rocketmq.mqtt.cs.ConnectQueue;
 import org.apache.rocketmq.mqtt.cs.codec.IncompletePackets;
 import org.apache.rocketmq.mqtt.cs.codec.PublishTurns;
@@ -11,6 +11,9 @@ import org.apache.rocketmq.mqtt.cs.group.GroupServices;
 import org.apache.rocketmq.mqtt.cs.guard.PublishThrottle;
 import org.apache.rocketmq.mqtt.cs.memory.OutputScheduler;
 import org.apache.rocketmq.mqtt.cs.persist.CommitTimer;
+import org.apache.rocketmq.mqtt.cs.session.connection.BrokenLinks;
+import org.apache.rocketmq.mqtt.cs.session.connection.PendingFlushes;
+import org.apache.rocketmq.mqtt.cs.session.connection.PendingRequests;
 
 /** What the sessions of one event loop share. Event loop only. */
 public record EventLoopServices(

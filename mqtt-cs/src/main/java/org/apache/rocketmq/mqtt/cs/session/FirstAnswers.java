@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket;
 import org.apache.rocketmq.mqtt.cs.codec.PacketType;
+import org.apache.rocketmq.mqtt.cs.session.connection.ClientConnection;
 
 /**
  * Holds the answers to a resumed session until it was sent the messages that have waited for it: a device may sleep again at its

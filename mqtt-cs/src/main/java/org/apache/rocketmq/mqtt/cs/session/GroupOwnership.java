@@ -8,6 +8,7 @@ import org.apache.rocketmq.mqtt.cs.group.GroupClaim;
 import org.apache.rocketmq.mqtt.cs.group.GroupClaim.End;
 import org.apache.rocketmq.mqtt.cs.group.GroupServices;
 import org.apache.rocketmq.mqtt.cs.group.QueuePorts;
+import org.apache.rocketmq.mqtt.cs.session.connection.DisconnectReason;
 import org.jspecify.annotations.Nullable;
 
 /** Claims the session of a shared group like that of a client: it is taken over, released and expires in the same way. */

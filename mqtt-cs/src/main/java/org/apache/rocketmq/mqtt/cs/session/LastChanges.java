@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
-import static org.apache.rocketmq.mqtt.common.internal.Codec.FLAG;
-import static org.apache.rocketmq.mqtt.common.internal.Codec.I64;
-import static org.apache.rocketmq.mqtt.common.internal.Codec.U16;
-import static org.apache.rocketmq.mqtt.common.internal.PeerCodecs.QOS;
-import static org.apache.rocketmq.mqtt.common.internal.PeerCodecs.TEXT;
-import static org.apache.rocketmq.mqtt.common.internal.PeerCodecs.listOf;
+import static org.apache.rocketmq.mqtt.common.internal.codec.Codec.FLAG;
+import static org.apache.rocketmq.mqtt.common.internal.codec.Codec.I64;
+import static org.apache.rocketmq.mqtt.common.internal.codec.Codec.U16;
+import static org.apache.rocketmq.mqtt.common.internal.codec.PeerCodecs.QOS;
+import static org.apache.rocketmq.mqtt.common.internal.codec.PeerCodecs.TEXT;
+import static org.apache.rocketmq.mqtt.common.internal.codec.PeerCodecs.listOf;
 
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.apache.rocketmq.mqtt.common.internal.Codec;
-import org.apache.rocketmq.mqtt.common.internal.HeldSends;
-import org.apache.rocketmq.mqtt.common.internal.PeerCodecs;
-import org.apache.rocketmq.mqtt.common.internal.SessionField;
-import org.apache.rocketmq.mqtt.common.internal.Union;
+import org.apache.rocketmq.mqtt.common.internal.codec.Codec;
+import org.apache.rocketmq.mqtt.common.internal.codec.PeerCodecs;
+import org.apache.rocketmq.mqtt.common.internal.codec.Union;
+import org.apache.rocketmq.mqtt.common.internal.port.HeldSends;
+import org.apache.rocketmq.mqtt.common.internal.state.SessionField;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.QueueName;

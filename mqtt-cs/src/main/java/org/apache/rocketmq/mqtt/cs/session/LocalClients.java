@@ -15,7 +15,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
-import org.apache.rocketmq.mqtt.common.internal.RulesOfClients;
+import org.apache.rocketmq.mqtt.common.internal.access.RulesOfClients;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Network;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -35,6 +35,7 @@ import org.apache.rocketmq.mqtt.cs.access.RuleAuthorizer;
 import org.apache.rocketmq.mqtt.cs.access.RuleChange;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
 import org.apache.rocketmq.mqtt.cs.session.SessionSurvey.Surveyed;
+import org.apache.rocketmq.mqtt.cs.session.publish.PublishRate;
 import org.jspecify.annotations.Nullable;
 
 /** Shows the connected clients of this node to operators, and disconnects them. Costs nothing while it is not used. */

@@ -2,12 +2,14 @@
 package org.apache.rocketmq.mqtt.cs.session;
 
 import java.util.Collection;
-import org.apache.rocketmq.mqtt.common.internal.Unread;
+import org.apache.rocketmq.mqtt.common.internal.backlog.Unread;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryReport;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
+import org.apache.rocketmq.mqtt.cs.session.connection.ConnectedClient;
+import org.apache.rocketmq.mqtt.cs.session.publish.PublishRate;
 import org.jspecify.annotations.Nullable;
 
 /** Shows the session of an MQTT client to operators. */

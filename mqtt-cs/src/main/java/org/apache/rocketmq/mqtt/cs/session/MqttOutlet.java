@@ -22,6 +22,7 @@ import org.apache.rocketmq.mqtt.cs.deliver.OutgoingMessage;
 import org.apache.rocketmq.mqtt.cs.deliver.Outlet;
 import org.apache.rocketmq.mqtt.cs.deliver.Receiver;
 import org.apache.rocketmq.mqtt.cs.memory.ClientOutput;
+import org.apache.rocketmq.mqtt.cs.session.connection.ClientRights;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the messages of one client to its channel, as packets of its version of MQTT. Event loop only. */

@@ -3,7 +3,7 @@ package org.apache.rocketmq.mqtt.cs.session;
 
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Change;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Disconnected;
@@ -16,6 +16,7 @@ import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.event.ClientAddresses;
 import org.apache.rocketmq.mqtt.cs.event.DeadLetterReporter;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
+import org.apache.rocketmq.mqtt.cs.session.connection.Ticket;
 
 /** Numbers the events of the clients of this node, and finds the address of a client's next connection. Thread-safe. */
 final class NodeEvents {

@@ -4,7 +4,7 @@ package org.apache.rocketmq.mqtt.cs.session;
 import io.netty.util.concurrent.Future;
 import java.util.List;
 import java.util.function.Consumer;
-import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
+import org.apache.rocketmq.mqtt.common.internal.topic.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties.UserProperty;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.cs.Slices;

@@ -5,9 +5,9 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import org.apache.rocketmq.mqtt.common.internal.Backoff;
-import org.apache.rocketmq.mqtt.common.internal.PublishStore;
-import org.apache.rocketmq.mqtt.common.internal.Retry;
+import org.apache.rocketmq.mqtt.common.internal.host.Backoff;
+import org.apache.rocketmq.mqtt.common.internal.host.Retry;
+import org.apache.rocketmq.mqtt.common.internal.store.PublishStore;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
@@ -17,6 +17,8 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.SessionOwner;
 import org.apache.rocketmq.mqtt.cs.codec.InboundFlow;
+import org.apache.rocketmq.mqtt.cs.session.connection.PendingRequests;
+import org.apache.rocketmq.mqtt.cs.session.publish.PublishPermit;
 import org.jspecify.annotations.Nullable;
 
 /**

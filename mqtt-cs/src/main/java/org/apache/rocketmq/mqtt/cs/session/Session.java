@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.apache.rocketmq.mqtt.common.internal.SessionField;
+import org.apache.rocketmq.mqtt.common.internal.state.SessionField;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -37,6 +37,13 @@ import org.apache.rocketmq.mqtt.cs.deliver.DeliveryMove;
 import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
 import org.apache.rocketmq.mqtt.cs.session.SessionOwnership.Owned;
+import org.apache.rocketmq.mqtt.cs.session.connection.AckFlow;
+import org.apache.rocketmq.mqtt.cs.session.connection.ClientConnection;
+import org.apache.rocketmq.mqtt.cs.session.connection.ConnectedClient;
+import org.apache.rocketmq.mqtt.cs.session.connection.DisconnectReason;
+import org.apache.rocketmq.mqtt.cs.session.connection.PendingRequests;
+import org.apache.rocketmq.mqtt.cs.session.connection.Ticket;
+import org.apache.rocketmq.mqtt.cs.session.publish.MessageHold;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -24,6 +24,10 @@ import org.apache.rocketmq.mqtt.common.port.ClientEvents;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
 import org.apache.rocketmq.mqtt.cs.codec.ReasonCode;
 import org.apache.rocketmq.mqtt.cs.session.PendingSubscribe.Request;
+import org.apache.rocketmq.mqtt.cs.session.connection.ClientConnection;
+import org.apache.rocketmq.mqtt.cs.session.connection.ConnectedClient;
+import org.apache.rocketmq.mqtt.cs.session.connection.DisconnectReason;
+import org.apache.rocketmq.mqtt.cs.session.connection.Ticket;
 
 /** Reports what happens to one session. Creates no events while they are not used. Event loop only. */
 final class SessionEvents {

@@ -24,6 +24,9 @@ import org.apache.rocketmq.mqtt.cs.codec.ReasonCode;
 import org.apache.rocketmq.mqtt.cs.deliver.RetainedSender;
 import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
 import org.apache.rocketmq.mqtt.cs.session.PendingSubscribe.Request;
+import org.apache.rocketmq.mqtt.cs.session.connection.ClientConnection;
+import org.apache.rocketmq.mqtt.cs.session.connection.DisconnectReason;
+import org.apache.rocketmq.mqtt.cs.session.connection.PendingRequests;
 import org.jspecify.annotations.Nullable;
 
 /**

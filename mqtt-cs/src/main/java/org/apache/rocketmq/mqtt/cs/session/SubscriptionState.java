@@ -2,10 +2,10 @@
 package org.apache.rocketmq.mqtt.cs.session;
 
 import java.util.Queue;
-import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
-import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
-import org.apache.rocketmq.mqtt.common.internal.ReplayPosition;
+import org.apache.rocketmq.mqtt.common.internal.access.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.collect.SlimQueue;
+import org.apache.rocketmq.mqtt.common.internal.topic.ReplayFilter;
+import org.apache.rocketmq.mqtt.common.internal.topic.ReplayPosition;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;

@@ -12,6 +12,9 @@ import org.apache.rocketmq.mqtt.cs.Slices;
 import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.UnsubAck;
 import org.apache.rocketmq.mqtt.cs.codec.Packet.Unsubscribe;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
+import org.apache.rocketmq.mqtt.cs.session.connection.ClientConnection;
+import org.apache.rocketmq.mqtt.cs.session.connection.DisconnectReason;
+import org.apache.rocketmq.mqtt.cs.session.connection.PendingRequests;
 
 /** Handles UNSUBSCRIBE. A persistent session stores the end of its subscriptions before the UNSUBACK. Event loop only. */
 final class UnsubscribeFlow {

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.apache.rocketmq.mqtt.common.file.FileSnapshot;
 import org.apache.rocketmq.mqtt.common.file.WatchedFiles;
-import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;

@@ -8,9 +8,9 @@ import org.apache.rocketmq.mqtt.cs.ChannelOwner;
 import org.apache.rocketmq.mqtt.cs.memory.ClientOutput;
 import org.apache.rocketmq.mqtt.cs.memory.OutputScheduler;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
-import org.apache.rocketmq.mqtt.cs.session.ClientRights;
 import org.apache.rocketmq.mqtt.cs.session.FrameCache;
 import org.apache.rocketmq.mqtt.cs.session.MqttOutlet;
+import org.apache.rocketmq.mqtt.cs.session.connection.ClientRights;
 
 /** The delivery to a clean session of MQTT 3.1.1, without the rest of a gateway. */
 final class TestDelivery {

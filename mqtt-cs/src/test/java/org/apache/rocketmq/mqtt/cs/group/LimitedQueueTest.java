@@ -4,8 +4,8 @@ package org.apache.rocketmq.mqtt.cs.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import org.apache.rocketmq.mqtt.common.internal.BacklogLimits;
-import org.apache.rocketmq.mqtt.common.internal.FilterLimits;
+import org.apache.rocketmq.mqtt.common.internal.backlog.BacklogLimits;
+import org.apache.rocketmq.mqtt.common.internal.backlog.FilterLimits;
 import org.junit.jupiter.api.Test;
 
 final class LimitedQueueTest extends QueueTestBase {

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.group;
 
-import static org.apache.rocketmq.mqtt.common.internal.QueuePolicy.UNLIMITED;
+import static org.apache.rocketmq.mqtt.common.internal.queue.QueuePolicy.UNLIMITED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import org.apache.rocketmq.mqtt.common.internal.QueuePolicy;
-import org.apache.rocketmq.mqtt.common.internal.QueueSettings;
+import org.apache.rocketmq.mqtt.common.internal.queue.QueuePolicy;
+import org.apache.rocketmq.mqtt.common.internal.queue.QueueSettings;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;

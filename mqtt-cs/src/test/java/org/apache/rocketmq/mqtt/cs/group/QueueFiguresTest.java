@@ -3,8 +3,8 @@ package org.apache.rocketmq.mqtt.cs.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.apache.rocketmq.mqtt.common.internal.Count;
-import org.apache.rocketmq.mqtt.common.internal.LocalSubscriptions;
+import org.apache.rocketmq.mqtt.common.internal.backlog.Count;
+import org.apache.rocketmq.mqtt.common.internal.port.LocalSubscriptions;
 import org.junit.jupiter.api.Test;
 
 /** What the holder of a named queue tells operators. */

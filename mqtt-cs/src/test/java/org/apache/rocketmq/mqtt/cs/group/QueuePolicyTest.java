@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.group;
 
-import static org.apache.rocketmq.mqtt.common.internal.QueuePolicy.UNLIMITED;
+import static org.apache.rocketmq.mqtt.common.internal.queue.QueuePolicy.UNLIMITED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.rocketmq.mqtt.common.internal.QueuePolicy;
-import org.apache.rocketmq.mqtt.common.internal.QueueSettings;
+import org.apache.rocketmq.mqtt.common.internal.queue.QueuePolicy;
+import org.apache.rocketmq.mqtt.common.internal.queue.QueueSettings;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;

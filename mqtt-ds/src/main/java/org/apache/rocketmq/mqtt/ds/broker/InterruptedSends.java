@@ -2,7 +2,7 @@
 package org.apache.rocketmq.mqtt.ds.broker;
 
 import java.util.concurrent.atomic.AtomicInteger;
-import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
 
 /** Tracks sends on ended connections: a broker that hung can read them even after a new answer. Thread-safe. */
 public final class InterruptedSends {

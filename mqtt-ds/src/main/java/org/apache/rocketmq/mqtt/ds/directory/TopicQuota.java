@@ -3,10 +3,10 @@ package org.apache.rocketmq.mqtt.ds.directory;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.rocketmq.mqtt.common.internal.DelayedTopic;
-import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
-import org.apache.rocketmq.mqtt.common.internal.Quotas;
-import org.apache.rocketmq.mqtt.common.internal.TopicAdmission;
+import org.apache.rocketmq.mqtt.common.internal.access.QuotaKind;
+import org.apache.rocketmq.mqtt.common.internal.access.Quotas;
+import org.apache.rocketmq.mqtt.common.internal.port.TopicAdmission;
+import org.apache.rocketmq.mqtt.common.internal.topic.DelayedTopic;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Tenant;

@@ -2,7 +2,7 @@
 package org.apache.rocketmq.mqtt.ds.inspect;
 
 import java.util.function.LongSupplier;
-import org.apache.rocketmq.mqtt.common.internal.BacklogCounter;
+import org.apache.rocketmq.mqtt.common.internal.backlog.BacklogCounter;
 import org.apache.rocketmq.mqtt.ds.broker.RequestQueue;
 
 /**

@@ -2,7 +2,7 @@
 package org.apache.rocketmq.mqtt.ds.internal;
 
 import com.google.common.base.Ticker;
-import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
 
 /** The monotonic clock of a host, for Guava's caches. */
 public final class HostTicker extends Ticker {

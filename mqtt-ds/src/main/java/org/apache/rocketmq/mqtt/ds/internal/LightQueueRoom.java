@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.internal;
 
-import org.apache.rocketmq.mqtt.common.internal.LmqNames;
+import org.apache.rocketmq.mqtt.common.internal.topic.LmqNames;
 
 /** How many more light queues a broker can take. Ordered from the most room to the least. */
 public enum LightQueueRoom {

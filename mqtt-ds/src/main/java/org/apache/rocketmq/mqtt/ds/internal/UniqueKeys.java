@@ -6,7 +6,7 @@ import java.time.YearMonth;
 import java.time.ZoneId;
 import java.util.HexFormat;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
 
 /**
  * Makes values for the property UNIQ_KEY, in the format of RocketMQ's client: 32 hex digits, for an IPv4 address, six

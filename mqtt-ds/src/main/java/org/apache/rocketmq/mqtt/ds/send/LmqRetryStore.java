@@ -3,8 +3,8 @@ package org.apache.rocketmq.mqtt.ds.send;
 
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
-import org.apache.rocketmq.mqtt.common.internal.LmqNames;
-import org.apache.rocketmq.mqtt.common.internal.PlainText;
+import org.apache.rocketmq.mqtt.common.internal.codec.PlainText;
+import org.apache.rocketmq.mqtt.common.internal.topic.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.port.Meters;

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.ds.broker.PulledBlocks.Block;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.EncodedMessages;
 import org.junit.jupiter.api.Test;

@@ -8,7 +8,7 @@ import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.file.FormerList;
-import org.apache.rocketmq.mqtt.common.internal.Receipts.Outcome;
+import org.apache.rocketmq.mqtt.common.internal.port.Receipts.Outcome;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.DeadLetter;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Disconnected;

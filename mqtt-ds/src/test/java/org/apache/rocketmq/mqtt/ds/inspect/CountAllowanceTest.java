@@ -4,7 +4,7 @@ package org.apache.rocketmq.mqtt.ds.inspect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.TimeUnit;
-import org.apache.rocketmq.mqtt.common.internal.BacklogCounter.Effort;
+import org.apache.rocketmq.mqtt.common.internal.backlog.BacklogCounter.Effort;
 import org.junit.jupiter.api.Test;
 
 final class CountAllowanceTest {

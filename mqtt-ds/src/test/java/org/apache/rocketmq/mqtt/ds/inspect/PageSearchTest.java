@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.stream.Stream;
-import org.apache.rocketmq.mqtt.common.internal.MessageSearch.Page;
+import org.apache.rocketmq.mqtt.common.internal.port.MessageSearch.Page;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Brokers;
 import org.apache.rocketmq.mqtt.ds.broker.PullFilter;

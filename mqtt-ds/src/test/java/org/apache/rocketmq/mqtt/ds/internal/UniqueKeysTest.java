@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import java.util.stream.Stream;
 import org.apache.rocketmq.common.message.MessageClientIDSetter;
-import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.junit.jupiter.api.Test;
 
 class UniqueKeysTest {

@@ -4,8 +4,8 @@ package org.apache.rocketmq.mqtt.ds.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import org.apache.rocketmq.mqtt.common.internal.Host;
-import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.ds.read.QueueWindow.Start;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The metadata client of a node: sends commands to the Raft log, and keeps its lease and a replica of the routes. */
+/** The gateway's client of the metadata: how its parts are connected, and how a request reaches the leader of a Raft group. */
 @NullMarked
 package org.apache.rocketmq.mqtt.meta.client;
 

@@ -3,9 +3,9 @@ package org.apache.rocketmq.mqtt.meta.command;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.rocketmq.mqtt.common.internal.ByteReader;
-import org.apache.rocketmq.mqtt.common.internal.ByteWriter;
-import org.apache.rocketmq.mqtt.common.internal.Codec;
+import org.apache.rocketmq.mqtt.common.internal.codec.ByteReader;
+import org.apache.rocketmq.mqtt.common.internal.codec.ByteWriter;
+import org.apache.rocketmq.mqtt.common.internal.codec.Codec;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties.UserProperty;

@@ -2,7 +2,7 @@
 package org.apache.rocketmq.mqtt.meta.member;
 
 import java.util.concurrent.CompletableFuture;
-import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.jspecify.annotations.Nullable;
 
 /**

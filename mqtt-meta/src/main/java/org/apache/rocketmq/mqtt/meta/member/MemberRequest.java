@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.member;
 
-import org.apache.rocketmq.mqtt.common.internal.Codec;
-import org.apache.rocketmq.mqtt.common.internal.Union;
+import org.apache.rocketmq.mqtt.common.internal.codec.Codec;
+import org.apache.rocketmq.mqtt.common.internal.codec.Union;
 import org.apache.rocketmq.mqtt.meta.command.MetaCodec;
 import org.apache.rocketmq.mqtt.meta.command.Query;
 

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.file.AtomicFile;
-import org.apache.rocketmq.mqtt.common.internal.Quotas;
+import org.apache.rocketmq.mqtt.common.internal.access.Quotas;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -5,17 +5,20 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import org.apache.rocketmq.mqtt.common.internal.AccessStore;
-import org.apache.rocketmq.mqtt.common.internal.AccessStore.Edit;
-import org.apache.rocketmq.mqtt.common.internal.AccessStore.Log;
-import org.apache.rocketmq.mqtt.common.internal.AccessStore.Row;
-import org.apache.rocketmq.mqtt.common.internal.AccessStore.Write;
-import org.apache.rocketmq.mqtt.common.internal.Codec;
+import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
+import org.apache.rocketmq.mqtt.common.internal.access.AccessStore.Edit;
+import org.apache.rocketmq.mqtt.common.internal.access.AccessStore.Log;
+import org.apache.rocketmq.mqtt.common.internal.access.AccessStore.Row;
+import org.apache.rocketmq.mqtt.common.internal.access.AccessStore.Write;
+import org.apache.rocketmq.mqtt.common.internal.codec.Codec;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.MetaCodec;
 import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.command.Result;
+import org.apache.rocketmq.mqtt.meta.state.rows.Keys;
+import org.apache.rocketmq.mqtt.meta.state.storage.RangeScan;
+import org.apache.rocketmq.mqtt.meta.state.storage.Table;
 import org.jspecify.annotations.Nullable;
 
 /** The rows and the log of the {@link AccessStore}, in {@link Table#MIXED}. */

@@ -4,15 +4,19 @@ package org.apache.rocketmq.mqtt.meta.state;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
-import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
-import org.apache.rocketmq.mqtt.common.internal.QueueIds;
-import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
-import org.apache.rocketmq.mqtt.common.internal.Quotas;
+import org.apache.rocketmq.mqtt.common.internal.access.QuotaKind;
+import org.apache.rocketmq.mqtt.common.internal.access.Quotas;
+import org.apache.rocketmq.mqtt.common.internal.queue.QueueDefinition;
+import org.apache.rocketmq.mqtt.common.internal.topic.QueueIds;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Result;
+import org.apache.rocketmq.mqtt.meta.state.rows.ClaimRow;
+import org.apache.rocketmq.mqtt.meta.state.rows.Keys;
+import org.apache.rocketmq.mqtt.meta.state.rows.QuotaKeys;
+import org.apache.rocketmq.mqtt.meta.state.storage.Table;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the {@link QuotaRows} in step with claims, sessions and bookmarks, in the transaction that changes them. */

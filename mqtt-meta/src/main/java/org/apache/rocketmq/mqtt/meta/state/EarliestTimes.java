@@ -2,6 +2,8 @@
 package org.apache.rocketmq.mqtt.meta.state;
 
 import java.util.concurrent.atomic.AtomicLongArray;
+import org.apache.rocketmq.mqtt.meta.state.rows.Keys;
+import org.apache.rocketmq.mqtt.meta.state.storage.Table;
 
 /**
  * For each kind of key that is sorted by time, a time before which there is none. Searches begin there, since RocksDB

@@ -3,9 +3,10 @@ package org.apache.rocketmq.mqtt.meta.state;
 
 import java.util.List;
 import java.util.Map;
-import org.apache.rocketmq.mqtt.common.internal.Codec;
+import org.apache.rocketmq.mqtt.common.internal.codec.Codec;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.meta.command.MetaCodec;
+import org.apache.rocketmq.mqtt.meta.state.rows.Keys;
 
 /**
  * How far the rows of a dead node are ended.

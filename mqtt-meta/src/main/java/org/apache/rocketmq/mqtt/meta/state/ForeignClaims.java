@@ -4,13 +4,15 @@ package org.apache.rocketmq.mqtt.meta.state;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import org.apache.rocketmq.mqtt.common.internal.Codec;
+import org.apache.rocketmq.mqtt.common.internal.codec.Codec;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.MetaCodec;
 import org.apache.rocketmq.mqtt.meta.command.Result;
+import org.apache.rocketmq.mqtt.meta.state.rows.Keys;
+import org.apache.rocketmq.mqtt.meta.state.storage.Table;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -8,6 +8,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
+import org.apache.rocketmq.mqtt.meta.state.rows.Keys;
+import org.apache.rocketmq.mqtt.meta.state.rows.SenderRow;
+import org.apache.rocketmq.mqtt.meta.state.storage.RangeScan;
+import org.apache.rocketmq.mqtt.meta.state.storage.Storage;
+import org.apache.rocketmq.mqtt.meta.state.storage.Table;
+import org.apache.rocketmq.mqtt.meta.state.storage.View;
 import org.jspecify.annotations.Nullable;
 
 /**

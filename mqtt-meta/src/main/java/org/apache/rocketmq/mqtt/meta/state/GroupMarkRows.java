@@ -5,6 +5,8 @@ import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.GroupMarks;
 import org.apache.rocketmq.mqtt.meta.command.Homes;
 import org.apache.rocketmq.mqtt.meta.command.Result;
+import org.apache.rocketmq.mqtt.meta.state.rows.Keys;
+import org.apache.rocketmq.mqtt.meta.state.storage.Table;
 import org.jspecify.annotations.Nullable;
 
 /** Changes the {@link GroupMarks} in a transaction. A cluster that never had further groups has none. */

@@ -20,6 +20,10 @@ import org.apache.rocketmq.mqtt.meta.command.Entry;
 import org.apache.rocketmq.mqtt.meta.command.MetaCodec;
 import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.command.Reply;
+import org.apache.rocketmq.mqtt.meta.state.rows.Keys;
+import org.apache.rocketmq.mqtt.meta.state.storage.RangeScan;
+import org.apache.rocketmq.mqtt.meta.state.storage.Storage;
+import org.apache.rocketmq.mqtt.meta.state.storage.Table;
 
 /**
  * The metadata of a cluster on the disk of one member. Each log entry changes it atomically, with the same result on
@@ -54,7 +58,7 @@ public final class MetaState implements AutoCloseable {
     private volatile IntConsumer formatListener = format -> {};
 
     /** @param keptChanges number of kept route changes */
-    MetaState(Storage storage, int keptChanges) {
+    public MetaState(Storage storage, int keptChanges) {
         this.storage = storage;
         this.store = new TableStore(storage);
         this.changes = new RecentChanges(keptChanges);

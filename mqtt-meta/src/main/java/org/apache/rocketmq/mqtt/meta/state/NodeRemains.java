@@ -9,6 +9,9 @@ import java.util.function.LongFunction;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.meta.state.EndProgress.Part;
+import org.apache.rocketmq.mqtt.meta.state.rows.Keys;
+import org.apache.rocketmq.mqtt.meta.state.rows.NodeRow;
+import org.apache.rocketmq.mqtt.meta.state.storage.Table;
 
 /**
  * Ends what dead nodes leave behind, in a transaction: their due wills, claims and filters. Many rows take several

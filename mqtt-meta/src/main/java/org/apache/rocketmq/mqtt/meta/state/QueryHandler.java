@@ -20,6 +20,13 @@ import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.ClusterState;
 import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.command.RouteRow;
+import org.apache.rocketmq.mqtt.meta.state.rows.DueWillRow;
+import org.apache.rocketmq.mqtt.meta.state.rows.Keys;
+import org.apache.rocketmq.mqtt.meta.state.rows.NodeRow;
+import org.apache.rocketmq.mqtt.meta.state.rows.RetainedRow;
+import org.apache.rocketmq.mqtt.meta.state.rows.TimetableKeys;
+import org.apache.rocketmq.mqtt.meta.state.storage.RangeScan;
+import org.apache.rocketmq.mqtt.meta.state.storage.Table;
 import org.jspecify.annotations.Nullable;
 
 /** Answers one query from the committed tables. Safe for any thread. */

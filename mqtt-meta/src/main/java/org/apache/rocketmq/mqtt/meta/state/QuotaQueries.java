@@ -11,13 +11,16 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
-import org.apache.rocketmq.mqtt.common.internal.Quotas;
+import org.apache.rocketmq.mqtt.common.internal.access.QuotaKind;
+import org.apache.rocketmq.mqtt.common.internal.access.Quotas;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.MetaCodec;
 import org.apache.rocketmq.mqtt.meta.command.Query;
-import org.apache.rocketmq.mqtt.meta.state.QuotaKeys.Account;
-import org.apache.rocketmq.mqtt.meta.state.QuotaKeys.Summary;
+import org.apache.rocketmq.mqtt.meta.state.rows.Keys;
+import org.apache.rocketmq.mqtt.meta.state.rows.QuotaKeys;
+import org.apache.rocketmq.mqtt.meta.state.rows.QuotaKeys.Account;
+import org.apache.rocketmq.mqtt.meta.state.rows.QuotaKeys.Summary;
+import org.apache.rocketmq.mqtt.meta.state.storage.Table;
 
 /** Reads the committed rows of quotas. Safe for any thread. */
 record QuotaQueries(TableStore store) {

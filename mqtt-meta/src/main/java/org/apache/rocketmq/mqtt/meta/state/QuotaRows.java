@@ -7,17 +7,21 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.apache.rocketmq.mqtt.common.internal.AccessStore;
-import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
-import org.apache.rocketmq.mqtt.common.internal.Quotas;
+import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
+import org.apache.rocketmq.mqtt.common.internal.access.QuotaKind;
+import org.apache.rocketmq.mqtt.common.internal.access.Quotas;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.meta.command.MetaCodec;
 import org.apache.rocketmq.mqtt.meta.command.Result;
-import org.apache.rocketmq.mqtt.meta.state.QuotaKeys.Account;
-import org.apache.rocketmq.mqtt.meta.state.QuotaKeys.Charge;
-import org.apache.rocketmq.mqtt.meta.state.QuotaKeys.Summary;
+import org.apache.rocketmq.mqtt.meta.state.rows.ClaimRow;
+import org.apache.rocketmq.mqtt.meta.state.rows.Keys;
+import org.apache.rocketmq.mqtt.meta.state.rows.QuotaKeys;
+import org.apache.rocketmq.mqtt.meta.state.rows.QuotaKeys.Account;
+import org.apache.rocketmq.mqtt.meta.state.rows.QuotaKeys.Charge;
+import org.apache.rocketmq.mqtt.meta.state.rows.QuotaKeys.Summary;
+import org.apache.rocketmq.mqtt.meta.state.storage.Table;
 import org.jspecify.annotations.Nullable;
 
 /**

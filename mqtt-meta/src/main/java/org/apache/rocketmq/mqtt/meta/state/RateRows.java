@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.state;
 
-import static org.apache.rocketmq.mqtt.common.internal.Codec.I64;
-import static org.apache.rocketmq.mqtt.common.internal.Codec.NUMBER;
-import static org.apache.rocketmq.mqtt.common.internal.Codec.SMALL;
-import static org.apache.rocketmq.mqtt.common.internal.Codec.TEXT;
+import static org.apache.rocketmq.mqtt.common.internal.codec.Codec.I64;
+import static org.apache.rocketmq.mqtt.common.internal.codec.Codec.NUMBER;
+import static org.apache.rocketmq.mqtt.common.internal.codec.Codec.SMALL;
+import static org.apache.rocketmq.mqtt.common.internal.codec.Codec.TEXT;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -13,14 +13,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
-import org.apache.rocketmq.mqtt.common.internal.Codec;
-import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
-import org.apache.rocketmq.mqtt.common.internal.Quotas;
-import org.apache.rocketmq.mqtt.common.internal.Quotas.Demand;
+import org.apache.rocketmq.mqtt.common.internal.access.QuotaKind;
+import org.apache.rocketmq.mqtt.common.internal.access.Quotas;
+import org.apache.rocketmq.mqtt.common.internal.access.Quotas.Demand;
+import org.apache.rocketmq.mqtt.common.internal.codec.Codec;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Result;
+import org.apache.rocketmq.mqtt.meta.state.rows.Keys;
+import org.apache.rocketmq.mqtt.meta.state.rows.NodeRow;
+import org.apache.rocketmq.mqtt.meta.state.rows.QuotaKeys;
+import org.apache.rocketmq.mqtt.meta.state.storage.Table;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.apache.rocketmq.mqtt.meta.command.RouteRow;
 
 /**
- * The latest rows of {@link Table#CHANGES}, so that a node which keeps up causes no scan of the table. The thread that
+ * The latest rows of {@code Table.CHANGES}, so that a node which keeps up causes no scan of the table. The thread that
  * applies entries writes; any thread reads.
  */
 final class RecentChanges {

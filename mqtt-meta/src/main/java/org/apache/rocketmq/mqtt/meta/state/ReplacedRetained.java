@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.meta.state;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.apache.rocketmq.mqtt.meta.state.rows.RetainedRow;
 
 /**
  * The retained messages that were replaced last. With them, the later pages of a list show each topic as it was at the first

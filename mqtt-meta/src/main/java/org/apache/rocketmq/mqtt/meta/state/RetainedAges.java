@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.state;
 
-import org.apache.rocketmq.mqtt.common.internal.Codec;
-import org.apache.rocketmq.mqtt.common.internal.FilterLimits;
+import org.apache.rocketmq.mqtt.common.internal.backlog.FilterLimits;
+import org.apache.rocketmq.mqtt.common.internal.codec.Codec;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.meta.command.MetaCodec;
+import org.apache.rocketmq.mqtt.meta.state.rows.Keys;
+import org.apache.rocketmq.mqtt.meta.state.rows.RetainedRow;
 import org.jspecify.annotations.Nullable;
 
 /**

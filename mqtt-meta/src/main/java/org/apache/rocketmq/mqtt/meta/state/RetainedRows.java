@@ -3,9 +3,9 @@ package org.apache.rocketmq.mqtt.meta.state;
 
 import java.util.Arrays;
 import java.util.Objects;
-import org.apache.rocketmq.mqtt.common.internal.FilterLimits;
-import org.apache.rocketmq.mqtt.common.internal.Precedence;
-import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
+import org.apache.rocketmq.mqtt.common.internal.access.QuotaKind;
+import org.apache.rocketmq.mqtt.common.internal.backlog.FilterLimits;
+import org.apache.rocketmq.mqtt.common.internal.port.Precedence;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
@@ -15,6 +15,11 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.LeavingRetained;
 import org.apache.rocketmq.mqtt.meta.command.Result;
+import org.apache.rocketmq.mqtt.meta.state.rows.ClaimRow;
+import org.apache.rocketmq.mqtt.meta.state.rows.Keys;
+import org.apache.rocketmq.mqtt.meta.state.rows.LastWrite;
+import org.apache.rocketmq.mqtt.meta.state.rows.RetainedRow;
+import org.apache.rocketmq.mqtt.meta.state.storage.Table;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.meta.state;
 
 import java.util.Arrays;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.meta.state.rows.Keys;
 
 /**
  * Finds the retained topics that match a wildcard filter, in byte order. For each topic that does not match, calculates

@@ -5,10 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.LongFunction;
-import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
-import org.apache.rocketmq.mqtt.common.internal.QueueIds;
-import org.apache.rocketmq.mqtt.common.internal.ReservedKeys;
-import org.apache.rocketmq.mqtt.common.internal.Sessions;
+import org.apache.rocketmq.mqtt.common.internal.port.Sessions;
+import org.apache.rocketmq.mqtt.common.internal.queue.QueueDefinition;
+import org.apache.rocketmq.mqtt.common.internal.topic.QueueIds;
+import org.apache.rocketmq.mqtt.common.internal.topic.ReservedKeys;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
@@ -27,6 +27,11 @@ import org.apache.rocketmq.mqtt.meta.command.Command.EndSession;
 import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.apache.rocketmq.mqtt.meta.command.RouteRow;
 import org.apache.rocketmq.mqtt.meta.command.RouteRow.Kind;
+import org.apache.rocketmq.mqtt.meta.state.rows.ClaimRow;
+import org.apache.rocketmq.mqtt.meta.state.rows.DueWillRow;
+import org.apache.rocketmq.mqtt.meta.state.rows.Keys;
+import org.apache.rocketmq.mqtt.meta.state.rows.SessionRow;
+import org.apache.rocketmq.mqtt.meta.state.rows.Transit;
 import org.jspecify.annotations.Nullable;
 
 /** Changes the claims and stored sessions in a transaction, together with their routes. */

@@ -6,13 +6,14 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.LongStream;
-import org.apache.rocketmq.mqtt.common.internal.ByteReader;
-import org.apache.rocketmq.mqtt.common.internal.ByteWriter;
+import org.apache.rocketmq.mqtt.common.internal.codec.ByteReader;
+import org.apache.rocketmq.mqtt.common.internal.codec.ByteWriter;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.meta.command.AbsentSession;
 import org.apache.rocketmq.mqtt.meta.command.Homes;
 import org.apache.rocketmq.mqtt.meta.command.MetaCodec;
 import org.apache.rocketmq.mqtt.meta.command.Result;
+import org.apache.rocketmq.mqtt.meta.state.rows.RetainedRow;
 import org.jspecify.annotations.Nullable;
 
 /** The applied index, clock and counters of the state, in a single row. Not changed after the commit. */

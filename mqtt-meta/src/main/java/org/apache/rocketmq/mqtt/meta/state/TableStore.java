@@ -4,6 +4,10 @@ package org.apache.rocketmq.mqtt.meta.state;
 import java.util.Arrays;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.apache.rocketmq.mqtt.meta.state.rows.Keys;
+import org.apache.rocketmq.mqtt.meta.state.storage.RangeScan;
+import org.apache.rocketmq.mqtt.meta.state.storage.Table;
+import org.apache.rocketmq.mqtt.meta.state.storage.View;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes the rows of a view: the committed ones, those of a snapshot, or those of a transaction. */

@@ -5,13 +5,17 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import org.apache.rocketmq.mqtt.common.internal.Timetable.Entry;
-import org.apache.rocketmq.mqtt.common.internal.Timetable.Page;
-import org.apache.rocketmq.mqtt.common.internal.Timetable.Selection;
+import org.apache.rocketmq.mqtt.common.internal.timetable.Timetable.Entry;
+import org.apache.rocketmq.mqtt.common.internal.timetable.Timetable.Page;
+import org.apache.rocketmq.mqtt.common.internal.timetable.Timetable.Selection;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Query;
-import org.apache.rocketmq.mqtt.meta.state.TimetableKeys.Row;
-import org.apache.rocketmq.mqtt.meta.state.TimetableKeys.Totals;
+import org.apache.rocketmq.mqtt.meta.state.rows.Keys;
+import org.apache.rocketmq.mqtt.meta.state.rows.TimetableKeys;
+import org.apache.rocketmq.mqtt.meta.state.rows.TimetableKeys.Row;
+import org.apache.rocketmq.mqtt.meta.state.rows.TimetableKeys.Totals;
+import org.apache.rocketmq.mqtt.meta.state.storage.RangeScan;
+import org.apache.rocketmq.mqtt.meta.state.storage.Table;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a timetable from the committed tables. Safe for any thread. */

@@ -13,6 +13,9 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Result;
+import org.apache.rocketmq.mqtt.meta.state.rows.ClaimRow;
+import org.apache.rocketmq.mqtt.meta.state.rows.SessionRow;
+import org.apache.rocketmq.mqtt.meta.state.rows.Transit;
 import org.jspecify.annotations.Nullable;
 
 /** Parks, unparks and drains claims in a transaction. A new route is always added before the old one is removed. */

@@ -10,6 +10,10 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Query;
+import org.apache.rocketmq.mqtt.meta.state.rows.Keys;
+import org.apache.rocketmq.mqtt.meta.state.rows.RetainedRow;
+import org.apache.rocketmq.mqtt.meta.state.storage.Storage;
+import org.apache.rocketmq.mqtt.meta.state.storage.View;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.command;
 
-import static org.apache.rocketmq.mqtt.common.internal.Codec.FLAG;
-import static org.apache.rocketmq.mqtt.common.internal.Codec.I64;
-import static org.apache.rocketmq.mqtt.common.internal.Codec.TEXT;
+import static org.apache.rocketmq.mqtt.common.internal.codec.Codec.FLAG;
+import static org.apache.rocketmq.mqtt.common.internal.codec.Codec.I64;
+import static org.apache.rocketmq.mqtt.common.internal.codec.Codec.TEXT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Collections;
 import java.util.List;
-import org.apache.rocketmq.mqtt.common.internal.Codec;
+import org.apache.rocketmq.mqtt.common.internal.codec.Codec;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties.UserProperty;
 import org.jspecify.annotations.Nullable;

@@ -3,7 +3,7 @@ package org.apache.rocketmq.mqtt.meta.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 

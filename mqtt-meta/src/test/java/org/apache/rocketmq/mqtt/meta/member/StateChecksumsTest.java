@@ -4,7 +4,7 @@ package org.apache.rocketmq.mqtt.meta.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.TimeUnit;
-import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.junit.jupiter.api.Test;
 
 final class StateChecksumsTest {

@@ -14,20 +14,20 @@ import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.jspecify.annotations.Nullable;
 
 /** Applies entries with one command each to a state. The test sets the clock. */
-final class EntryWriter {
+public final class EntryWriter {
 
     private final MetaState state;
     private long index;
 
     /** The time of the next entries. */
-    long now = 1_000;
+    public long now = 1_000;
 
-    EntryWriter(MetaState state) {
+    public EntryWriter(MetaState state) {
         this.state = state;
         index = state.appliedIndex();
     }
 
-    Result apply(String sender, Command command) {
+    public Result apply(String sender, Command command) {
         index++;
         return state.apply(1, index, new Entry(now, sender, index, List.of(command)))
                 .results()
@@ -40,7 +40,7 @@ final class EntryWriter {
     }
 
     /** The sender has the name of the joined node. */
-    void join(String node, long incarnation) {
+    public void join(String node, long incarnation) {
         expectDone(apply(node, new Command.JoinNode(node, incarnation, node + ":1", null)));
     }
 
@@ -51,12 +51,12 @@ final class EntryWriter {
     }
 
     /** Claims a client like a gateway that does not know MQTT 5.0. */
-    SessionStore.Claimed claim(String node, String client, boolean clean, @Nullable Will will) {
+    public SessionStore.Claimed claim(String node, String client, boolean clean, @Nullable Will will) {
         return claim(new Command.ClaimSession(new ClientId(client), node, clean, will, Map.of(), null));
     }
 
     /** @param expirySeconds as in {@link SessionStore.ClaimRequest} */
-    SessionStore.Claimed claim(
+    public SessionStore.Claimed claim(
             String node, String client, boolean cleanStart, long expirySeconds, @Nullable Will will) {
         return claim(new Command.ClaimSession(new ClientId(client), node, cleanStart, will, Map.of(), expirySeconds));
     }
@@ -69,7 +69,7 @@ final class EntryWriter {
         throw new AssertionError(command + ": " + result);
     }
 
-    void done(String sender, Command command) {
+    public void done(String sender, Command command) {
         expectDone(apply(sender, command));
     }
 

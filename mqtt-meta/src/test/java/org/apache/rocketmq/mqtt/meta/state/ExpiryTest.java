@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
-import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
-import org.apache.rocketmq.mqtt.common.internal.QueueIds;
-import org.apache.rocketmq.mqtt.common.internal.QueueSettings;
+import org.apache.rocketmq.mqtt.common.internal.queue.QueueDefinition;
+import org.apache.rocketmq.mqtt.common.internal.queue.QueueSettings;
+import org.apache.rocketmq.mqtt.common.internal.topic.QueueIds;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.state;
 
-import static org.apache.rocketmq.mqtt.common.internal.QuotaKind.CONNECTIONS;
-import static org.apache.rocketmq.mqtt.common.internal.QuotaKind.DELAYED;
-import static org.apache.rocketmq.mqtt.common.internal.QuotaKind.EXCHANGES;
-import static org.apache.rocketmq.mqtt.common.internal.QuotaKind.GROUPS;
-import static org.apache.rocketmq.mqtt.common.internal.QuotaKind.QUEUES;
-import static org.apache.rocketmq.mqtt.common.internal.QuotaKind.REPLAYS;
-import static org.apache.rocketmq.mqtt.common.internal.QuotaKind.RETAINED_BYTES;
-import static org.apache.rocketmq.mqtt.common.internal.QuotaKind.SESSIONS;
-import static org.apache.rocketmq.mqtt.common.internal.QuotaKind.TOPICS;
+import static org.apache.rocketmq.mqtt.common.internal.access.QuotaKind.CONNECTIONS;
+import static org.apache.rocketmq.mqtt.common.internal.access.QuotaKind.DELAYED;
+import static org.apache.rocketmq.mqtt.common.internal.access.QuotaKind.EXCHANGES;
+import static org.apache.rocketmq.mqtt.common.internal.access.QuotaKind.GROUPS;
+import static org.apache.rocketmq.mqtt.common.internal.access.QuotaKind.QUEUES;
+import static org.apache.rocketmq.mqtt.common.internal.access.QuotaKind.REPLAYS;
+import static org.apache.rocketmq.mqtt.common.internal.access.QuotaKind.RETAINED_BYTES;
+import static org.apache.rocketmq.mqtt.common.internal.access.QuotaKind.SESSIONS;
+import static org.apache.rocketmq.mqtt.common.internal.access.QuotaKind.TOPICS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -17,10 +17,10 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
-import org.apache.rocketmq.mqtt.common.internal.Quotas;
-import org.apache.rocketmq.mqtt.common.internal.Sessions;
-import org.apache.rocketmq.mqtt.common.internal.Timetable;
+import org.apache.rocketmq.mqtt.common.internal.access.QuotaKind;
+import org.apache.rocketmq.mqtt.common.internal.access.Quotas;
+import org.apache.rocketmq.mqtt.common.internal.port.Sessions;
+import org.apache.rocketmq.mqtt.common.internal.timetable.Timetable;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;

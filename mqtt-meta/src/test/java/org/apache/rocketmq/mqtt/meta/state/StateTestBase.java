@@ -7,13 +7,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Provides a new state with one node for each test. */
-abstract class StateTestBase {
+public abstract class StateTestBase {
 
     @TempDir
-    Path temp;
+    public Path temp;
 
-    MetaState state;
-    EntryWriter writer;
+    public MetaState state;
+    public EntryWriter writer;
 
     @BeforeEach
     final void open() {

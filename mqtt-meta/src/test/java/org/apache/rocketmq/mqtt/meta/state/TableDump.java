@@ -22,7 +22,7 @@ public final class TableDump {
     private TableDump() {}
 
     /** Copies the state to a new directory, and reads the copy. */
-    static Map<String, String> of(MetaState state, Path copy) throws RocksDBException {
+    public static Map<String, String> of(MetaState state, Path copy) throws RocksDBException {
         state.checkpoint(copy);
         return of(copy);
     }

@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
-import org.apache.rocketmq.mqtt.meta.state.RangeScan;
-import org.apache.rocketmq.mqtt.meta.state.Storage;
-import org.apache.rocketmq.mqtt.meta.state.View;
+import org.apache.rocketmq.mqtt.meta.state.storage.RangeScan;
+import org.apache.rocketmq.mqtt.meta.state.storage.Storage;
+import org.apache.rocketmq.mqtt.meta.state.storage.View;
 import org.jspecify.annotations.Nullable;
 
 /** Tables in sorted maps, for one thread. They outlive the process that uses them, like a disk. */

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import org.apache.rocketmq.mqtt.common.internal.Codec;
+import org.apache.rocketmq.mqtt.common.internal.codec.Codec;
 import org.apache.rocketmq.mqtt.meta.client.MemberLink;
 import org.apache.rocketmq.mqtt.meta.client.MemberLink.Kind;
 import org.apache.rocketmq.mqtt.meta.command.Answer;

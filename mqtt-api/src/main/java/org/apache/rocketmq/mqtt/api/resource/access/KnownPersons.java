@@ -13,7 +13,7 @@ import org.apache.rocketmq.mqtt.api.cluster.Operation;
 import org.apache.rocketmq.mqtt.api.history.History;
 import org.apache.rocketmq.mqtt.api.resource.clients.ClientOperations;
 import org.apache.rocketmq.mqtt.api.resource.clients.ClientOperations.Ids;
-import org.apache.rocketmq.mqtt.common.internal.RulesOfClients;
+import org.apache.rocketmq.mqtt.common.internal.access.RulesOfClients;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;

@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
 import org.apache.rocketmq.mqtt.api.cluster.Operation;
 import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
-import org.apache.rocketmq.mqtt.common.internal.AccessStore;
-import org.apache.rocketmq.mqtt.common.internal.AccessStore.Row;
+import org.apache.rocketmq.mqtt.common.internal.access.AccessStore;
+import org.apache.rocketmq.mqtt.common.internal.access.AccessStore.Row;
 import org.jspecify.annotations.Nullable;
 
 /** Merges the users in the metadata with those in the files of all gateways. Any thread. */

@@ -3,7 +3,7 @@ package org.apache.rocketmq.mqtt.api.resource.clients;
 
 import java.time.Instant;
 import java.util.Locale;
-import org.apache.rocketmq.mqtt.common.internal.Count;
+import org.apache.rocketmq.mqtt.common.internal.backlog.Count;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory.State;

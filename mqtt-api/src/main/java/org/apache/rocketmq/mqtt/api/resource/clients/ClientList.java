@@ -20,7 +20,7 @@ import org.apache.rocketmq.mqtt.api.resource.clients.Client.Connection;
 import org.apache.rocketmq.mqtt.api.resource.clients.ClientOperations.Disconnected;
 import org.apache.rocketmq.mqtt.api.resource.clients.ClientOperations.Ids;
 import org.apache.rocketmq.mqtt.api.resource.clients.ClientOperations.SearchRequest;
-import org.apache.rocketmq.mqtt.common.internal.QueueIds;
+import org.apache.rocketmq.mqtt.common.internal.topic.QueueIds;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Network;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;

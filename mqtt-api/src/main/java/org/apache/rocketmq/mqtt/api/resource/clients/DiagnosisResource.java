@@ -12,8 +12,8 @@ import org.apache.rocketmq.mqtt.api.http.Route;
 import org.apache.rocketmq.mqtt.api.resource.clients.ClientResource.ClientDetails;
 import org.apache.rocketmq.mqtt.api.resource.clients.HistoryResource.EventPage;
 import org.apache.rocketmq.mqtt.api.resource.clients.InflightReader.InflightMessage;
-import org.apache.rocketmq.mqtt.common.internal.Forward;
-import org.apache.rocketmq.mqtt.common.internal.MessageSearch;
+import org.apache.rocketmq.mqtt.common.internal.port.MessageSearch;
+import org.apache.rocketmq.mqtt.common.internal.state.Forward;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory.Found;
 

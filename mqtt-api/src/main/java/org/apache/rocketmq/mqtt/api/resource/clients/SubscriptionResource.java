@@ -22,7 +22,7 @@ import org.apache.rocketmq.mqtt.api.http.Scope;
 import org.apache.rocketmq.mqtt.api.resource.MessageView;
 import org.apache.rocketmq.mqtt.api.subscription.LiveSubscription;
 import org.apache.rocketmq.mqtt.api.subscription.ReceivedMessages;
-import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.Json;
 import org.apache.rocketmq.mqtt.api.http.Request;
-import org.apache.rocketmq.mqtt.common.internal.PlainText;
+import org.apache.rocketmq.mqtt.common.internal.codec.PlainText;
 import org.jspecify.annotations.Nullable;
 
 /** The texts of the web console, so that the API, the console and the command line use the same words. Immutable. */

@@ -4,7 +4,7 @@ package org.apache.rocketmq.mqtt.api.resource.forwards;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
-import org.apache.rocketmq.mqtt.common.internal.Bridge;
+import org.apache.rocketmq.mqtt.common.internal.state.Bridge;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.jspecify.annotations.Nullable;
 

@@ -11,8 +11,8 @@ import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
 import org.apache.rocketmq.mqtt.api.resource.MessageView;
 import org.apache.rocketmq.mqtt.api.resource.PublishChecks;
-import org.apache.rocketmq.mqtt.common.internal.Timetable;
-import org.apache.rocketmq.mqtt.common.internal.Timetable.Entry;
+import org.apache.rocketmq.mqtt.common.internal.timetable.Timetable;
+import org.apache.rocketmq.mqtt.common.internal.timetable.Timetable.Entry;
 import org.jspecify.annotations.Nullable;
 
 /** Lists and cancels the messages that wait for their time. */

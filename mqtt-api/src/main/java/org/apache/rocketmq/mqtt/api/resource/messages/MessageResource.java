@@ -23,9 +23,9 @@ import org.apache.rocketmq.mqtt.api.resource.clients.ClientOperations.Subscriber
 import org.apache.rocketmq.mqtt.api.resource.clients.ClientOperations.TopicRequest;
 import org.apache.rocketmq.mqtt.api.resource.clients.GroupFindings;
 import org.apache.rocketmq.mqtt.api.resource.clients.Groups;
-import org.apache.rocketmq.mqtt.common.internal.Host;
-import org.apache.rocketmq.mqtt.common.internal.RouteLookup;
-import org.apache.rocketmq.mqtt.common.internal.Timetable;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.port.RouteLookup;
+import org.apache.rocketmq.mqtt.common.internal.timetable.Timetable;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.MessageArchive;
 import org.apache.rocketmq.mqtt.common.port.MessageArchive.Found;

@@ -20,7 +20,7 @@ import org.apache.rocketmq.mqtt.api.resource.MessageProperties;
 import org.apache.rocketmq.mqtt.api.resource.PublishChecks;
 import org.apache.rocketmq.mqtt.api.resource.PublishRequest;
 import org.apache.rocketmq.mqtt.api.resource.messages.Publisher.Published;
-import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;

@@ -12,8 +12,8 @@ import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
 import org.apache.rocketmq.mqtt.api.http.Scope;
-import org.apache.rocketmq.mqtt.common.internal.Timetable;
-import org.apache.rocketmq.mqtt.common.internal.Timetable.Entry;
+import org.apache.rocketmq.mqtt.common.internal.timetable.Timetable;
+import org.apache.rocketmq.mqtt.common.internal.timetable.Timetable.Entry;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -12,7 +12,7 @@ import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
 import org.apache.rocketmq.mqtt.api.http.Scope;
-import org.apache.rocketmq.mqtt.common.internal.Replays;
+import org.apache.rocketmq.mqtt.common.internal.port.Replays;
 import org.jspecify.annotations.Nullable;
 
 /** The replays of connected clients. An operator starts and ends one as a subscription of the client. */

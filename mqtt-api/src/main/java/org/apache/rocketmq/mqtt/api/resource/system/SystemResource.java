@@ -26,7 +26,7 @@ import org.apache.rocketmq.mqtt.api.report.SystemSource.Member;
 import org.apache.rocketmq.mqtt.api.report.SystemSource.OwnStore;
 import org.apache.rocketmq.mqtt.api.report.SystemSource.Webhook;
 import org.apache.rocketmq.mqtt.api.resource.Numbers;
-import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.jspecify.annotations.Nullable;
 
 /** The processes of the cluster: gateways, members of the metadata and brokers, with what they use and lack. */

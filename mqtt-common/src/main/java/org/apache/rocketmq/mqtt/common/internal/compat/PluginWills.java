@@ -4,7 +4,7 @@ package org.apache.rocketmq.mqtt.common.internal.compat;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import org.apache.rocketmq.mqtt.common.internal.Wills;
+import org.apache.rocketmq.mqtt.common.internal.port.Wills;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
 import org.apache.rocketmq.mqtt.common.port.WillStore;

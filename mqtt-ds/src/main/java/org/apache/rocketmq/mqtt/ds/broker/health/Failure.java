@@ -2,7 +2,7 @@
 package org.apache.rocketmq.mqtt.ds.broker.health;
 
 import java.util.regex.Pattern;
-import org.apache.rocketmq.mqtt.common.internal.PlainText;
+import org.apache.rocketmq.mqtt.common.internal.codec.PlainText;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;
 import org.apache.rocketmq.mqtt.ds.capability.AccessRights;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem.Cause;

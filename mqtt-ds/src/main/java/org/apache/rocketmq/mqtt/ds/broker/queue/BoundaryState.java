@@ -2,7 +2,7 @@
 package org.apache.rocketmq.mqtt.ds.broker.queue;
 
 import java.util.concurrent.atomic.AtomicInteger;
-import org.apache.rocketmq.mqtt.common.internal.LmqNames;
+import org.apache.rocketmq.mqtt.common.internal.topic.LmqNames;
 import org.jspecify.annotations.Nullable;
 
 /** What this gateway knows of the {@link Boundary} of one broker, and the sends that it has to wait for. Thread-safe. */

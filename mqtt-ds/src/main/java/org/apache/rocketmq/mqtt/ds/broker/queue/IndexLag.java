@@ -3,7 +3,7 @@ package org.apache.rocketmq.mqtt.ds.broker.queue;
 
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import org.apache.rocketmq.mqtt.common.internal.Backoff;
+import org.apache.rocketmq.mqtt.common.internal.host.Backoff;
 import org.jspecify.annotations.Nullable;
 
 /**

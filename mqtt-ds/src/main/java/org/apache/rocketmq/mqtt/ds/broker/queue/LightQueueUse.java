@@ -2,7 +2,7 @@
 package org.apache.rocketmq.mqtt.ds.broker.queue;
 
 import java.util.concurrent.TimeUnit;
-import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.ds.internal.LightQueueBudget;
 import org.jspecify.annotations.Nullable;
 

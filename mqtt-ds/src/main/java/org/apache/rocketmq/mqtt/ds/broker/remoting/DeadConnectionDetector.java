@@ -4,7 +4,7 @@ package org.apache.rocketmq.mqtt.ds.broker.remoting;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import org.apache.rocketmq.mqtt.common.internal.Backoff;
+import org.apache.rocketmq.mqtt.common.internal.host.Backoff;
 
 /**
  * Detects connections that are cut without being closed. They are dead when

@@ -4,7 +4,7 @@ package org.apache.rocketmq.mqtt.ds.broker.topology;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
 import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;

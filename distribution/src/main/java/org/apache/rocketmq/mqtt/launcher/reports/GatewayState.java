@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.launcher.reports;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.access.AccessChanges;
+import org.apache.rocketmq.mqtt.common.internal.port.LocalSubscriptions;
+import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.jspecify.annotations.Nullable;
+
+/** Whether a gateway starts, runs or stops. Safe for all threads. */
+public final class GatewayState {
+
+    private volatile Urls urls = new Urls(List.of(), List.of());
+    private volatile Supplier<String> guard = () -> "connections=0";
+    private volatile Supplier<List<String>> groups = List::of;
+    private volatile Supplier<List<String>> fronts = List::of;
+    private volatile @Nullable Served served;
+    private volatile @Nullable String frontAddress;
+    private volatile @Nullable AccessChanges accessChanges;
+    private volatile boolean started;
+    private volatile boolean draining;
+
+    private record Urls(List<String> mqtt, List<String> amqp) {}
+
+    private record Served(ConnectedClients clients, LocalSubscriptions subscriptions) {}
+
+    /** Clients can connect to these addresses from now on. */
+    public void serve(List<String> mqttUrls, List<String> amqpUrls) {
+        urls = new Urls(mqttUrls, amqpUrls);
+        started = true;
+    }
+
+    public boolean isStarting() {
+        return !started;
+    }
+
+    public void servesFronts(String address) {
+        frontAddress = address;
+    }
+
+    /** @param status returns a line for each front of the cluster, and for each problem with them */
+    public void knowsFronts(Supplier<List<String>> status) {
+        fronts = status;
+    }
+
+    public List<String> fronts() {
+        return fronts.get();
+    }
+
+    public Optional<String> frontAddress() {
+        return Optional.ofNullable(frontAddress);
+    }
+
+    /** The addresses for MQTT, then those for AMQP; empty during the start. */
+    public List<String> urls() {
+        Urls now = urls;
+        return Stream.concat(now.mqtt.stream(), now.amqp.stream()).toList();
+    }
+
+    /** Where clients of MQTT connect, for operators. */
+    public String mqttText() {
+        if (isStarting()) {
+            return "not open yet";
+        }
+        return urls.mqtt.isEmpty() ? "through fronts" : String.join(" ", urls.mqtt);
+    }
+
+    public List<String> amqpUrls() {
+        return urls.amqp;
+    }
+
+    /** @param status returns a line about connections and refused clients */
+    public void guardedBy(Supplier<String> status) {
+        guard = status;
+    }
+
+    /** @param connected the clients of this gateway, from now on */
+    public void servesClients(ConnectedClients connected, LocalSubscriptions subscriptions) {
+        served = new Served(connected, subscriptions);
+    }
+
+    /** @throws GatewayException of category RETRY while the gateway starts */
+    public ConnectedClients clients() {
+        return served().clients;
+    }
+
+    /** Throws as {@link #clients} does. */
+    public LocalSubscriptions subscriptions() {
+        return served().subscriptions;
+    }
+
+    private Served served() {
+        Served connected = served;
+        if (connected == null) {
+            throw new GatewayException(Category.RETRY, "the gateway is starting (expected: try again)");
+        }
+        return connected;
+    }
+
+    /** To be called before the first client connects. */
+    public void enforcesWith(AccessChanges changes) {
+        accessChanges = changes;
+    }
+
+    /** Empty as long as there can be no connections. */
+    public Optional<AccessChanges> accessChanges() {
+        return Optional.ofNullable(accessChanges);
+    }
+
+    /** A line about connections and refused clients. */
+    public String guard() {
+        return guard.get();
+    }
+
+    /** @param status returns a line for each shared subscription that this gateway reads */
+    public void servesGroups(Supplier<List<String>> status) {
+        groups = status;
+    }
+
+    public List<String> groups() {
+        return groups.get();
+    }
+
+    /** The gateway is about to stop, so clients should use other gateways. */
+    public void drain() {
+        draining = true;
+    }
+
+    /** An operator sends the clients of this gateway to others, or ends that. The gateway does not stop. */
+    public void drain(boolean isWanted) {
+        ConnectedClients connected = clients();
+        boolean wasDraining = draining;
+        draining = isWanted;
+        if (isWanted && !wasDraining) {
+            connected.drain(this::isDraining);
+        }
+    }
+
+    public boolean isDraining() {
+        return draining;
+    }
+}

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.launcher.storage;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.api.report.SystemSource;
+import org.apache.rocketmq.mqtt.ds.capability.Finding;
+import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
+import org.apache.rocketmq.mqtt.ds.internal.BrokerState;
+import org.apache.rocketmq.mqtt.launcher.admin.Readiness;
+import org.jspecify.annotations.Nullable;
+
+/** The state of a {@link Storage}, for operators. Only RocketMQ has brokers. */
+public interface StorageHealth {
+
+    /** The first word of its lines on the status page and in the output of a start. */
+    String kind();
+
+    /** The name servers, or the class. */
+    String name();
+
+    Readiness readiness();
+
+    /** Why clients cannot publish; null if they can. */
+    @Nullable
+    String outage();
+
+    /** More lines for the status page. */
+    List<String> details();
+
+    default SystemSource.@Nullable OwnStore ownStore() {
+        return null;
+    }
+
+    default List<BrokerState> brokerStates() {
+        return List.of();
+    }
+
+    default List<BrokerProblem> problems() {
+        return List.of();
+    }
+
+    default List<String> closedTopicsInUse() {
+        return List.of();
+    }
+
+    /** See {@link SystemSource#openTopic}. */
+    default Optional<CompletionStage<Void>> openTopic(String topic) {
+        return Optional.empty();
+    }
+
+    default List<Finding> findings() {
+        return List.of();
+    }
+}

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.common.internal.codec;
+
+/** Makes users' text safe for logs and terminals. */
+public final class PlainText {
+
+    private PlainText() {}
+
+    /** Replaces each character that controls a terminal, breaks the line, changes the direction or is invisible. */
+    public static String of(String text, char replacement) {
+        StringBuilder plain = new StringBuilder(text.length());
+        for (int i = 0; i < text.length(); i += Character.charCount(text.codePointAt(i))) {
+            int each = text.codePointAt(i);
+            plain.appendCodePoint(isPlain(each) ? each : replacement);
+        }
+        return plain.toString();
+    }
+
+    private static boolean isPlain(int character) {
+        return switch (Character.getType(character)) {
+            case Character.CONTROL,
+                    Character.FORMAT,
+                    Character.LINE_SEPARATOR,
+                    Character.PARAGRAPH_SEPARATOR,
+                    Character.SURROGATE -> false;
+            default -> true;
+        };
+    }
+}

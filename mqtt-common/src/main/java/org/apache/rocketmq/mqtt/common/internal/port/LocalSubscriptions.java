@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.common.internal.port;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import org.apache.rocketmq.mqtt.common.internal.backlog.BacklogCounter;
+import org.apache.rocketmq.mqtt.common.internal.backlog.Unread;
+import org.apache.rocketmq.mqtt.common.internal.topic.TopicLevels;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
+
+/** The subscriptions of the clients that are connected to this node, for operators. Any thread; no method blocks. */
+public interface LocalSubscriptions {
+
+    /** The shared groups whose messages this node reads for all members, if their ids pass the test. */
+    CompletionStage<List<Group>> groups(Predicate<String> isWanted);
+
+    /** Omits the clients that are not connected to this node. */
+    CompletionStage<Map<ClientId, Unread>> unread(Collection<ClientId> clients);
+
+    /** @param group as {@code GroupIds} names it */
+    CompletionStage<List<ConnectedClients.Connection>> members(ClientId group, int most);
+
+    /** Counts the topic filters, without their group. */
+    CompletionStage<TopicLevels> levels(String prefix, int most);
+
+    /** At least so many messages wait for all clients and groups. The metrics of the groups use this count too. */
+    CompletionStage<Long> backlog(BacklogCounter counter);
+
+    /**
+     * A group at one moment. The rates are averages of about ten seconds.
+     *
+     * @param id as {@code GroupIds} names it
+     * @param members on all nodes
+     * @param unfinished messages that members have, or get next, and have not acknowledged
+     * @param unread messages behind these
+     * @param oldestMillis since when the oldest message is unfinished; 0 if there is none
+     */
+    record Group(
+            String id,
+            int members,
+            int unfinished,
+            Unread unread,
+            long oldestMillis,
+            double arrivingPerSecond,
+            double finishedPerSecond) {}
+}

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.common.internal.port;
+
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+
+/**
+ * A message of QoS 1 that a session may send before its light queue has the entry. See ADR 019.
+ *
+ * @param broker will probably store the entry
+ * @param sinceNanos when the sender of the entry got the oldest of its messages that it has not announced yet
+ * @param hurry tells that sender that a session waits for the entry; any thread
+ * @param place completes before the entry is announced; never fails
+ * @param isOnItsWay false while a failure holds the entry up, so that its place may never come; any thread
+ */
+public record Offer(
+        Message message,
+        String broker,
+        long sinceNanos,
+        Runnable hurry,
+        CompletionStage<Place> place,
+        BooleanSupplier isOnItsWay) {
+
+    /**
+     * Where the entry is.
+     *
+     * @param position log position of the message
+     * @param number of the message in a reference; -1 if it has an entry of its own
+     */
+    public record Place(String broker, long position, int number) {
+
+        /** The entry is not stored, or its place is not known. */
+        public static final Place NOWHERE = new Place("", -1, -1);
+
+        /** As for other messages from memory, the offset only tells which part of a reference to read. */
+        public Delivery.Queued in(QueueName queue) {
+            return new Delivery.Queued(queue, broker, -1L - number, position);
+        }
+    }
+
+    /** A listener of a light queue that may take offers. Any thread. */
+    public interface Taker {
+
+        boolean takesOffers();
+
+        /** Must not block. */
+        void onOffer(Offer offer);
+    }
+}

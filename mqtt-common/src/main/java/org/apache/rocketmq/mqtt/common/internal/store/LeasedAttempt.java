@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.common.internal.store;
+
+import java.util.function.BooleanSupplier;
+
+/** An attempt that has permission while this node is sure of a lease. */
+public record LeasedAttempt(String key, boolean mayBeStored, long receivedAt, BooleanSupplier sure)
+        implements PublishStore.Attempt {
+    @Override
+    public boolean getAsBoolean() {
+        return sure.getAsBoolean();
+    }
+
+    @Override
+    public void finished() {}
+}

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.common.internal.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.apache.rocketmq.mqtt.common.internal.access.TenantEntry.State;
+import org.apache.rocketmq.mqtt.common.model.Tenant;
+import org.junit.jupiter.api.Test;
+
+final class TenantsTest {
+    private static final Tenant ACME = new Tenant("acme");
+
+    private final AccessStore store = new MemoryAccessStore();
+    private final Tenants here = Tenants.of(new AccessFeed(store, Runnable::run, () -> 0));
+    private final Tenants there = Tenants.of(new AccessFeed(store, Runnable::run, () -> 0));
+
+    @Test
+    void eachGatewayFollowsTheLifeOfATenant() {
+        TenantEntry active = new TenantEntry(ACME, State.ACTIVE, 7, List.of("a.example", "b.example"));
+        TenantEntry suspended = new TenantEntry(ACME, State.SUSPENDED, 7, List.of());
+        assertThat(there.isActive(ACME)).isFalse();
+
+        assertThat(here.replace(ACME, null, active)).isCompletedWithValue(true);
+        assertThat(there.replace(ACME, null, suspended)).isCompletedWithValue(false);
+        assertThat(there.all()).containsExactly(active);
+        assertThat(there.isActive(ACME)).isTrue();
+        assertThat(there.ofServerName("B.example")).isEqualTo(ACME);
+
+        assertThat(there.replace(ACME, active, suspended)).isCompletedWithValue(true);
+        assertThat(here.find(ACME)).isEqualTo(suspended);
+        assertThat(here.isActive(ACME)).isFalse();
+
+        assertThat(here.replace(ACME, suspended, null)).isCompletedWithValue(true);
+        assertThat(there.all()).isEmpty();
+    }
+}

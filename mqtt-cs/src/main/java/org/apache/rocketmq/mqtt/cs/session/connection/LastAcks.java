@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.session.connection;
+
+import io.netty.util.concurrent.Future;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import org.apache.rocketmq.mqtt.cs.codec.Packet;
+import org.apache.rocketmq.mqtt.cs.codec.PacketType;
+import org.apache.rocketmq.mqtt.cs.deliver.DeliveryReport;
+import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
+import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delays the end of a connection that the gateway closes, until the acknowledgements that are on their way have arrived.
+ * Otherwise their messages would be sent again. Event loop only; ends with the session.
+ */
+public final class LastAcks {
+
+    /** The CONNACK of the next connection may wait for this, and the old connection is often dead. */
+    private static final Duration LONGEST_WAIT = Duration.ofMillis(100);
+
+    private static final Duration LONGEST_WAIT_AT_STOP = Duration.ofSeconds(1);
+
+    public final DisconnectReason reason;
+    private final SessionDelivery delivery;
+    private final SessionWriter writer;
+    private final Runnable close;
+    private @Nullable Future<?> timer;
+    private boolean ignoresOthers;
+    private boolean awaitsDisconnect;
+    private boolean awaitsInput;
+    private boolean isWaiting;
+    private boolean isCancelled;
+
+    /**
+     * @param close called at most once, when the connection need not wait any longer
+     * @param before a wait that this one replaces
+     */
+    public LastAcks(
+            DisconnectReason reason,
+            SessionDelivery delivery,
+            SessionWriter writer,
+            Runnable close,
+            @Nullable LastAcks before) {
+        this.reason = reason;
+        this.delivery = delivery;
+        this.writer = writer;
+        this.close = close;
+        this.ignoresOthers = !honoursDisconnect();
+        if (before != null) {
+            before.cancel();
+            ignoresOthers |= before.ignoresOthers;
+        }
+    }
+
+    /**
+     * @param schedule runs a task of the session later
+     * @param mayHaveUnreadEnd whether a DISCONNECT may be unread that discards a will [MQTT-3.14.4-3], or ends a stored
+     *     session [MQTT5-3.1.2-23]
+     */
+    public void start(BiFunction<Runnable, Duration, Future<?>> schedule, boolean mayHaveUnreadEnd) {
+        isWaiting = true;
+        awaitsDisconnect = mayHaveUnreadEnd && honoursDisconnect();
+        if (reason == DisconnectReason.TAKEN_OVER) {
+            // The client's next CONNECT can overtake its last packets on another thread, so the socket is read once
+            // more.
+            awaitsInput = true;
+            Future<?> unused = schedule.apply(
+                    () -> {
+                        awaitsInput = false;
+                        check();
+                    },
+                    Duration.ZERO);
+        }
+        check();
+        if (!isCancelled) {
+            timer = schedule.apply(
+                    this::finish, reason == DisconnectReason.SHUTDOWN ? LONGEST_WAIT_AT_STOP : LONGEST_WAIT);
+        }
+    }
+
+    /**
+     * Whether the session handles an input. Other packets than acknowledgements count as unread from the first for which
+     * the gateway has no room, or which needs deliveries that end with a stop. A stop can take long, so it answers pings.
+     */
+    public boolean admits(Object input, boolean hasRoom) {
+        ignoresOthers |= !hasRoom || (reason == DisconnectReason.SHUTDOWN && needsDeliveries(input));
+        return !ignoresOthers
+                || (input instanceof Packet.PingReq && hasRoom && reason == DisconnectReason.SHUTDOWN)
+                || (input instanceof Packet.Disconnect && honoursDisconnect())
+                || (input instanceof Packet.Ack ack && ack.type() != PacketType.PUBREL);
+    }
+
+    /** A client that is dismissed cannot discard its will any more. */
+    private boolean honoursDisconnect() {
+        return reason == DisconnectReason.SHUTDOWN || reason == DisconnectReason.TAKEN_OVER;
+    }
+
+    /** From now on, the session handles no further requests. */
+    public void ignoreOthers() {
+        ignoresOthers = true;
+    }
+
+    /** Whether a packet takes effect only after the client's earlier messages were delivered to it. */
+    public static boolean needsDeliveries(Object input) {
+        return input instanceof Packet.Subscribe || input instanceof Packet.Unsubscribe;
+    }
+
+    /** To be called after each packet. */
+    public void check() {
+        boolean mayComeAgain = writer.isStored() || DeliveryReport.hasSharedSubscriptions(delivery);
+        if (!isWaiting
+                || isCancelled
+                || awaitsDisconnect
+                || awaitsInput
+                || (mayComeAgain && DeliveryReport.inflightCount(delivery) > 0)) {
+            return;
+        }
+        isWaiting = false;
+        if (reason == DisconnectReason.SHUTDOWN && writer.isStored()) {
+            // this gateway may be gone when the client's next gateway asks for the changes
+            delivery.afterPlaces(none -> {
+                CompletionStage<Void> unused = writer.flush().whenComplete((stored, fault) -> finish());
+            });
+        } else {
+            finish();
+        }
+    }
+
+    private void finish() {
+        if (!isCancelled) {
+            cancel();
+            close.run();
+        }
+    }
+
+    /** The session closes. Returns why: a client that leaves meanwhile does not change the reason of the gateway. */
+    public DisconnectReason closing(DisconnectReason cause) {
+        cancel();
+        boolean hasLeft = cause == DisconnectReason.CONNECTION_LOST
+                || cause == DisconnectReason.DISCONNECT
+                || cause == DisconnectReason.DISCONNECT_WITH_WILL;
+        return hasLeft ? reason : cause;
+    }
+
+    private void cancel() {
+        isCancelled = true;
+        if (timer != null) {
+            timer.cancel(false);
+        }
+    }
+}

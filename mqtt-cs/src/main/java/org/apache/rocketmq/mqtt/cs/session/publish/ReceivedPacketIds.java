@@ -1,0 +1,228 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.session.publish;
+
+import java.nio.charset.StandardCharsets;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.zip.CRC32C;
+import org.apache.rocketmq.mqtt.common.internal.topic.ReservedKeys;
+import org.apache.rocketmq.mqtt.common.model.SessionChange;
+import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.Ack;
+import org.apache.rocketmq.mqtt.cs.codec.Packet.Publish;
+import org.apache.rocketmq.mqtt.cs.codec.PacketType;
+import org.apache.rocketmq.mqtt.cs.codec.ReasonCode;
+import org.apache.rocketmq.mqtt.cs.compat.Formats;
+import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
+import org.apache.rocketmq.mqtt.cs.session.connection.ClientConnection;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The packet ids of the QoS 2 messages that a client has sent and not released, and the keys under which they are stored.
+ *
+ * <p>A message of QoS 2 is stored once, however often the client sends it before PUBREL [MQTT-4.3.3-2]. A persistent
+ * session records the packet id, and the key under which the message is stored, before the message; and the PUBREL
+ * before its answer. So the message is stored once even if the gateway crashes in between, and the client continues at
+ * another one. The write of a PUBREL also reserves the next packet id with a key, so that its message need not wait.
+ *
+ * <p>Event loop only; ends with the session.
+ */
+public final class ReceivedPacketIds {
+
+    private static final int LAST_PACKET_ID = 65_535;
+
+    private final ClientConnection connection;
+    private final Formats formats;
+    private final SessionWriter writer;
+    private final long epoch;
+    public final AckQueue pubRecs;
+    /** Packet ids of QoS 2 messages that this connection received and the client has not released. */
+    private final BitSet unreleased = new BitSet(0);
+    /** The same of earlier connections, with the keys of the messages, which may be stored. Only shrinks. */
+    private Map<Integer, String> earlierUnreleased = Collections.emptyMap();
+
+    private long keys;
+
+    /** Of the last new message of QoS 2; -1 before the first. */
+    private int lastPacketId = -1;
+
+    /** The packet id that the next message of QoS 2 will probably have; 0 if the ids follow no known rule. */
+    private int expectedPacketId;
+
+    /** Null unless the expected packet id is recorded ahead of its message. */
+    private @Nullable Reservation reservation;
+
+    /** Answers that wait until a packet id is recorded as free. */
+    private int forgetting;
+
+    /** After a crash it counts as a message that may be stored, so a message with this packet id is searched for. */
+    private record Reservation(int packetId, String key, CompletionStage<Void> recorded) {}
+
+    /**
+     * @param isNew false if an earlier connection has received the message, so that it may be stored
+     * @param recorded completes when the session has the packet id; null if nothing must be written
+     */
+    public record Received(
+            String key, boolean isNew, @Nullable CompletionStage<Void> recorded) {}
+
+    public ReceivedPacketIds(ClientConnection connection, Formats formats, SessionWriter writer, long epoch) {
+        this.connection = connection;
+        this.formats = formats;
+        this.writer = writer;
+        this.epoch = epoch;
+        this.pubRecs = new AckQueue(connection, PacketType.PUBREC);
+    }
+
+    public void resume(Map<Integer, String> keysByPacketId) {
+        earlierUnreleased = new LinkedHashMap<>(keysByPacketId);
+    }
+
+    /** The last gateway of this connection has stored the message. */
+    public void arrive(int packetId) {
+        unreleased.set(packetId);
+        earlierUnreleased.remove(packetId);
+    }
+
+    public List<Integer> ofThisConnection() {
+        return unreleased.stream().boxed().toList();
+    }
+
+    public int countOfThisConnection() {
+        return unreleased.cardinality();
+    }
+
+    public int count() {
+        return earlierUnreleased.size() + unreleased.cardinality();
+    }
+
+    public boolean isOfThisConnection(int packetId) {
+        return unreleased.get(packetId);
+    }
+
+    public boolean isOfEarlierConnection(int packetId) {
+        return earlierUnreleased.containsKey(packetId);
+    }
+
+    public Received add(Publish publish) {
+        int packetId = publish.packetId();
+        unreleased.set(packetId);
+        String earlierKey = earlierUnreleased.remove(packetId);
+        if (earlierKey != null) {
+            return new Received(completeKey(earlierKey, publish), false, null);
+        }
+        Reservation reserved = takeReservation(packetId);
+        if (reserved != null) {
+            return new Received(completeKey(reserved.key, publish), true, reserved.recorded);
+        }
+        String key = newKey();
+        return new Received(key, true, writer.isStored() ? record(packetId, key) : null);
+    }
+
+    private String newKey() {
+        return epoch + "-" + keys++; // epochs are unique
+    }
+
+    /**
+     * Adds a checksum of the message to a reserved key. An old image of a member's disk can have a reservation that
+     * another message has used since, and DUP does not tell them apart: some clients never set it.
+     */
+    private String completeKey(String key, Publish publish) {
+        if (!ReservedKeys.isReserved(key)) {
+            return key;
+        }
+        CRC32C checksum = new CRC32C();
+        checksum.update(publish.topic().value().getBytes(StandardCharsets.UTF_8));
+        checksum.update(0); // no topic contains it
+        checksum.update(publish.payload().bytes());
+        String complete = key + Long.toHexString(checksum.getValue());
+        writer.add(
+                new SessionChange.Received(publish.packetId(), complete)); // usually the PUBREL replaces it unwritten
+        return complete;
+    }
+
+    private CompletionStage<Void> record(int packetId, String key) {
+        writer.add(new SessionChange.Received(packetId, key));
+        return writer.flush();
+    }
+
+    /** Returns the reservation of a new message, if it has one. Clients count their packet ids up, or repeat one. */
+    private @Nullable Reservation takeReservation(int packetId) {
+        int stride = packetId - lastPacketId;
+        expectedPacketId = (stride == 0 || stride == 1) && packetId + stride <= LAST_PACKET_ID ? packetId + stride : 0;
+        lastPacketId = packetId;
+        Reservation taken = reservation;
+        if (taken != null && taken.packetId == packetId) {
+            reservation = null;
+            return taken;
+        }
+        cancelReservation().forEach(writer::add);
+        return null;
+    }
+
+    /** None is made while packet ids of earlier connections are left: the expected one may be among them. */
+    private void reserve() {
+        if (writer.isStored()
+                && reservation == null
+                && expectedPacketId != 0
+                && !unreleased.get(expectedPacketId)
+                && earlierUnreleased.isEmpty()
+                && formats.hasReservedKeys()) {
+            String key = ReservedKeys.reserve(newKey());
+            reservation = new Reservation(expectedPacketId, key, record(expectedPacketId, key));
+        }
+    }
+
+    /** A client repeats its messages before it sends new ones [MQTT-4.6.0-1], so these reservations were not used. */
+    private void forgetEarlierReservations() {
+        earlierUnreleased.forEach((packetId, key) -> {
+            if (ReservedKeys.isReserved(key)) {
+                writer.add(new SessionChange.Forgotten(packetId));
+            }
+        });
+        earlierUnreleased.values().removeIf(ReservedKeys::isReserved);
+    }
+
+    /** Returns the change that frees a reserved packet id. No message was stored with its key. */
+    public List<SessionChange> cancelReservation() {
+        Reservation unused = reservation;
+        reservation = null;
+        return unused == null ? List.of() : List.of(new SessionChange.Forgotten(unused.packetId));
+    }
+
+    /** Frees the packet id [MQTT-4.3.3-2]. An unknown id is answered too, because the first PUBCOMP may be lost. */
+    public void onPubRel(int packetId) {
+        if (lastPacketId != -1 && unreleased.get(packetId)) {
+            forgetEarlierReservations();
+        }
+        boolean isKnown = earlierUnreleased.containsKey(packetId) || unreleased.get(packetId);
+        Ack answer =
+                new Ack(PacketType.PUBCOMP, packetId, isKnown ? ReasonCode.SUCCESS : ReasonCode.PACKET_ID_NOT_FOUND);
+        forget(packetId, () -> connection.send(answer));
+        if (isKnown) {
+            reserve();
+        }
+    }
+
+    /**
+     * Frees the packet id of a message of QoS 2. A persistent session records that before the callback, which answers the
+     * client, because the client may use the id for another message on its next connection.
+     */
+    public void forget(int packetId, Runnable onForgotten) {
+        boolean isKnown = earlierUnreleased.remove(packetId) != null || unreleased.get(packetId);
+        unreleased.clear(packetId);
+        if (isKnown) {
+            writer.add(new SessionChange.Forgotten(packetId));
+        } else if (forgetting == 0) { // otherwise it may be a repeated PUBREL, whose answer must wait too
+            onForgotten.run();
+            return;
+        }
+        forgetting++;
+        writer.flush(() -> {
+            forgetting--;
+            onForgotten.run();
+        });
+    }
+}

@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.session.publish;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.cs.session.connection.ClientConnection;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the messages of one connection in order while one of QoS 2 waits until the session has recorded its packet id.
+ * Otherwise a later message of QoS 0 or 1 would be stored first, and the older one would stay retained. {@link
+ * PendingRequests} limits the messages. Event loop only; ends with the session.
+ */
+public final class RecordQueue {
+
+    private final ArrayDeque<Entry> waiting = new ArrayDeque<>(0);
+
+    /** Recorded messages that an earlier connection may be storing, or a later one if the lease is in doubt. */
+    private final ArrayDeque<CompletableFuture<Void>> held = new ArrayDeque<>(0);
+
+    private final ClientConnection connection;
+    private final Duration patience;
+    private final LeaseWaiters lease;
+    private final Runnable wake;
+
+    /** Null until the client repeats a message of an earlier connection. */
+    private @Nullable CompletableFuture<Void> earlierSent;
+
+    private static final class Entry {
+        final CompletableFuture<Void> first = new CompletableFuture<>();
+        boolean isRecorded;
+        boolean letsOthersPass;
+
+        @Nullable
+        Future<?> timeout;
+    }
+
+    /** @param patience after this time, messages of QoS 0 and 1 continue without the metadata */
+    public RecordQueue(ClientConnection connection, Duration patience, LeaseWaiters lease) {
+        this.connection = connection;
+        this.patience = patience;
+        this.lease = lease;
+        this.wake = () -> connection.execute(this::checkHeld);
+    }
+
+    /** Holds recorded messages until earlier connections have finished their sends. Only the first call asks. */
+    public void awaitEarlier(Supplier<CompletionStage<Void>> sends) {
+        if (earlierSent == null) {
+            earlierSent = sends.get().toCompletableFuture();
+            CompletionStage<Void> unused = earlierSent.whenComplete((done, fault) -> wake.run());
+        }
+    }
+
+    /** Stores a message that needs no record, behind the earlier ones. */
+    public CompletionStage<Void> add(Supplier<CompletionStage<Void>> store) {
+        if (waiting.isEmpty()) {
+            return store.get();
+        }
+        Entry entry = new Entry();
+        entry.letsOthersPass = true;
+        waiting.add(entry);
+        return entry.first.thenCompose(first -> store.get());
+    }
+
+    /** @param recorded completes on the event loop, in the order of the calls */
+    public CompletionStage<Void> add(CompletionStage<Void> recorded, Supplier<CompletionStage<Void>> store) {
+        Entry entry = new Entry();
+        waiting.add(entry);
+        CompletionStage<Void> allowed = recorded.thenCompose(done -> {
+            entry.isRecorded = true;
+            return whenOnlyWriter();
+        });
+        CompletionStage<Void> stored = entry.first.thenCompose(first -> allowed).thenCompose(done -> store.get());
+        releaseWithoutMetadata(entry);
+        CompletionStage<Void> unused = allowed.whenComplete((done, fault) -> release(entry));
+        return stored;
+    }
+
+    /** The wait for the sends of an earlier connection is one for a broker, which later messages share. */
+    private void releaseWithoutMetadata(Entry entry) {
+        entry.timeout = connection.schedule(
+                () -> {
+                    if (entry.isRecorded && isLeaseSure()) {
+                        releaseWithoutMetadata(entry);
+                    } else {
+                        release(entry);
+                    }
+                },
+                patience);
+    }
+
+    private CompletionStage<Void> whenOnlyWriter() {
+        CompletableFuture<Void> allowed = new CompletableFuture<>();
+        held.add(allowed);
+        if (held.size() == 1) {
+            checkHeld();
+        }
+        return allowed;
+    }
+
+    private boolean isOnlyWriter() {
+        return (earlierSent == null || earlierSent.isDone()) && isLeaseSure();
+    }
+
+    private boolean isLeaseSure() {
+        return lease.isSureOrWakes(wake, connection.executor());
+    }
+
+    /** Releases the held messages after the end of the connection, when its permit decides about them. */
+    public void close() {
+        lease.remove(wake);
+        wake.run();
+    }
+
+    private void checkHeld() {
+        if (held.isEmpty() || (!connection.hasEnded() && !isOnlyWriter())) {
+            return;
+        }
+        while (!held.isEmpty()) {
+            held.remove().complete(null);
+        }
+    }
+
+    private void release(Entry entry) {
+        if (entry.timeout != null) {
+            entry.timeout.cancel(false);
+        }
+        entry.letsOthersPass = true;
+        while (!waiting.isEmpty() && waiting.element().letsOthersPass) {
+            waiting.remove().first.complete(null);
+        }
+    }
+}

@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.session.connection;
+
+import static org.apache.rocketmq.mqtt.cs.Bytes.connectWithWill;
+import static org.apache.rocketmq.mqtt.cs.Bytes.disconnect;
+import static org.apache.rocketmq.mqtt.cs.Bytes.publish;
+import static org.apache.rocketmq.mqtt.cs.session.connection.BrokenLinks.AT_ONCE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.FakePorts;
+import org.apache.rocketmq.mqtt.cs.TestClient;
+import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A fleet loses its links together. */
+final class BrokenLinksTest {
+
+    private static final int DEVICES = AT_ONCE + 5;
+
+    private final FakePorts fakes = new FakePorts();
+    private final TestGateway gateway = new TestGateway(fakes, ConnectSettings.builder());
+    private final TestClient watcher = gateway.connect("watcher");
+    private final List<TestClient> fleet =
+            IntStream.range(0, DEVICES).mapToObj(this::device).toList();
+
+    @AfterEach
+    void releasesAllResources() {
+        gateway.close();
+    }
+
+    private TestClient device(int number) {
+        return gateway.connect(connectWithWill("device-" + number, "state/" + number, "offline"));
+    }
+
+    @Test
+    void endsOnlySomeClaimsAtATimeAndPublishesAllWills() {
+        watcher.subscribe("state/#", 0);
+        fakes.releases.shut();
+
+        fleet.forEach(TestClient::drop);
+        assertThat(fakes.releases.size()).isEqualTo(AT_ONCE);
+
+        fakes.releases.open();
+        gateway.run();
+        assertThat(watcher.payloads()).hasSize(DEVICES);
+        assertThat(fakes.metadata.due()).isEmpty();
+    }
+
+    @Test
+    void anIterationOfTheEventLoopEndsOnlySomeSessions() {
+        EmbeddedChannel loop = new EmbeddedChannel();
+        BrokenLinks links = new BrokenLinks(loop.eventLoop());
+        AtomicInteger ended = new AtomicInteger();
+
+        IntStream.range(0, DEVICES).forEach(i -> links.notice(ended::incrementAndGet));
+        assertThat(ended).hasValue(AT_ONCE);
+
+        loop.runPendingTasks();
+        assertThat(ended).hasValue(DEVICES);
+    }
+
+    @Test
+    void aDisconnectDoesNotWaitBehindThem() {
+        fakes.releases.shut();
+        fleet.forEach(TestClient::drop);
+
+        watcher.send(disconnect());
+
+        assertThat(fakes.releases.size()).isEqualTo(AT_ONCE + 1);
+        fakes.releases.open();
+    }
+
+    @Test
+    void willsThatCannotBeStoredDoNotHoldTheOthersBack() {
+        fakes.appends.shut();
+        fleet.forEach(TestClient::drop);
+        assertThat(fakes.appends.size()).isEqualTo(AT_ONCE);
+
+        gateway.pass(BrokenLinks.SLOW);
+
+        assertThat(fakes.appends.size()).isEqualTo(DEVICES);
+        fakes.appends.open();
+    }
+
+    @Test
+    void aClientThatReturnsBeforeItsTurnHasOneWillBeforeItsMessage() {
+        int last = DEVICES - 1;
+        watcher.subscribe("state/" + last, 0);
+        fakes.releases.shut();
+        fleet.forEach(TestClient::drop);
+
+        device(last).send(publish("state/" + last, "online"));
+        fakes.releases.open();
+        gateway.run();
+
+        assertThat(watcher.payloads()).containsExactly("offline", "online");
+    }
+}

@@ -1,0 +1,231 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.meta.client.lease;
+
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import org.apache.rocketmq.mqtt.common.internal.host.Backoff;
+import org.apache.rocketmq.mqtt.common.internal.host.Retry;
+import org.apache.rocketmq.mqtt.common.port.Duties;
+import org.apache.rocketmq.mqtt.common.port.Duties.Duty;
+import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.meta.command.ClusterState;
+import org.apache.rocketmq.mqtt.meta.command.Command;
+import org.apache.rocketmq.mqtt.meta.command.Result;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The duties of this node. The node takes part in the distribution after {@link #ready}. Other nodes see this because
+ * it then holds a special duty that only it can hold. All ready nodes must register the same duties. Otherwise a node
+ * could be chosen for a duty that it does not have, and no node would perform it.
+ *
+ * <p>Everything runs on the scheduler's thread, including callbacks: after each change of the cluster state, and every
+ * second.
+ */
+public final class MetaDuties implements Duties, AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(MetaDuties.class);
+
+    private static final long UPDATE_MILLIS = 1_000;
+    private static final Backoff PAUSES = new Backoff(500, 500);
+
+    private final MetaClient client;
+    private final NodeLease lease;
+    private final String node;
+    private final String readyDuty;
+    private final Scheduler scheduler;
+    private final Scheduler.RepeatingTask updating;
+    private final Set<String> names = ConcurrentHashMap.newKeySet();
+
+    // used by the scheduler's thread only
+    private final TreeMap<String, LocalDuty> localDuties = new TreeMap<>();
+    private final CompletableFuture<Void> allEnded = new CompletableFuture<>();
+    private ClusterState clusterState = ClusterState.UNKNOWN;
+    private boolean isLeaving;
+
+    private volatile boolean closed;
+
+    public MetaDuties(MetaClient client, NodeLease lease, String node, Scheduler scheduler) {
+        this.client = client;
+        this.lease = lease;
+        this.node = node;
+        this.readyDuty = ClusterState.readiness(node);
+        this.scheduler = scheduler;
+        this.updating = scheduler.every(UPDATE_MILLIS, this::update);
+    }
+
+    @Override
+    public void join(String name, Duty duty) {
+        if (name.isEmpty() || ClusterState.isReadiness(name) || !names.add(name)) {
+            throw new IllegalArgumentException("duty: \"" + name + "\" (expected: a name, each once)");
+        }
+        later(() -> localDuties.put(name, new LocalDuty(name, duty)));
+    }
+
+    @Override
+    public void ready() {
+        later(() -> localDuties.putIfAbsent(readyDuty, new LocalDuty(readyDuty, new Ready())));
+    }
+
+    /** The special duty that marks this node as ready. It needs no work. */
+    private static final class Ready implements Duty {
+
+        @Override
+        public void begin(BooleanSupplier sure) {}
+
+        @Override
+        public CompletionStage<Void> end() {
+            return CompletableFuture.completedStage(null);
+        }
+    }
+
+    void changed(ClusterState latest) {
+        later(() -> clusterState = latest);
+    }
+
+    /** This node has lost its lease, so other nodes may take over its duties. */
+    public void lost() {
+        scheduler.after(0, () -> localDuties.values().forEach(LocalDuty::lost));
+    }
+
+    /** Completes when this node has released all duties. It does not take any again. */
+    CompletionStage<Void> endAll() {
+        later(() -> isLeaving = true);
+        return allEnded;
+    }
+
+    /** Changes something on the scheduler's thread, and then updates all duties. */
+    private void later(Runnable change) {
+        scheduler.after(0, () -> {
+            change.run();
+            update();
+        });
+    }
+
+    private void update() {
+        localDuties.values().forEach(LocalDuty::update);
+        if (isLeaving && localDuties.values().stream().allMatch(duty -> duty.phase == Phase.NOT_HELD)) {
+            allEnded.complete(null);
+        }
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        updating.stop();
+    }
+
+    private enum Phase {
+        NOT_HELD,
+        HELD,
+        /** The duty was requested, or is ending. */
+        CHANGING
+    }
+
+    /** The state of one duty on this node. */
+    private final class LocalDuty {
+
+        private final String name;
+        private final Duty duty;
+        private Phase phase = Phase.NOT_HELD;
+
+        /** The run of the node in which the duty was requested or held. */
+        private long incarnation;
+
+        LocalDuty(String name, Duty duty) {
+            this.name = name;
+            this.duty = duty;
+        }
+
+        /** Starts the next step, if there is one. */
+        void update() {
+            boolean isFree = node.equals(clusterState.duties().getOrDefault(name, node));
+            if (phase == Phase.NOT_HELD && isFree && isAssigned()) {
+                take();
+            } else if (phase == Phase.HELD && !isAssigned()) {
+                end();
+            }
+        }
+
+        /** Whether this node should hold the duty. */
+        private boolean isAssigned() {
+            return !isLeaving
+                    && clusterState.lives(node, lease.incarnation())
+                    && (name.equals(readyDuty) || node.equals(DutyAssignment.of(name, clusterState.ready())));
+        }
+
+        private void take() {
+            phase = Phase.CHANGING;
+            incarnation = lease.incarnation();
+            CompletionStage<Outcome> unused = client.send(new Command.TakeDuty(node, incarnation, name))
+                    .whenComplete((outcome, fault) -> later(() -> taken(outcome, fault)));
+        }
+
+        private void taken(@Nullable Outcome outcome, @Nullable Throwable fault) {
+            if (outcome == null || !(outcome.result() instanceof Result.Done)) {
+                LOG.debug("duty not taken, will be retried duty={} outcome={}", name, outcome, fault);
+                phase = Phase.NOT_HELD;
+            } else if (lease.incarnation() != incarnation) { // the duty ended with the earlier run of the node
+                phase = Phase.NOT_HELD;
+            } else if (!isAssigned()) {
+                release();
+            } else {
+                phase = Phase.HELD;
+                LOG.info("duty begins duty={}", name);
+                begin();
+            }
+        }
+
+        private void begin() {
+            long run = incarnation;
+            try {
+                // in this order, because the lease becomes valid only after the incarnation has changed
+                duty.begin(() -> lease.isSureWithRoutes() && lease.incarnation() == run);
+            } catch (RuntimeException e) { // other duties must continue
+                LOG.error("duty failed to begin duty={}", name, e);
+            }
+        }
+
+        void lost() {
+            if (phase == Phase.HELD) {
+                end();
+            }
+        }
+
+        private void end() {
+            phase = Phase.CHANGING;
+            LOG.info("duty ends duty={}", name);
+            CompletionStage<Void> ended;
+            try {
+                ended = duty.end();
+            } catch (RuntimeException e) { // handled like a stage that fails
+                ended = CompletableFuture.failedStage(e);
+            }
+            CompletionStage<Void> unused = ended.whenComplete((done, fault) -> later(() -> {
+                if (fault != null) {
+                    LOG.error("duty failed to end duty={}", name, fault);
+                }
+                release();
+            }));
+        }
+
+        /** Releases the duty, so that another node can begin. Repeated until it succeeds or the run is over. */
+        private void release() {
+            Command release = new Command.ReleaseDuty(node, incarnation, name);
+            long run = incarnation;
+            CompletionStage<Outcome> unused = new Retry(
+                            PAUSES, scheduler::after, () -> !closed && lease.incarnation() == run)
+                    .run(failures -> client.send(release).whenComplete((outcome, fault) -> {
+                        if (fault != null && !closed && lease.incarnation() == run) {
+                            LOG.warn("duty not released duty={}", name, fault);
+                        }
+                    }))
+                    .whenComplete((outcome, fault) -> later(() -> phase = Phase.NOT_HELD));
+        }
+    }
+}

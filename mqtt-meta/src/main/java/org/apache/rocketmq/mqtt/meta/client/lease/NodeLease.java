@@ -1,0 +1,461 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.meta.client.lease;
+
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
+import org.apache.rocketmq.mqtt.common.internal.port.LeaseRenewals;
+import org.apache.rocketmq.mqtt.common.internal.store.RouteCopy;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.meta.command.Command;
+import org.apache.rocketmq.mqtt.meta.command.GroupMarks;
+import org.apache.rocketmq.mqtt.meta.command.Homes;
+import org.apache.rocketmq.mqtt.meta.command.Result;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Renews the lease of this node in each group of the metadata. If it cannot renew one in time, the node counts as dead: its
+ * claims and duties end, and it joins all groups again as a new run. Safe for any thread. Sends one command at a time to
+ * each group. Ends when the node leaves.
+ */
+public final class NodeLease implements AutoCloseable {
+
+    /** No earlier process is known to have stopped. */
+    private static final String NONE = "";
+
+    private static final Set<String> FEATURES = namesOf(EnumSet.allOf(Feature.class));
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeLease.class);
+
+    private static final long JOIN_PAUSE_MILLIS = 200;
+
+    private final Host host;
+    private final InGroup[] groups;
+    private final Scheduler scheduler;
+    private final String node;
+    private final String peerAddress;
+    private final Runnable lost;
+    private final Runnable joinedAgain;
+    private final long leaseNanos;
+    private final Scheduler.RepeatingTask renewal;
+    private final List<Runnable> renewalListeners = new CopyOnWriteArrayList<>();
+
+    /** Identifies the current run. Differs from earlier runs unless the system clock was set back. */
+    private volatile long incarnation;
+
+    /** What this node tells the others that it supports. */
+    private volatile Set<String> features = FEATURES;
+
+    /** When {@link #renew} last ran. A long time since then shows that the process was suspended. */
+    private volatile long ranAt;
+
+    /** By the number of the group; empty if there is only one. */
+    private volatile List<GroupMarks> checked = List.of();
+
+    private volatile Consumer<Throwable> replaced = fault -> {};
+
+    /** Whether the lease has not been sure since the process was suspended. */
+    private volatile boolean isUnsureSinceSuspension;
+
+    private volatile boolean isKept;
+    private volatile boolean isHeld;
+    private volatile boolean joined;
+    private volatile boolean hasLeft;
+    private volatile boolean closed;
+
+    private boolean isJoining; // guarded by this
+
+    /** @param revision later routes are granted only when this run has them, or has ended */
+    private record Run(long incarnation, long revision) {}
+
+    /** The lease in one group. */
+    public final class InGroup {
+        private final MetaClient client;
+
+        /** When the last successful renewal was sent. Only valid while {@link #isHeld}. */
+        private volatile long renewedAt;
+
+        /** The last run that the group has confirmed. */
+        private volatile Run run = new Run(RouteCopy.NO_RUN, Long.MAX_VALUE);
+
+        /** Up to which revision this node has the routes; -1 while it loads a snapshot. */
+        private volatile long routeRevision = -1;
+
+        private boolean isSending; // guarded by the NodeLease
+
+        private InGroup(MetaClient client) {
+            this.client = client;
+        }
+
+        public String node() {
+            return node;
+        }
+
+        public long incarnation() {
+            return incarnation;
+        }
+
+        /** The revision of the routes at which this run has joined. */
+        public long joinedAt() {
+            return run.revision();
+        }
+
+        public void setRouteRevision(long revision) {
+            routeRevision = revision;
+        }
+
+        /** The {@code RoutePoller} has learned that the given run has no lease. */
+        public void notJoined(long polled) {
+            if (polled == incarnation) {
+                renew(this);
+            }
+        }
+    }
+
+    /**
+     * Any thread calls {@code lost} when the run has ended, and {@code joinedAgain} when a new one has begun.
+     *
+     * @param clients by the number of their group
+     */
+    public NodeLease(
+            List<MetaClient> clients,
+            String node,
+            String peerAddress,
+            long leaseMillis,
+            Scheduler scheduler,
+            Runnable lost,
+            Runnable joinedAgain,
+            Host host) {
+        this.host = host;
+        this.incarnation = host.millis();
+        this.groups = clients.stream().map(InGroup::new).toArray(InGroup[]::new);
+        this.scheduler = scheduler;
+        this.node = node;
+        this.peerAddress = peerAddress;
+        this.lost = lost;
+        this.joinedAgain = joinedAgain;
+        this.leaseNanos = TimeUnit.MILLISECONDS.toNanos(leaseMillis);
+        this.ranAt = host.nanos();
+        this.renewal = scheduler.every(
+                Math.max(20, leaseMillis / 3), () -> Arrays.stream(groups).forEach(this::renew));
+    }
+
+    public int groups() {
+        return groups.length;
+    }
+
+    public InGroup inGroup(int number) {
+        return groups[number];
+    }
+
+    /** Joins like a node of an earlier release, unless the cluster already uses other features. All calls apply. */
+    public void offerOnly(Set<Feature> offered) {
+        features = namesOf(offered).stream().filter(features::contains).collect(Collectors.toUnmodifiableSet());
+    }
+
+    private static Set<String> namesOf(Set<Feature> features) {
+        return features.stream().map(Feature::name).collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Joins only groups that still have these marks, and otherwise tells the listener. */
+    public void joinOnly(List<GroupMarks> marks, Consumer<Throwable> listener) {
+        checked = marks;
+        replaced = listener;
+    }
+
+    /** Lets the member in this process keep the lease, so that late renewals cannot end it. */
+    public void keptBy(Consumer<Supplier<Command.RenewNode>> member) {
+        member.accept(() -> new Command.RenewNode(node, incarnation));
+        isKept = true;
+    }
+
+    public boolean offers(Feature feature) {
+        return features.contains(feature.name());
+    }
+
+    public long incarnation() {
+        return incarnation;
+    }
+
+    /**
+     * Whether this node's lease is certainly valid. The metadata starts a lease when it receives the renewal, which is
+     * after it was sent. A quarter of the lease is a margin for clock differences and for work that follows this check.
+     */
+    public boolean isSure() {
+        return isKept ? isHeld : isRenewed();
+    }
+
+    /** See {@link LeaseRenewals#isLeaseUnchecked}. */
+    boolean isUnchecked() {
+        return !isSure() && (wasSuspended() || isUnsureSinceSuspension) && joined && !hasLeft;
+    }
+
+    private boolean wasSuspended() {
+        return host.nanos() - ranAt > leaseNanos / 2;
+    }
+
+    /** See {@link RouteCopy#run}. */
+    public long runWithRoutes() {
+        long ofRoot = groups[Homes.ROOT].run.incarnation();
+        for (InGroup group : groups) {
+            Run last = group.run;
+            if (last.incarnation() != ofRoot || group.routeRevision < last.revision()) {
+                return RouteCopy.NO_RUN;
+            }
+        }
+        return ofRoot;
+    }
+
+    /** Whether all groups have confirmed the present run, and none is known to have ended it. */
+    public boolean isHeld() {
+        return isHeld;
+    }
+
+    /** Whether the lease is sure, and this node has the routes that were granted while it had none. */
+    public boolean isSureWithRoutes() {
+        return isSure() && runWithRoutes() != RouteCopy.NO_RUN;
+    }
+
+    /** Whether the member in this process keeps the lease. Then there is no other node. */
+    public boolean isKept() {
+        return isKept;
+    }
+
+    /** Whether a recent renewal has succeeded, which also shows that the metadata stores changes. */
+    public boolean isRenewed() {
+        boolean isRenewed = isHeld;
+        long now = host.nanos();
+        for (InGroup group : groups) {
+            isRenewed &= now - group.renewedAt < leaseNanos / 4 * 3;
+        }
+        return isRenewed;
+    }
+
+    /** Starts a run. A process with the same node name at the address {@code gone} has stopped. */
+    public CompletionStage<Outcome> join(String gone) {
+        return sendJoin(gone).thenCompose(outcome -> {
+            if (!features.equals(FEATURES) && outcome.result() instanceof Result.Refused) {
+                LOG.warn("compatibleWith has no effect, because the cluster already uses newer formats node={}", node);
+                features = ofNextFormat(); // one at a time, so that the way back stays as open as it is
+                return join(gone);
+            }
+            return CompletableFuture.completedStage(outcome);
+        });
+    }
+
+    private Set<String> ofNextFormat() {
+        return Stream.of("3", "4")
+                .map(format -> namesOf(Feature.compatibleWith(format)))
+                .filter(names -> names.size() > features.size())
+                .findFirst()
+                .orElse(FEATURES);
+    }
+
+    /** The root comes last, so a node that it lists has joined all its groups. */
+    private CompletionStage<Outcome> sendJoin(String gone) {
+        long run = incarnation;
+        Set<String> ofRoot = new HashSet<>(features);
+        CompletionStage<Outcome> others = CompletableFuture.completedStage(new Outcome(Result.DONE, 0));
+        for (int number = 1; number < groups.length; number++) {
+            InGroup group = groups[number];
+            ofRoot.add(Homes.feature(number));
+            others = others.thenCombine(
+                    group.run.incarnation() == run
+                            ? keepWhileJoining(group, run)
+                            : send(group, run, joining(number, run, gone, features)),
+                    (before, outcome) -> isDone(before) ? outcome : before);
+        }
+        return others.thenCompose(outcome -> isDone(outcome)
+                ? send(groups[Homes.ROOT], run, joining(Homes.ROOT, run, gone, ofRoot))
+                : CompletableFuture.completedStage(outcome));
+    }
+
+    private Command joining(int group, long run, String gone, Set<String> offered) {
+        Command.JoinNode join = new Command.JoinNode(node, run, peerAddress, gone, offered);
+        if (checked.isEmpty()) {
+            return join;
+        }
+        GroupMarks marks = checked.get(group);
+        return new Command.JoinGroup(join, marks.get(GroupMarks.ID), marks.get(GroupMarks.RESTORED_AT));
+    }
+
+    /** A run that has ended never joins again, because other nodes pass its end on. */
+    private CompletionStage<Outcome> keepWhileJoining(InGroup group, long run) {
+        return send(group, run, new Command.RenewNode(node, run)).thenApply(outcome -> {
+            if (isDone(outcome)) {
+                return outcome;
+            }
+            nextRun();
+            return new Outcome(new Result.StillEnding(), outcome.revision());
+        });
+    }
+
+    private synchronized void nextRun() {
+        isHeld = false;
+        incarnation = Math.max(incarnation + 1, host.millis());
+    }
+
+    private static boolean isDone(@Nullable Outcome outcome) {
+        return outcome != null && outcome.result() instanceof Result.Done;
+    }
+
+    private CompletionStage<Outcome> send(InGroup group, long run, Command command) {
+        long sentAt = host.nanos();
+        return group.client.send(command).whenComplete((outcome, fault) -> {
+            if (isDone(outcome)) {
+                renewed(group, new Run(run, outcome.revision()), sentAt);
+            }
+        });
+    }
+
+    private void renewed(InGroup group, Run run, long sentAt) {
+        synchronized (this) {
+            if (run.incarnation() != incarnation) {
+                return;
+            }
+            if (group.run.incarnation() != incarnation) {
+                group.run = run;
+            }
+            group.renewedAt = sentAt;
+            if (Arrays.stream(groups).allMatch(each -> each.run.incarnation() == incarnation)) {
+                isHeld = !hasLeft;
+                joined = true;
+            }
+            isUnsureSinceSuspension &= !isSure();
+        }
+        tellListeners();
+    }
+
+    private void tellListeners() {
+        renewalListeners.forEach(Runnable::run);
+    }
+
+    void onRenewal(Runnable listener) {
+        renewalListeners.add(listener);
+    }
+
+    private void renew(InGroup group) {
+        long run;
+        synchronized (this) {
+            isUnsureSinceSuspension |= wasSuspended() && !isSure();
+            ranAt = host.nanos();
+            if (!joined || isJoining || group.isSending || hasLeft) {
+                return;
+            }
+            group.isSending = true;
+            run = incarnation;
+        }
+        long sentAt = host.nanos();
+        boolean wasHeld = isHeld;
+        CompletionStage<Outcome> unused = send(group, run, new Command.RenewNode(node, run))
+                .whenComplete((outcome, fault) -> {
+                    if (outcome != null && outcome.result() instanceof Result.Refused refused && ends(group, run)) {
+                        LOG.error(
+                                "this node has lost its lease, its sessions have ended node={} why={}",
+                                node,
+                                refused.why());
+                        // Before the sessions close, so that their wills are due in all groups.
+                        Arrays.stream(groups)
+                                .filter(other -> !other.equals(group))
+                                .forEach(other -> leave(other, run));
+                        lost.run();
+                        joinAgain();
+                        return;
+                    }
+                    if (isDone(outcome)
+                            && !wasHeld
+                            && isHeld
+                            && run == incarnation) { // the answer to its join was lost
+                        joinedAgain.run();
+                    } else if (fault != null && !closed) {
+                        LOG.warn("lease not renewed node={}", node, fault);
+                    }
+                    synchronized (this) {
+                        group.isSending = false;
+                    }
+                    if (isHeld && fault == null && host.nanos() - sentAt > leaseNanos / 3) {
+                        renew(group); // the next renewal was due meanwhile, and this one may be too old
+                    }
+                });
+    }
+
+    /** False if another group has reported the end of the run before. */
+    private synchronized boolean ends(InGroup group, long run) {
+        if (hasLeft || run != incarnation) {
+            return false;
+        }
+        group.isSending = false;
+        isJoining = true;
+        nextRun();
+        return true;
+    }
+
+    /** Joins again after the lease was lost. Another process that has the name by now is newer, so it keeps it. */
+    private void joinAgain() {
+        CompletionStage<Outcome> unused = join(NONE).whenComplete((outcome, fault) -> {
+            if (outcome != null && outcome.result() instanceof Result.StillEnding) {
+                scheduler.after(JOIN_PAUSE_MILLIS, () -> {
+                    if (!hasLeft) {
+                        joinAgain();
+                    }
+                });
+                return;
+            }
+            if (isDone(outcome)) {
+                joinedAgain.run();
+            } else if (outcome != null && outcome.result() instanceof Result.NameTaken taken) {
+                LOG.error(
+                        "another process has this node name, this one waits until it stops node={} address={}",
+                        node,
+                        taken.peerAddress());
+            } else if (outcome != null && outcome.result().equals(GroupMarks.REPLACED)) {
+                replaced.accept(new GatewayException(Category.FATAL, GroupMarks.REPLACED.why()));
+                return; // what this node knows of routes and moves is wrong for good
+            } else {
+                LOG.warn("cannot join, will be retried node={} outcome={}", node, outcome, fault);
+            }
+            synchronized (this) {
+                isJoining = false;
+            }
+        });
+    }
+
+    /** Ends the lease, after all commands that were sent before. */
+    CompletionStage<Void> leave() {
+        synchronized (this) {
+            hasLeft = true;
+            isHeld = false;
+        }
+        tellListeners();
+        return Stages.all(Arrays.stream(groups)
+                .map(group -> group.client.send(new Command.LeaveNode(node, incarnation)))
+                .toList());
+    }
+
+    private void leave(InGroup group, long run) {
+        CompletionStage<Outcome> unused = group.client.send(new Command.LeaveNode(node, run));
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        renewal.stop();
+    }
+}

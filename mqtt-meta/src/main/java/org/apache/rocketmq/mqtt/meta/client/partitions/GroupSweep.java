@@ -1,0 +1,162 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.meta.client.partitions;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.apache.rocketmq.mqtt.common.internal.host.Host;
+import org.apache.rocketmq.mqtt.common.internal.host.Stages;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.meta.client.lease.MetaNodes;
+import org.apache.rocketmq.mqtt.meta.command.Answer;
+import org.apache.rocketmq.mqtt.meta.command.Command;
+import org.apache.rocketmq.mqtt.meta.command.Query;
+import org.apache.rocketmq.mqtt.meta.command.Result;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Moves retained messages and the sessions of absent clients to their homes, after the cluster has got further groups. After
+ * one round the groups are settled: each knows which sessions it still awaits, and serves all others alone. The first live
+ * node does this; a second one would only repeat it. Runs on the scheduler's thread.
+ */
+public final class GroupSweep implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(GroupSweep.class);
+
+    private static final long CHECK_MILLIS = 1_000;
+
+    /** The pause after a round, as a multiple of its time. Connected clients may need rounds for weeks. */
+    private static final int PAUSE_FACTOR = 10;
+
+    private final Groups groups;
+    private final GroupsInUse inUse;
+    private final SessionMover sessions;
+    private final RetainedOfGroups retained;
+    private final MetaNodes nodes;
+    private final Scheduler scheduler;
+    private final Host host;
+    private final Scheduler.RepeatingTask check;
+
+    private boolean isComplete;
+    private boolean isRunning;
+    private long dueAtNanos;
+
+    public GroupSweep(
+            Groups groups,
+            GroupsInUse inUse,
+            SessionMover sessions,
+            RetainedOfGroups retained,
+            MetaNodes nodes,
+            Scheduler scheduler) {
+        this.groups = groups;
+        this.inUse = inUse;
+        this.sessions = sessions;
+        this.retained = retained;
+        this.nodes = nodes;
+        this.scheduler = scheduler;
+        this.host = groups.root().meta().host();
+        this.dueAtNanos = host.nanos();
+        this.check = scheduler.every(CHECK_MILLIS, this::beginIfDue);
+    }
+
+    private void beginIfDue() {
+        if (!inUse.isSettled() && nodes.commonGroups() > 1) {
+            CompletionStage<Long> unused = inUse.level(nodes.commonGroups()); // each node must learn of the end
+        }
+        int count = inUse.count();
+        long begin = host.nanos();
+        boolean isFirst =
+                nodes.living().stream().limit(1).anyMatch(node -> node.name().equals(nodes.self()));
+        if (isRunning || isComplete || count == 1 || begin - dueAtNanos < 0 || !isFirst || !nodes.isLeaseSure()) {
+            return;
+        }
+        isRunning = true;
+        AtomicLong stayed = new AtomicLong();
+        CompletionStage<?> unused = round(count, stayed)
+                .thenCompose(done -> stayed.get() == 0 && count == groups.size()
+                        ? forgetAwaited()
+                        : CompletableFuture.completedStage(List.of()))
+                .whenComplete((done, fault) -> scheduler.after(0, () -> {
+                    isRunning = false;
+                    if (fault != null) {
+                        LOG.debug("not all metadata was moved, will be retried", fault);
+                    } else if (stayed.get() == 0 && count == groups.size()) {
+                        isComplete = true;
+                        LOG.info("all sessions and retained messages are in their groups of the metadata");
+                    } else {
+                        dueAtNanos = host.nanos() + PAUSE_FACTOR * (host.nanos() - begin);
+                        LOG.debug("sessions={} stay in their former groups for now", stayed);
+                    }
+                }));
+    }
+
+    /** @param stayed counts the clients that are not at home */
+    private CompletionStage<?> round(int count, AtomicLong stayed) {
+        Groups earlier = new Groups(groups.all().subList(0, count - 1)); // nothing has left the last group
+        if (inUse.isSettled()) {
+            return earlier.inTurn(group -> pages(after -> moveSessions(group, after, true, stayed)));
+        }
+        return earlier.inTurn(group -> pages(after ->
+                                retained.move(group.number(), new Query.ListLeavingRetained(false, after), count))
+                        .thenCompose(done -> pages(after ->
+                                retained.move(group.number(), new Query.ListLeavingRetained(true, after), count)))
+                        .thenCompose(done -> pages(after -> moveSessions(group, after, false, stayed))))
+                .thenCompose(done -> inUse.settle(count));
+    }
+
+    private CompletionStage<Optional<String>> moveSessions(
+            GroupClient group, @Nullable String after, boolean areAwaited, AtomicLong stayed) {
+        Function<Answer.Client, CompletionStage<Void>> move = client -> (areAwaited && client.node() != null
+                        ? CompletableFuture.completedStage(false)
+                        : sessions.move(client.id()))
+                .thenAccept(isMoved -> stayed.addAndGet(isMoved ? 0 : 1));
+        return group.meta()
+                .ask(new Query.ListLeaving(after))
+                .thenApply(Answer.ClientPage.class::cast)
+                .thenCompose(
+                        page -> Stages.all(page.clients().stream().map(move).toList())
+                                .thenApply(moved -> Optional.ofNullable(page.next())));
+    }
+
+    /** Homes still await the sessions that have ended in their former groups. Their epochs must be above those. */
+    private CompletionStage<List<Boolean>> forgetAwaited() {
+        return inUse.level(groups.size())
+                .thenCompose(epoch -> groups.inTurn(group -> pages(after -> group.meta()
+                        .done(new Command.ForgetAwaited(), Category.RETRY)
+                        .thenApply(outcome ->
+                                outcome.result() instanceof Result.StillEnding ? Optional.of("") : Optional.empty()))));
+    }
+
+    private interface Page {
+        /** @return where the next page begins */
+        CompletionStage<Optional<String>> move(@Nullable String after);
+    }
+
+    private CompletionStage<Boolean> pages(Page page) {
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        from(null, page, done);
+        return done;
+    }
+
+    private void from(@Nullable String after, Page page, CompletableFuture<Boolean> done) {
+        CompletionStage<?> unused = page.move(after).whenComplete((next, fault) -> {
+            if (fault == null) {
+                next.ifPresentOrElse(
+                        name -> scheduler.after(0, () -> from(name, page, done)), () -> done.complete(true));
+            } else {
+                done.completeExceptionally(fault);
+            }
+        });
+    }
+
+    @Override
+    public void close() {
+        check.stop();
+    }
+}

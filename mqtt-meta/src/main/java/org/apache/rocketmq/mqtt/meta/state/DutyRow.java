@@ -1,5 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.meta.state;
-
-/** The holder of a duty: a node in one of its runs. */
-record DutyRow(String node, long incarnation) {}
