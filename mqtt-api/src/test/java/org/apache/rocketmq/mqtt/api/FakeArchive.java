@@ -13,14 +13,16 @@ import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.Tenant;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.port.InMemoryMessageStore;
 import org.apache.rocketmq.mqtt.common.port.MessageArchive;
 
 /**
  * Has a message {@code a.1} at position 5 of the broker {@code b}. {@code a.new} and {@code a.backend} are other copies of it.
  *
  * @param queue light queue of the message
+ * @param published its messages with a key are found too
  */
-record FakeArchive(QueueName queue) implements MessageArchive {
+record FakeArchive(QueueName queue, InMemoryMessageStore published) implements MessageArchive {
 
     static final Message MESSAGE =
             new Message(new TopicName("a/1"), Payload.ofUtf8("secret"), Qos.AT_LEAST_ONCE, false, null);
@@ -90,7 +92,12 @@ record FakeArchive(QueueName queue) implements MessageArchive {
                                 Set.of(),
                                 true));
                     case "a.backend" -> Optional.of(new Found(MESSAGE, "b", 5, NEW, Set.of(), false));
-                    default -> Optional.empty();
+                    default ->
+                        published.byKey().entrySet().stream()
+                                .filter(each -> idOf(each.getValue().topic(), each.getKey())
+                                        .equals(id))
+                                .findFirst()
+                                .map(each -> new Found(each.getValue(), "b", 6, NEW, Set.of(), true));
                 });
     }
 }

@@ -171,7 +171,7 @@ final class TestGateway implements AutoCloseable {
                 new ApiPorts.Messages(
                         messages,
                         retained,
-                        new FakeArchive(messages.queueOf(new TopicFilter("a/#"))),
+                        new FakeArchive(messages.queueOf(new TopicFilter("a/#")), messages),
                         (client, message) -> {
                             redelivered.add(client + " " + message.topic());
                             return CompletableFuture.completedStage(null);

@@ -6,7 +6,6 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -44,7 +43,7 @@ public final class InMemoryMessageStore implements MessageStore, LightQueues, Re
     private final Map<QueueName, Set<Watch>> watches = new HashMap<>();
     private final List<Message> appended = new ArrayList<>();
     private final List<Message> buried = new ArrayList<>();
-    private final Set<String> keys = new HashSet<>();
+    private final Map<String, Message> keys = new HashMap<>();
     private boolean readsAtOnce = true;
 
     /** Creates one broker with windows of up to 4,096 messages. */
@@ -83,14 +82,18 @@ public final class InMemoryMessageStore implements MessageStore, LightQueues, Re
     @Override
     public synchronized CompletionStage<Void> appendOnce(
             Message message, String key, boolean mayBeStored, BooleanSupplier permit) {
-        if (mayBeStored && keys.contains(key)) {
+        if (mayBeStored && keys.containsKey(key)) {
             return CompletableFuture.completedStage(null);
         }
         if (!permit.getAsBoolean()) {
             return CompletableFuture.failedStage(new GatewayException(Category.UNWANTED, "key=" + key));
         }
-        keys.add(key);
+        keys.put(key, message);
         return append(message);
+    }
+
+    public synchronized Map<String, Message> byKey() {
+        return Map.copyOf(keys);
     }
 
     @Override
